@@ -74,7 +74,7 @@ final class ConnectionUrl implements ConnectionOptions {
   }
 
   /** Returns whether a URL is meant for this driver. */
-  static boolean accepts(String url) {
+  static boolean isNyalaUrl(String url) {
     return url != null && url.startsWith(URL_PREFIX);
   }
 
@@ -143,7 +143,7 @@ final class ConnectionUrl implements ConnectionOptions {
           "Unknown connection property '"
               + name
               + "'. The valid properties are "
-              + DriverProperty.names()
+              + DriverProperty.commaSeparatedKeys()
               + ". To pass a session setting, write set.<name>=<value>");
     }
     properties.put(
@@ -189,7 +189,7 @@ final class ConnectionUrl implements ConnectionOptions {
               listedAddresses,
               get(DriverProperty.ZOOKEEPER_NAMESPACE),
               livenessMillis > 0 ? livenessMillis : connectTimeoutMillis())) {
-        servers.add(forPublished(published));
+        servers.add(forDiscoveredServer(published));
       }
     } else {
       for (ServerAddress listed : listedAddresses) {
@@ -207,7 +207,7 @@ final class ConnectionUrl implements ConnectionOptions {
    * on the network could change ZooKeeper's answer to name any server. The properties that the user
    * has set must therefore be enough to verify the server's identity.
    */
-  ConnectionUrl forPublished(DiscoveredServer published) throws SQLException {
+  ConnectionUrl forDiscoveredServer(DiscoveredServer published) throws SQLException {
     ConnectionUrl url = copyForServer(published.address(), withPublishedSettings(published));
     String missing =
         url.adviceForUnverifiableServer(properties.containsKey(DriverProperty.PRINCIPAL));

@@ -275,7 +275,7 @@ final class Conversions {
     }
     return isClassForComplexType(targetClass)
         ? toComplexValue(data.text(row), type, targetClass)
-        : toDateTimeOrObject(data, row, type, targetClass);
+        : toTemporalClassOrObject(data, row, type, targetClass);
   }
 
   private static boolean isClassForComplexType(Class<?> targetClass) {
@@ -306,7 +306,7 @@ final class Conversions {
         "Conversion of " + type.typeName() + " to " + targetClass.getName());
   }
 
-  private static Object toDateTimeOrObject(
+  private static Object toTemporalClassOrObject(
       ColumnData data, int row, JdbcType type, Class<?> targetClass) throws SQLException {
     if (targetClass == Date.class) {
       return toDate(data, row, null);

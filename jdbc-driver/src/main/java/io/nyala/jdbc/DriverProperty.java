@@ -113,7 +113,7 @@ public enum DriverProperty {
   }
 
   /** Returns the names of all properties, separated by commas, for error messages. */
-  static String names() {
+  static String commaSeparatedKeys() {
     return Arrays.stream(values()).map(DriverProperty::key).collect(Collectors.joining(", "));
   }
 

@@ -27,7 +27,7 @@ final class EmptyMetadata {
       "TABLE_CAT,TABLE_SCHEM,TABLE_NAME,GRANTOR,GRANTEE,PRIVILEGE,IS_GRANTABLE";
 
   /** The columns of the results of both getBestRowIdentifier and getVersionColumns. */
-  static final String ROW_IDENTIFIER =
+  static final String ROW_IDENTIFIER_OR_VERSION_COLUMNS =
       "SCOPE:i,COLUMN_NAME,DATA_TYPE:i,TYPE_NAME,COLUMN_SIZE:i,BUFFER_LENGTH:i,DECIMAL_DIGITS:i,"
           + "PSEUDO_COLUMN:i";
 

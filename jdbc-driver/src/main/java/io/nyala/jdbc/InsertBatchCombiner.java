@@ -30,12 +30,12 @@ final class InsertBatchCombiner {
   private final ParameterizedSql rowTemplate;
 
   /** The groups of rows with equal value types that can still take more rows. */
-  private final List<Group> openGroups = new ArrayList<>();
+  private final List<SameTypeRows> openGroups = new ArrayList<>();
 
   private final List<BatchPart> finishedStatements = new ArrayList<>();
 
   /** Rows whose values have the same types. The rows of a group become one INSERT statement. */
-  private static final class Group {
+  private static final class SameTypeRows {
     /**
      * The type of each parameter, as returned by {@link SqlLiteral#typeTagOf}. An element is null
      * as long as all values of that parameter are NULL.
@@ -47,12 +47,12 @@ final class InsertBatchCombiner {
 
     private final StringBuilder rowsSql = new StringBuilder();
 
-    Group(int columnCount) {
+    SameTypeRows(int columnCount) {
       columnTypes = new String[columnCount];
     }
 
     /** Returns whether the values of a row have the types of this group. NULL fits every type. */
-    boolean accepts(String[] literals) {
+    boolean hasMatchingTypes(String[] literals) {
       for (int i = 0; i < columnTypes.length; i++) {
         String type = SqlLiteral.typeTagOf(literals[i]);
         if (type != null && columnTypes[i] != null && !type.equals(columnTypes[i])) {
@@ -113,9 +113,9 @@ final class InsertBatchCombiner {
 
   private void add(int rowIndex, String[] literals) throws SQLException {
     String text = rowTemplate.withLiterals(literals);
-    Group group = null;
-    for (Group candidate : openGroups) {
-      if (group == null && candidate.accepts(literals)) {
+    SameTypeRows group = null;
+    for (SameTypeRows candidate : openGroups) {
+      if (group == null && candidate.hasMatchingTypes(literals)) {
         group = candidate;
       }
     }
@@ -127,13 +127,13 @@ final class InsertBatchCombiner {
       group = null;
     }
     if (group == null) {
-      group = new Group(literals.length);
+      group = new SameTypeRows(literals.length);
       openGroups.add(group);
     }
     group.add(rowIndex, literals, text);
   }
 
-  private void finishStatement(Group group) {
+  private void finishStatement(SameTypeRows group) {
     finishedStatements.add(new BatchPart(insertPrefix + group.rowsSql, group.rowIndexes));
   }
 }

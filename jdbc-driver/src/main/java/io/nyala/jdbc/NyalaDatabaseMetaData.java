@@ -137,12 +137,12 @@ final class NyalaDatabaseMetaData extends DatabaseCapabilities {
   @Override
   public ResultSet getBestRowIdentifier(
       String catalog, String schema, String table, int scope, boolean nullable) {
-    return EmptyMetadata.resultSetWithColumns(EmptyMetadata.ROW_IDENTIFIER);
+    return EmptyMetadata.resultSetWithColumns(EmptyMetadata.ROW_IDENTIFIER_OR_VERSION_COLUMNS);
   }
 
   @Override
   public ResultSet getVersionColumns(String catalog, String schema, String table) {
-    return EmptyMetadata.resultSetWithColumns(EmptyMetadata.ROW_IDENTIFIER);
+    return EmptyMetadata.resultSetWithColumns(EmptyMetadata.ROW_IDENTIFIER_OR_VERSION_COLUMNS);
   }
 
   @Override
@@ -233,15 +233,15 @@ final class NyalaDatabaseMetaData extends DatabaseCapabilities {
 
   @Override
   public int getDatabaseMajorVersion() throws SQLException {
-    return versionPart(0);
+    return productVersionPart(0);
   }
 
   @Override
   public int getDatabaseMinorVersion() throws SQLException {
-    return versionPart(1);
+    return productVersionPart(1);
   }
 
-  private int versionPart(int index) throws SQLException {
+  private int productVersionPart(int index) throws SQLException {
     String[] parts = getDatabaseProductVersion().split("[^0-9]+");
     return index < parts.length && !parts[index].isEmpty() ? Integer.parseInt(parts[index]) : 0;
   }

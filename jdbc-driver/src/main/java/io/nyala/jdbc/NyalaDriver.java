@@ -38,7 +38,7 @@ public final class NyalaDriver implements Driver {
 
   @Override
   public boolean acceptsURL(String url) {
-    return ConnectionUrl.accepts(url);
+    return ConnectionUrl.isNyalaUrl(url);
   }
 
   @Override

@@ -40,7 +40,7 @@ final class NyalaResultSet extends LabelledResultSet {
   /** The number of the current row in the whole result, from 1; 0 before the first row. */
   private long rowNumber;
 
-  private boolean atEnd;
+  private boolean isExhausted;
   private boolean wasNull;
   private boolean closed;
 
@@ -70,11 +70,11 @@ final class NyalaResultSet extends LabelledResultSet {
   @Override
   public boolean next() throws SQLException {
     requireOpen();
-    if (atEnd) {
+    if (isExhausted) {
       return false;
     }
     if (maxRows > 0 && rowNumber >= maxRows) {
-      atEnd = true;
+      isExhausted = true;
       return false;
     }
     rowInPage++;
@@ -82,7 +82,7 @@ final class NyalaResultSet extends LabelledResultSet {
       page = source.nextPage(nextPageSize());
       rowInPage = 0;
       if (page.rowCount() == 0) {
-        atEnd = true;
+        isExhausted = true;
         return false;
       }
     }
@@ -130,7 +130,7 @@ final class NyalaResultSet extends LabelledResultSet {
           "There is no column " + index + "; the result has " + columns.size() + " column(s)",
           "07009");
     }
-    if (atEnd || rowInPage < 0) {
+    if (isExhausted || rowInPage < 0) {
       throw new SQLException("The cursor is not on a row; call next() first", "24000");
     }
     ColumnData data = page.column(index - 1);
@@ -314,22 +314,22 @@ final class NyalaResultSet extends LabelledResultSet {
 
   @Override
   public int getRow() {
-    return atEnd || rowNumber > Integer.MAX_VALUE ? 0 : (int) rowNumber;
+    return isExhausted || rowNumber > Integer.MAX_VALUE ? 0 : (int) rowNumber;
   }
 
   @Override
   public boolean isBeforeFirst() {
-    return rowNumber == 0 && !atEnd;
+    return rowNumber == 0 && !isExhausted;
   }
 
   @Override
   public boolean isFirst() {
-    return rowNumber == 1 && !atEnd;
+    return rowNumber == 1 && !isExhausted;
   }
 
   @Override
   public boolean isAfterLast() {
-    return atEnd && rowNumber > 0;
+    return isExhausted && rowNumber > 0;
   }
 
   @Override

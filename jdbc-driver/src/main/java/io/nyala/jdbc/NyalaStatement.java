@@ -88,7 +88,7 @@ class NyalaStatement extends UnsupportedStatement {
   @Override
   public boolean execute(String sql) throws SQLException {
     requireOpen();
-    closeResult();
+    closeCurrentResultSet();
     if (!isInBatch) {
       warnings.reset();
     }
@@ -144,7 +144,7 @@ class NyalaStatement extends UnsupportedStatement {
     InputStream content = loadOptions.content;
     loadOptions.content = null;
     Optional<String> path = LoadDataText.localPath(sql);
-    if (path.isPresent() && session.takesFiles()) {
+    if (path.isPresent() && session.acceptsFileUploads()) {
       return content != null
           ? FileUpload.ofContent(path.get(), content)
           : FileUpload.ofPath(
@@ -323,7 +323,7 @@ class NyalaStatement extends UnsupportedStatement {
   @Override
   public int executeUpdate(String sql) throws SQLException {
     if (execute(sql)) {
-      closeResult();
+      closeCurrentResultSet();
       throw new SQLException(
           "The statement has a result set. Call executeQuery() instead of executeUpdate()",
           "07005");
@@ -397,7 +397,7 @@ class NyalaStatement extends UnsupportedStatement {
    *     commands; the count is EXECUTE_FAILED for commands that did not take effect
    */
   final long[] executeBatch(List<BatchPart> parts, int totalCommandCount) throws SQLException {
-    closeResult();
+    closeCurrentResultSet();
     warnings.reset();
     isInBatch = true;
     try {
@@ -460,7 +460,7 @@ class NyalaStatement extends UnsupportedStatement {
   public boolean getMoreResults(int current) throws SQLException {
     requireOpen();
     if (current == CLOSE_CURRENT_RESULT || current == CLOSE_ALL_RESULTS) {
-      closeResult();
+      closeCurrentResultSet();
     } else {
       throw NotSupported.featureError("Keeping the current result open");
     }
@@ -468,7 +468,7 @@ class NyalaStatement extends UnsupportedStatement {
     return false;
   }
 
-  private void closeResult() throws SQLException {
+  private void closeCurrentResultSet() throws SQLException {
     NyalaResultSet openResult = currentResultSet;
     currentResultSet = null;
     if (openResult != null) {
@@ -497,7 +497,7 @@ class NyalaStatement extends UnsupportedStatement {
       cancel();
     }
     if (connection.isOpen()) {
-      closeResult();
+      closeCurrentResultSet();
     }
   }
 

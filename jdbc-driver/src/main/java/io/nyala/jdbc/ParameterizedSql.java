@@ -41,9 +41,9 @@ final class ParameterizedSql {
       } else if (c == '\'' || c == '"' || c == '`') {
         position = skipQuoted(sql, position, c);
       } else if (sql.startsWith("--", position)) {
-        position = positionAfterNext(sql, position, "\n");
+        position = positionAfterTerminator(sql, position, "\n");
       } else if (sql.startsWith("/*", position)) {
-        position = positionAfterNext(sql, position + 2, "*/");
+        position = positionAfterTerminator(sql, position + 2, "*/");
       } else {
         position++;
       }
@@ -70,9 +70,9 @@ final class ParameterizedSql {
       if (c == '\'' || c == '"' || c == '`') {
         end = skipQuoted(sql, position, c);
       } else if (sql.startsWith("--", position)) {
-        end = positionAfterNext(sql, position, "\n");
+        end = positionAfterTerminator(sql, position, "\n");
       } else if (sql.startsWith("/*", position)) {
-        end = positionAfterNext(sql, position + 2, "*/");
+        end = positionAfterTerminator(sql, position + 2, "*/");
       }
       for (int i = position; end > position + 1 && i < end; i++) {
         blankedSql.setCharAt(i, c == '-' || c == '/' ? ' ' : '_');
@@ -108,7 +108,7 @@ final class ParameterizedSql {
     return sql.length();
   }
 
-  private static int positionAfterNext(String sql, int from, String end) {
+  private static int positionAfterTerminator(String sql, int from, String end) {
     int found = sql.indexOf(end, from);
     return found < 0 ? sql.length() : found + end.length();
   }

@@ -34,7 +34,7 @@ class DiscoveryTrustTest {
       throws SQLException {
     return ConnectionUrl.parse(
             "jdbc:nyala://" + quorum + "/;serviceDiscoveryMode=zooKeeper" + properties, null)
-        .forPublished(node);
+        .forDiscoveredServer(node);
   }
 
   @Test

@@ -71,7 +71,7 @@ class DateAnswersTest {
   }
 
   private static Object value(Expression expression, EvaluationContext context) {
-    return Literals.value(
+    return Literals.readValue(
         Interpreter.evaluate(expression, new VectorBatch(1), context), 0, expression.type());
   }
 

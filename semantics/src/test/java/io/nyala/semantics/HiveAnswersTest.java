@@ -88,7 +88,7 @@ class HiveAnswersTest {
   /** As the JDBC driver of Hive prints. */
   private static String print(
       io.nyala.spi.vector.Vector vector, DataType type, EvaluationContext context) {
-    Object value = Literals.value(vector, 0, type);
+    Object value = Literals.readValue(vector, 0, type);
     if (value == null) {
       return "null";
     }
@@ -98,7 +98,7 @@ class HiveAnswersTest {
     Expression text = new Expression.Cast(new Expression.Literal(type, value), DataType.STRING);
     String printed =
         (String)
-            Literals.value(
+            Literals.readValue(
                 Interpreter.evaluate(text, new VectorBatch(1), context), 0, DataType.STRING);
     if (type instanceof CharType fixed) {
       printed += " ".repeat(fixed.length() - printed.codePointCount(0, printed.length()));

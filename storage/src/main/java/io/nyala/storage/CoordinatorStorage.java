@@ -5,13 +5,13 @@ import io.nyala.storage.commit.AcidWriter;
 import io.nyala.storage.commit.CommitSteps;
 import io.nyala.storage.commit.DeferredDeletions;
 import io.nyala.storage.commit.DirectoryMoves;
-import io.nyala.storage.commit.HdfsRefusals;
-import io.nyala.storage.commit.MarkOutcomes;
+import io.nyala.storage.commit.HdfsDenialTracker;
+import io.nyala.storage.commit.MarkClaimResolver;
 import io.nyala.storage.commit.MetastoreCommitCatalog;
+import io.nyala.storage.commit.RunningWorkTracker;
 import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.commit.TableMarks;
-import io.nyala.storage.commit.WorkInProgress;
-import io.nyala.storage.commit.WriteTransactions;
+import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.commit.log.CommitLog;
 import io.nyala.storage.compaction.CompactionServices;
 import io.nyala.storage.compaction.CompactionWorkers;
@@ -30,7 +30,7 @@ import io.nyala.storage.iceberg.write.IcebergWriter;
 import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.load.UploadDirectories;
 import io.nyala.storage.merge.SmallFileMerger;
-import io.nyala.storage.metastore.AbandonedLocks;
+import io.nyala.storage.metastore.AbandonedLockSweeper;
 import io.nyala.storage.metastore.ConstraintStore;
 import io.nyala.storage.metastore.FunctionStore;
 import io.nyala.storage.metastore.MetastoreCatalog;
@@ -93,7 +93,7 @@ public final class CoordinatorStorage implements AutoCloseable {
   private final SplitPlanner splitPlanner;
   private final CompactionWorkers compactionWorkers;
   private final CommitLog commitLog;
-  private final WriteTransactions writeTransactions;
+  private final WriteTransactionService writeTransactions;
   private final WriterTransactions acidWriterTransactions;
   private final AcidStatisticsWriter acidStatisticsWriter;
   private final AcidWriter acidWriter;
@@ -153,19 +153,27 @@ public final class CoordinatorStorage implements AutoCloseable {
     this.metastoreTransactions = new MetastoreTransactions(metastoreClient, user, coordinator);
     IcebergTables iceberg =
         new IcebergTables(
-            hdfs, locations, config, restCatalogs::directoriesForbiddenFor, ioPools.forHost(""));
+            hdfs,
+            locations,
+            config,
+            restCatalogs::directoriesForbiddenFor,
+            ioPools.executorForHost(""));
     this.catalog =
         new Catalog(
             new MetastoreCatalog(
-                metastoreClient, config, iceberg::columns, locations::namesAtAndBelow),
+                metastoreClient,
+                config,
+                iceberg::tryReadCurrentColumns,
+                locations::namesAtAndBelow),
             new StatisticsStore(metastoreClient),
             new FileListings(hdfs, config),
             iceberg,
             commitLog,
             new ReaderTransactions(metastoreClient, locks, user, coordinator),
-            ioPools.forHost(""));
-    HdfsRefusals refusals =
-        new HdfsRefusals(config.impersonation().permissionDeniedTimeoutMillis(), System::nanoTime);
+            ioPools.executorForHost(""));
+    HdfsDenialTracker refusals =
+        new HdfsDenialTracker(
+            config.impersonation().permissionDeniedTimeoutMillis(), System::nanoTime);
     this.deferredDeletions = new DeferredDeletions(hdfs, commitLog, refusals);
     this.catalogEditor =
         new CatalogEditor(
@@ -197,7 +205,8 @@ public final class CoordinatorStorage implements AutoCloseable {
     this.functions = new FunctionStore(metastoreClient, InstantSource.system());
     this.materializedViews =
         new MaterializedViewStore(metastoreClient, catalog.metastore(), catalogEditor);
-    ParallelCalls parallel = new ParallelCalls(ioPools.forHost(""), CONCURRENT_COMMIT_CALLS);
+    ParallelCalls parallel =
+        new ParallelCalls(ioPools.executorForHost(""), CONCURRENT_COMMIT_CALLS);
     this.statisticsWriter =
         new StatisticsWriter(metastoreClient, catalog.metastore(), catalogEditor, parallel);
     this.icebergWriter = new IcebergWriter(icebergCatalog, iceberg, hdfs, config, parallel);
@@ -220,9 +229,9 @@ public final class CoordinatorStorage implements AutoCloseable {
             new MetastoreCommitCatalog(catalog, catalogEditor, statisticsWriter),
             faults,
             parallel);
-    WorkInProgress work = new WorkInProgress(locks, coordinator);
+    RunningWorkTracker work = new RunningWorkTracker(locks, coordinator);
     this.writeTransactions =
-        new WriteTransactions(hdfs, commitLog, steps, locks, work, refusals, faults);
+        new WriteTransactionService(hdfs, commitLog, steps, locks, work, refusals, faults);
     this.acidWriterTransactions = new WriterTransactions(metastoreClient, locks, user, coordinator);
     this.acidStatisticsWriter =
         new AcidStatisticsWriter(metastoreClient, catalog.metastore(), statisticsWriter);
@@ -236,8 +245,8 @@ public final class CoordinatorStorage implements AutoCloseable {
                 acidStatisticsWriter,
                 parallel,
                 faults));
-    MarkOutcomes outcomes =
-        new MarkOutcomes(
+    MarkClaimResolver outcomes =
+        new MarkClaimResolver(
             commitLog, writeTransactions, acidWriterTransactions, work, catalog.metastore());
     this.tableMarks =
         new TableMarks(steps, outcomes, catalog.metastore(), tableEditor, icebergCatalog, faults);
@@ -252,7 +261,7 @@ public final class CoordinatorStorage implements AutoCloseable {
             this,
             metastoreClient,
             acidWriterTransactions,
-            new AbandonedLocks(metastoreClient, locks, user, coordinator),
+            new AbandonedLockSweeper(metastoreClient, locks, user, coordinator),
             commitLog);
   }
 
@@ -268,7 +277,7 @@ public final class CoordinatorStorage implements AutoCloseable {
    * Returns the access to remote tables, whose rows are stored in other servers such as Kafka or a
    * JDBC database.
    */
-  public RemoteStorage remote() {
+  public RemoteStorage remoteStorage() {
     return remoteTableStorage;
   }
 
@@ -319,11 +328,11 @@ public final class CoordinatorStorage implements AutoCloseable {
    * the statement fails after creating the table in the metastore.
    *
    * @param hdfsUser the HDFS user who creates the table; empty for Nyala's own user, see {@link
-   *     HdfsAccess#as}
+   *     HdfsAccess#asUser}
    */
   public TableCreationRollback creationRollback(String hdfsUser, String queryId) {
     return new TableCreationRollback(
-        catalog, catalogEditor.as(hdfsUser), hdfs.as(hdfsUser), queryId);
+        catalog, catalogEditor.asUser(hdfsUser), hdfs.asUser(hdfsUser), queryId);
   }
 
   /**
@@ -396,7 +405,7 @@ public final class CoordinatorStorage implements AutoCloseable {
   }
 
   /** Returns the service through which INSERT, CREATE TABLE AS and other statements write files. */
-  public WriteTransactions writeTransactions() {
+  public WriteTransactionService writeTransactions() {
     return writeTransactions;
   }
 
@@ -437,7 +446,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     deferredDeletions.retryDeletions();
     temporaryMetastore.removeUnusedDirectories();
     uploads.removeUnused();
-    interruptedChanges.notes().purgeOldNotes();
+    interruptedChanges.outcomeNoteFiles().purgeOldNotes();
   }
 
   /** Returns the service that finds the source files of a LOAD DATA statement. */

@@ -6,7 +6,7 @@ import io.nyala.storage.commit.InterruptedWrites;
 import io.nyala.storage.commit.log.CommitLog;
 import io.nyala.storage.commit.log.OutcomeNotes;
 import io.nyala.storage.iceberg.InterruptedCommits;
-import io.nyala.storage.metastore.AbandonedLocks;
+import io.nyala.storage.metastore.AbandonedLockSweeper;
 import io.nyala.storage.metastore.WriterTransactions;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -25,16 +25,16 @@ public final class InterruptedChanges {
   private final CoordinatorStorage storage;
   private final MetastoreClient metastoreClient;
   private final WriterTransactions transactions;
-  private final AbandonedLocks abandonedLocks;
+  private final AbandonedLockSweeper abandonedLocks;
   private final InterruptedWrites interruptedWrites;
   private final InterruptedCommits icebergCommits;
-  private final OutcomeNotes notes;
+  private final OutcomeNotes outcomeNoteFiles;
 
   InterruptedChanges(
       CoordinatorStorage storage,
       MetastoreClient metastoreClient,
       WriterTransactions transactions,
-      AbandonedLocks abandonedLocks,
+      AbandonedLockSweeper abandonedLocks,
       CommitLog commitLog) {
     this.storage = storage;
     this.metastoreClient = metastoreClient;
@@ -42,7 +42,7 @@ public final class InterruptedChanges {
     this.abandonedLocks = abandonedLocks;
     this.interruptedWrites = new InterruptedWrites(commitLog, storage.writeTransactions());
     this.icebergCommits = new InterruptedCommits(storage.icebergCatalog());
-    this.notes = commitLog.outcomeNotes();
+    this.outcomeNoteFiles = commitLog.outcomeNotes();
   }
 
   /**
@@ -52,17 +52,18 @@ public final class InterruptedChanges {
    *
    * @throws io.nyala.spi.error.NyalaException if the answer cannot be found at the moment
    */
-  public Effect resolve(ChangeStep step) {
+  public Effect determineEffect(ChangeStep step) {
     return switch (step.kind()) {
-      case COMMIT_RECORD -> interruptedWrites.end(step.object(), step.evidence().get(0));
+      case COMMIT_RECORD ->
+          interruptedWrites.completeOrRollBack(step.object(), step.evidence().get(0));
       case TRANSACTION ->
           transactions
               .abortUnlessCommitted(Long.parseLong(step.evidence().get(0)))
               .map(isCommitted -> isCommitted ? Effect.APPLIED : Effect.NOT_APPLIED)
               .orElse(Effect.UNKNOWN);
-      case ICEBERG_METADATA -> icebergCommits.end(step);
+      case ICEBERG_METADATA -> icebergCommits.resolveAndFence(step);
       case UNTRACEABLE -> Effect.UNKNOWN;
-      default -> metastoreClient.lookUp(step);
+      default -> metastoreClient.lookUpEffect(step);
     };
   }
 
@@ -72,7 +73,7 @@ public final class InterruptedChanges {
    */
   public void cleanUpAfter(String queryId) {
     abandonedLocks.releaseLocksOfQuery(queryId);
-    interruptedWrites.endAll(queryId);
+    interruptedWrites.completeOrRollBackAll(queryId);
     // Each directory move is recorded in a note file. Recover twice: the first call undoes a move
     // but keeps its note, and the second call deletes the note.
     storage.directoryMoves().recover();
@@ -93,7 +94,7 @@ public final class InterruptedChanges {
           .flatMap(table -> snapshot.files(table, snapshot.partitions(table)).stream())
           .anyMatch(files -> !files.isEmpty());
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
   }
 
@@ -109,7 +110,7 @@ public final class InterruptedChanges {
 
   /**
    * Releases the metastore locks and transactions that nobody uses, and returns whether there were
-   * any. See {@link AbandonedLocks#sweep}.
+   * any. See {@link AbandonedLockSweeper#sweep}.
    */
   public boolean releaseAbandonedLocks(Set<String> departedCoordinators) {
     return abandonedLocks.sweep(departedCoordinators);
@@ -124,7 +125,7 @@ public final class InterruptedChanges {
    * Returns the small write-once files in HDFS through which coordinators agree on the outcome of
    * an interrupted statement.
    */
-  public OutcomeNotes notes() {
-    return notes;
+  public OutcomeNotes outcomeNoteFiles() {
+    return outcomeNoteFiles;
   }
 }

@@ -25,7 +25,7 @@ public final class RemoteStorage implements AutoCloseable {
    * threads for each host. With one shared name, slow remote servers cannot take the threads that
    * file reads need.
    */
-  private static final String IO_HOST = "remote servers";
+  private static final String IO_POOL_HOST_NAME = "remote servers";
 
   private final CredentialStores credentialStores;
   private final RemoteTables tables;
@@ -51,13 +51,13 @@ public final class RemoteStorage implements AutoCloseable {
   }
 
   /** Returns a factory that opens both the splits of remote tables and those of files. */
-  public BatchSourceFactory sources(BatchSourceFactory files, IoPools pools) {
-    return new RemoteSourceFactory(files, tables, pools.forHost(IO_HOST));
+  public BatchSourceFactory createSourceFactory(BatchSourceFactory files, IoPools pools) {
+    return new RemoteSourceFactory(files, tables, pools.executorForHost(IO_POOL_HOST_NAME));
   }
 
   /** Returns a factory that writes both to remote tables and to files. */
-  public BatchSinkFactory sinks(BatchSinkFactory files, IoPools pools) {
-    return new RemoteSinkFactory(files, tables, pools.forHost(IO_HOST));
+  public BatchSinkFactory createSinkFactory(BatchSinkFactory files, IoPools pools) {
+    return new RemoteSinkFactory(files, tables, pools.executorForHost(IO_POOL_HOST_NAME));
   }
 
   @Override

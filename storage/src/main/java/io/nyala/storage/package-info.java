@@ -13,7 +13,7 @@
  *       io.nyala.storage.snapshot.QuerySnapshot}
  *   <li>reading on executors: {@link io.nyala.storage.split.HdfsBatchSourceFactory}
  *   <li>writing on executors: {@link io.nyala.storage.sink.HdfsBatchSinkFactory}
- *   <li>making written files visible: {@link io.nyala.storage.commit.WriteTransactions}
+ *   <li>making written files visible: {@link io.nyala.storage.commit.WriteTransactionService}
  * </ul>
  */
 @NullMarked

@@ -14,7 +14,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.source.BatchSink;
 import io.nyala.spi.source.BatchSource;
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.WriteSpec;
@@ -95,7 +95,8 @@ class NestedPartsTest {
 
   private record Read(Object first, long bytes) {}
 
-  private static Read read(Path file, StorageFormat format, int column, ReadParts parts) {
+  private static Read read(
+      Path file, StorageFormat format, int column, NestedColumnSelection parts) {
     Column read = COLUMNS.get(column);
     ScanSpec scan =
         new ScanSpec(
@@ -119,19 +120,22 @@ class NestedPartsTest {
   void whatNobodyLooksAtIsNullAndNotRead(FileFormat named) {
     StorageFormat format = named.toStorageFormat(Map.of());
     Path file = write(format);
-    long texts = read(file, format, 0, ReadParts.ofChild(1, ReadParts.WHOLE)).bytes();
+    long texts =
+        read(file, format, 0, NestedColumnSelection.ofChild(1, NestedColumnSelection.WHOLE))
+            .bytes();
     assertThat(texts).isGreaterThan(ROWS * 8L);
-    ReadParts number = ReadParts.ofChild(0, ReadParts.WHOLE);
+    NestedColumnSelection number = NestedColumnSelection.ofChild(0, NestedColumnSelection.WHOLE);
 
-    Read field = read(file, format, 0, ReadParts.ofChild(0, number));
+    Read field = read(file, format, 0, NestedColumnSelection.ofChild(0, number));
     assertThat(field.first()).isEqualTo(asList(asList(7L, null), null));
-    Read present = read(file, format, 0, ReadParts.NULLS_AND_LENGTHS);
+    Read present = read(file, format, 0, NestedColumnSelection.NULLS_AND_LENGTHS);
     assertThat(present.first()).isEqualTo(asList(null, null));
-    Read elements = read(file, format, 1, ReadParts.ofChild(0, number));
+    Read elements = read(file, format, 1, NestedColumnSelection.ofChild(0, number));
     assertThat(elements.first()).isEqualTo(List.of(asList(7L, null), asList(8L, null)));
-    Read lengths = read(file, format, 1, ReadParts.NULLS_AND_LENGTHS);
+    Read lengths = read(file, format, 1, NestedColumnSelection.NULLS_AND_LENGTHS);
     assertThat(lengths.first()).isEqualTo(asList(null, null));
-    Read values = read(file, format, 2, ReadParts.ofChild(1, ReadParts.WHOLE));
+    Read values =
+        read(file, format, 2, NestedColumnSelection.ofChild(1, NestedColumnSelection.WHOLE));
     assertThat(values.first()).hasToString("{null=7}");
     assertThat(List.of(field, present, elements, lengths, values))
         .allSatisfy(read -> assertThat(read.bytes()).isLessThan(texts / 5));

@@ -41,7 +41,7 @@ public final class Rows {
 
   private static Object value(DataType type, Vector vector, int row) {
     if (type.isNested()) {
-      return Literals.value(vector, row, type);
+      return Literals.readValue(vector, row, type);
     }
     ColumnView column = ColumnView.of(vector);
     int position = column.position(row);

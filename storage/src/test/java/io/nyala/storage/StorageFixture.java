@@ -210,7 +210,7 @@ public final class StorageFixture {
     int[] rows = IntStream.range(0, batch.size()).filter(row -> row % distance == 0).toArray();
     for (int i = 0; i < columns.length; i++) {
       if (distance > 1 && batch.column(i) instanceof LazyVector lazy) {
-        var unused = lazy.loadOnly(rows, rows.length);
+        var unused = lazy.loadSelectedRows(rows, rows.length);
       }
       columns[i] = batch.column(i) instanceof LazyVector lazy ? lazy.load() : batch.column(i);
     }

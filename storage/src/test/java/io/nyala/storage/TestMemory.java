@@ -86,7 +86,7 @@ public final class TestMemory implements MemoryContext {
   }
 
   @Override
-  public synchronized MemoryContext child(String name) {
+  public synchronized MemoryContext createChild(String name) {
     TestMemory child = new TestMemory(this, Long.MAX_VALUE, named);
     children.add(child);
     return child;

@@ -56,7 +56,7 @@ public final class ConsolePrompter {
   }
 
   /** Returns a console whose messages begin with the name of a file. */
-  public ConsolePrompter about(String fileName) {
+  public ConsolePrompter forFile(String fileName) {
     return new ConsolePrompter(out, terminal, progress, fileNamePrefix + fileName + ": ");
   }
 

@@ -50,7 +50,7 @@ public final class Printable {
   }
 
   /** Returns a count with its noun, such as "1 row" or "1,200 rows". */
-  public static String count(long count, String noun) {
+  public static String countWithNoun(long count, String noun) {
     return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
   }
 }

@@ -41,7 +41,7 @@ public final class ProgressBar {
             + " "
             + (total > 0
                 ? formatBar(Math.min(1.0, (double) done / total))
-                : Printable.count(done, "row"));
+                : Printable.countWithNoun(done, "row"));
     terminal.print("\r" + line + " ".repeat(Math.max(0, lastDrawnLineLength - line.length())));
     terminal.flush();
     lastDrawnLineLength = line.length();
@@ -63,7 +63,7 @@ public final class ProgressBar {
   }
 
   /** Opens the file. Reading from the returned stream advances the bar. */
-  public InputStream open(String step, Path file) throws IOException {
+  public InputStream openWithProgress(String step, Path file) throws IOException {
     long size = Files.size(file);
     return new FilterInputStream(Files.newInputStream(file)) {
       private long position;

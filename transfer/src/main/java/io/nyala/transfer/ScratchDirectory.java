@@ -29,7 +29,7 @@ public final class ScratchDirectory implements Closeable {
    * Creates a hidden directory in the parent directory of {@code file}. A scratch file is then on
    * the same file system, and can replace {@code file} by a rename.
    */
-  public static ScratchDirectory beside(Path file) throws IOException {
+  public static ScratchDirectory createBeside(Path file) throws IOException {
     return new ScratchDirectory(
         Files.createTempDirectory(file.toAbsolutePath().getParent(), ".nyala-"));
   }

@@ -20,21 +20,21 @@ public enum TransferFormat {
   private static final String GZIP_EXTENSION = ".gz";
 
   /** The extensions of file names, as a regular expression. */
-  private final String extensions;
+  private final String extensionPattern;
 
-  TransferFormat(String... extensions) {
-    this.extensions = String.join("|", extensions);
+  TransferFormat(String... extensionPattern) {
+    this.extensionPattern = String.join("|", extensionPattern);
   }
 
   /** Returns the format that belongs to the file's extension. A final {@code .gz} is ignored. */
-  public static Optional<TransferFormat> ofName(Path file) {
+  public static Optional<TransferFormat> fromFileName(Path file) {
     String name = lowerCaseName(file);
     return Arrays.stream(values())
-        .filter(format -> name.matches("(?s).*\\.(" + format.extensions + ")(\\.gz)?"))
+        .filter(format -> name.matches("(?s).*\\.(" + format.extensionPattern + ")(\\.gz)?"))
         .findFirst();
   }
 
-  public static boolean hasGzipName(Path file) {
+  public static boolean hasGzipExtension(Path file) {
     return lowerCaseName(file).endsWith(GZIP_EXTENSION);
   }
 

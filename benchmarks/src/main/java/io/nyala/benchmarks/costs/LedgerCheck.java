@@ -55,7 +55,7 @@ public final class LedgerCheck implements Callable<Integer> {
       names = "--rounds",
       defaultValue = "20",
       description = "Measured rounds of about 110 statements (default: ${DEFAULT-VALUE}).")
-  private int rounds;
+  private int measuredRounds;
 
   @Option(
       names = "--warm-up",
@@ -76,7 +76,7 @@ public final class LedgerCheck implements Callable<Integer> {
   private Path directory = Path.of("");
 
   @Option(names = "--keep-running", description = "Do not stop the sandbox at the end.")
-  private boolean keepsRunning;
+  private boolean keepsSandboxRunning;
 
   private LedgerCheck() {}
 
@@ -92,7 +92,7 @@ public final class LedgerCheck implements Callable<Integer> {
       Files.createDirectories(directory);
       Files.writeString(
           directory.resolve("site.properties"), "nyala.costs.interval=" + SAVE_INTERVAL_MILLIS);
-      sandbox.start(SandboxOptions.allServices(), StartupProgress.SILENT);
+      sandbox.start(SandboxOptions.ofDefaultServices(), StartupProgress.SILENT);
     }
     ScheduledExecutorService sampling = Executors.newSingleThreadScheduledExecutor();
     try {
@@ -101,7 +101,7 @@ public final class LedgerCheck implements Callable<Integer> {
       return 0;
     } finally {
       sampling.shutdownNow();
-      if (!keepsRunning) {
+      if (!keepsSandboxRunning) {
         List<String> unused = sandbox.stop();
       }
     }
@@ -134,15 +134,15 @@ public final class LedgerCheck implements Callable<Integer> {
             figures.put("processes", ProcessCpu.nanos(processes) / 1e9);
             figures.put("metastore", (double) metastore.metastoreCalls());
             figures.put("NameNodes", (double) hdfs.nameNodeCalls());
-            figures.put("sent", (double) hdfs.dataNodeCounter("BytesRead"));
-            figures.put("received", (double) hdfs.dataNodeCounter("BytesWritten") / REPLICAS);
+            figures.put("sent", (double) hdfs.sumDataNodeCounter("BytesRead"));
+            figures.put("received", (double) hdfs.sumDataNodeCounter("BytesWritten") / REPLICAS);
             return figures;
           };
       for (int i = 0; i < warmUpRounds; i++) {
         work.runRound();
       }
       Map<String, Double> before = readFigures.call();
-      for (int i = 0; i < rounds; i++) {
+      for (int i = 0; i < measuredRounds; i++) {
         work.runRound();
       }
       Map<String, Double> growth = readFigures.call();

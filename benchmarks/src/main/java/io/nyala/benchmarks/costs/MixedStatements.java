@@ -46,9 +46,10 @@ final class MixedStatements implements AutoCloseable {
     run(analyst, "SELECT count(*), max(delay) FROM travel.flights");
     runSmallQueries();
     readAll(analyst.getMetaData().getColumns(null, "tpch", "%", "%"));
-    runToFailure("SELECT no_such_column FROM nation", 0);
-    runToFailure("SELECT count(assert_true(l_orderkey < 50000)) FROM lineitem", 0);
-    runToFailure("SELECT max(a.l_tax * b.l_quantity + a.l_partkey) FROM lineitem a, lineitem b", 2);
+    runExpectingFailure("SELECT no_such_column FROM nation", 0);
+    runExpectingFailure("SELECT count(assert_true(l_orderkey < 50000)) FROM lineitem", 0);
+    runExpectingFailure(
+        "SELECT max(a.l_tax * b.l_quantity + a.l_partkey) FROM lineitem a, lineitem b", 2);
   }
 
   void runSmallQueries() throws SQLException {
@@ -57,7 +58,7 @@ final class MixedStatements implements AutoCloseable {
     }
   }
 
-  private void runToFailure(String sql, int timeoutSeconds) {
+  private void runExpectingFailure(String sql, int timeoutSeconds) {
     try (Statement statement = analyst.createStatement()) {
       statement.setQueryTimeout(timeoutSeconds);
       readAll(statement.executeQuery(sql));

@@ -56,7 +56,7 @@ final class ServerCounters implements AutoCloseable {
   }
 
   /** Returns the sum of one counter over all DataNodes, for example of {@code BytesRead}. */
-  long dataNodeCounter(String counter) throws IOException, JMException {
+  long sumDataNodeCounter(String counter) throws IOException, JMException {
     return sum("Hadoop:service=*,name=DataNodeActivity*", counter::equals);
   }
 

@@ -101,7 +101,7 @@ final class AlternatingRuns implements AutoCloseable {
     long wall = System.nanoTime() - start;
     long cpu = ProcessCpu.nanos(processIds) - cpuAtStart;
     for (List<List<@Nullable Object>> rows : answers) {
-      rows.forEach(row -> row.replaceAll(AnswerFile::normalized));
+      rows.forEach(row -> row.replaceAll(AnswerFile::normalizeValue));
       String difference = expectedAnswers.difference(variant, query, rows).orElse(null);
       if (difference != null) {
         throw new SQLException("wrong answer: " + difference);

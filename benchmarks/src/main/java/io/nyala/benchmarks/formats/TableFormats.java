@@ -41,7 +41,8 @@ import picocli.CommandLine.ParameterException;
     sortOptions = false,
     description = {
       "Runs the same queries on plain tables and on transactional or Iceberg tables with the same"
-          + " rows, checks each answer against DuckDB's, and reports CPU and wall time in Markdown.",
+          + " rows, checks each answer against DuckDB's, and reports CPU and wall time in"
+          + " Markdown.",
       "Test data and the installations of other engines stay in the work directory for later runs."
     })
 public final class TableFormats implements Callable<Integer> {
@@ -94,23 +95,23 @@ public final class TableFormats implements Callable<Integer> {
       defaultValue = "6",
       description =
           "Number of measured rounds; Trino runs at most two (default: ${DEFAULT-VALUE}).")
-  private int runs;
+  private int measuredRoundCount;
 
   @Option(
       names = "--warm-up",
       defaultValue = "4",
       description = "Number of warm-up rounds; Trino runs at most two (default: ${DEFAULT-VALUE}).")
-  private int warmUpRuns;
+  private int warmUpRoundCount;
 
   @Option(names = "--reload", description = "Load the test tables again even if they exist.")
-  private boolean reload;
+  private boolean shouldReloadTables;
 
   @Mixin private PathOptions paths = new PathOptions();
 
   @Option(
       names = "--note",
       description = "A line to add to the report, such as what else ran on the machine.")
-  private @Nullable String note;
+  private @Nullable String reportNote;
 
   private final FormatReport report = new FormatReport();
   private List<Workload> workloads = List.of();
@@ -128,13 +129,13 @@ public final class TableFormats implements Callable<Integer> {
     List<Workload> all = Workload.all(settings.directory().resolve("queries"));
     requireKnown("workload", workloadNames, all.stream().map(Workload::name).toList());
     requireKnown("engine", engines, List.of(NYALA_CACHED, NYALA_UNCACHED, TRINO));
-    if (runs < 1) {
+    if (measuredRoundCount < 1) {
       throw new ParameterException(new CommandLine(this), "--runs must be at least 1");
     }
     workloads = all.stream().filter(workload -> workloadNames.contains(workload.name())).toList();
     printProgress("duckdb: computing the expected answers");
     ExpectedAnswers expectedAnswers = new ExpectedAnswers(settings, workloads);
-    if (reload
+    if (shouldReloadTables
         || workloads.stream()
             .flatMap(workload -> workload.variants().stream())
             .anyMatch(variant -> Files.notExists(markerFile(settings, variant)))) {
@@ -229,7 +230,7 @@ public final class TableFormats implements Callable<Integer> {
       for (Workload workload : workloads) {
         for (TableVariant variant : workload.variants()) {
           Path marker = markerFile(settings, variant);
-          if (reload || Files.notExists(marker)) {
+          if (shouldReloadTables || Files.notExists(marker)) {
             printProgress("loading " + variant.database());
             Files.deleteIfExists(marker);
             for (String sql : variant.loadStatements(workload.tables())) {
@@ -248,9 +249,9 @@ public final class TableFormats implements Callable<Integer> {
       try (AlternatingRuns rounds =
           new AlternatingRuns(workload, expectedAnswers, nyala.processIds())) {
         rounds.connect(variant -> user.connect(variant.database()));
-        for (int round = 0; round < warmUpRuns + runs; round++) {
+        for (int round = 0; round < warmUpRoundCount + measuredRoundCount; round++) {
           printProgress(nyala.name() + ": " + workload.title() + ", round " + (round + 1));
-          rounds.runRound(workload.repetitions(), round >= warmUpRuns);
+          rounds.runRound(workload.repetitions(), round >= warmUpRoundCount);
         }
         report.add(nyala.name(), workload, rounds.results());
         hasNyalaFailed |=
@@ -274,7 +275,7 @@ public final class TableFormats implements Callable<Integer> {
       for (String service : List.of("hdfs", "metastore")) {
         sandbox.process(service).handle().ifPresent(process -> processIds.add(process.pid()));
       }
-      int warmUpRounds = Math.min(warmUpRuns, MAX_TRINO_ROUNDS);
+      int warmUpRounds = Math.min(warmUpRoundCount, MAX_TRINO_ROUNDS);
       for (Workload workload : workloads) {
         try (AlternatingRuns rounds = new AlternatingRuns(workload, expectedAnswers, processIds)) {
           rounds.connect(
@@ -282,7 +283,9 @@ public final class TableFormats implements Callable<Integer> {
                   trino
                       .connector(SandboxCatalogs.catalogOf(variant), variant.database())
                       .connect());
-          for (int round = 0; round < warmUpRounds + Math.min(runs, MAX_TRINO_ROUNDS); round++) {
+          for (int round = 0;
+              round < warmUpRounds + Math.min(measuredRoundCount, MAX_TRINO_ROUNDS);
+              round++) {
             printProgress("trino: " + workload.title() + ", round " + (round + 1));
             rounds.runRound(1, round >= warmUpRounds);
           }
@@ -302,16 +305,18 @@ public final class TableFormats implements Callable<Integer> {
     lines.add(
         String.format(
             Locale.ROOT,
-            "`benchmarks/table-formats` at scale %s: medians of %d rounds after %d warm-up rounds; for Trino, of %d rounds after %d warm-up rounds",
+            "`benchmarks/table-formats` at scale %s: medians of %d rounds after %d warm-up"
+                + " rounds; for Trino, of %d rounds after %d warm-up rounds",
             scale,
-            runs,
-            warmUpRuns,
-            Math.min(runs, MAX_TRINO_ROUNDS),
-            Math.min(warmUpRuns, MAX_TRINO_ROUNDS)));
+            measuredRoundCount,
+            warmUpRoundCount,
+            Math.min(measuredRoundCount, MAX_TRINO_ROUNDS),
+            Math.min(warmUpRoundCount, MAX_TRINO_ROUNDS)));
     lines.add(
         String.format(
             Locale.ROOT,
-            "Nyala and Trino %s read the same tables from Kerberized HDFS, each with %d worker threads and %s of heap",
+            "Nyala and Trino %s read the same tables from Kerberized HDFS, each with %d worker"
+                + " threads and %s of heap",
             settings.version("trino"),
             WORKER_THREADS,
             HEAP_SIZE));
@@ -320,15 +325,16 @@ public final class TableFormats implements Callable<Integer> {
             + (CACHE_BYTES >> 30)
             + " GiB; **nyala-uncached** and **trino** have none");
     lines.add(
-        "CPU: user and system time, summed over the processes of the engine, HDFS and the metastore");
+        "CPU: user and system time, summed over the processes of the engine, HDFS and the"
+            + " metastore");
     lines.add(Machine.describe());
     lines.add(
         "commit "
-            + Machine.commit(paths.sourceRoot())
+            + Machine.describeCommit(paths.sourceRoot())
             + ", "
             + Instant.now().truncatedTo(ChronoUnit.SECONDS));
-    if (note != null) {
-      lines.add(note);
+    if (reportNote != null) {
+      lines.add(reportNote);
     }
     return lines;
   }

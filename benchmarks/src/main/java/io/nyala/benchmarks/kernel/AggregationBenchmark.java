@@ -62,7 +62,7 @@ public class AggregationBenchmark {
         function, List.of(column), List.of(LineitemRows.MONEY), false, OptionalInt.empty(), result);
   }
 
-  private static AggregateCall count() {
+  private static AggregateCall countAggregate() {
     return new AggregateCall(
         "count", List.of(), List.of(), false, OptionalInt.empty(), DataType.BIGINT);
   }
@@ -84,7 +84,7 @@ public class AggregationBenchmark {
             decimalAggregate("sum", 3, sum),
             decimalAggregate("avg", 2, average),
             decimalAggregate("avg", 4, average),
-            count()),
+            countAggregate()),
         sink);
   }
 
@@ -103,7 +103,7 @@ public class AggregationBenchmark {
   @Benchmark
   @OperationsPerInvocation(ROWS)
   public long manyGroupsByText(Blackhole sink) {
-    return run(List.of(6), List.of(DataType.STRING), List.of(count()), sink);
+    return run(List.of(6), List.of(DataType.STRING), List.of(countAggregate()), sink);
   }
 
   private long run(

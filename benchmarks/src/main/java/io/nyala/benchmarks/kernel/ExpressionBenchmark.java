@@ -60,7 +60,7 @@ public class ExpressionBenchmark {
   private List<VectorBatch> batches;
   private FilterProjectProcessor discountedPriceProcessor;
   private FilterProjectProcessor chargeProcessor;
-  private FilterProjectProcessor forecastProcessor;
+  private FilterProjectProcessor revenueForecastProcessor;
   private FilterProjectProcessor likeProcessor;
 
   @Setup(Level.Trial)
@@ -99,7 +99,7 @@ public class ExpressionBenchmark {
                 discounted, call("*", CHARGE_TYPE, discounted, call("+", FACTOR_TYPE, one, tax))),
             OperatorHarness.QUERY_CONSTANTS,
             new CancellationToken());
-    forecastProcessor =
+    revenueForecastProcessor =
         processorFactory.createProcessor(
             new Special(
                 Form.AND,
@@ -161,7 +161,7 @@ public class ExpressionBenchmark {
   @Benchmark
   @OperationsPerInvocation(ROWS)
   public void forecast(Blackhole sink) {
-    run(forecastProcessor, sink);
+    run(revenueForecastProcessor, sink);
   }
 
   /** Models TPC-H Q13: a LIKE pattern that searches for two substrings. */

@@ -129,7 +129,7 @@ public class JoinBenchmark {
   }
 
   private JoinBridge buildTable(MemoryPool pool) {
-    JoinBridge bridge = new JoinBridge(pool.child("table"), 1);
+    JoinBridge bridge = new JoinBridge(pool.createChild("table"), 1);
     try (Operator operator =
         new JoinBuildOperator(
             OperatorHarness.createOperatorContext(pool),

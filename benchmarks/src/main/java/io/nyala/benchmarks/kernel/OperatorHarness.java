@@ -33,7 +33,7 @@ final class OperatorHarness {
     return new OperatorContext(
         QUERY_CONSTANTS,
         "benchmark.0.0",
-        memory.child("operator"),
+        memory.createChild("operator"),
         new CancellationToken(),
         FaultPoints.NONE,
         new OperatorStatistics(1, "benchmark"),
@@ -45,7 +45,7 @@ final class OperatorHarness {
     return new SourceContext(
         QUERY_CONSTANTS,
         VectorBatch.DEFAULT_SIZE,
-        memory.child("source"),
+        memory.createChild("source"),
         new CancellationToken(),
         FaultPoints.NONE);
   }

@@ -97,7 +97,7 @@ public class PipelineBenchmark {
       operators.add(
           new DriverOperator(
               operator,
-              memory.child("operator"),
+              memory.createChild("operator"),
               new OperatorStatistics(operators.size(), "operator")));
     }
     CancellationToken cancellation = new CancellationToken();

@@ -114,7 +114,7 @@ public class PlanningBenchmark {
       fragments +=
           fixture
               .planner()
-              .plan(analysis, context, OptimizerSettings.forExecutors(10))
+              .plan(analysis, context, OptimizerSettings.defaultsForExecutors(10))
               .plan()
               .fragments()
               .size();

@@ -50,14 +50,14 @@ public final class PlanningGrowth {
     for (GrowingStatement kind : kinds.isEmpty() ? List.of(GrowingStatement.values()) : kinds) {
       long end = System.nanoTime() + MAX_WARM_UP_NANOS;
       for (int i = 0; i < MAX_WARM_UP_RUNS && System.nanoTime() < end; i++) {
-        measureCell(kind, 100);
+        measureAsTableCell(kind, 100);
       }
       StringBuilder row =
           new StringBuilder("| ")
               .append(kind.name().toLowerCase(Locale.ROOT).replace('_', ' '))
               .append(" |");
       for (int size : sizes.isEmpty() ? DEFAULT_SIZES : sizes) {
-        row.append(' ').append(measureCell(kind, size)).append(" |");
+        row.append(' ').append(measureAsTableCell(kind, size)).append(" |");
       }
       System.out.println(row);
     }
@@ -67,17 +67,17 @@ public final class PlanningGrowth {
    * Returns a table cell with the planning time in milliseconds. The time is in parentheses if the
    * statement was refused as too large.
    */
-  private static String measureCell(GrowingStatement kind, int size) {
+  private static String measureAsTableCell(GrowingStatement kind, int size) {
     PlannerFixture fixture = new PlannerFixture(kind.catalog(size), new TestAccessControl());
     String text = kind.text(size);
-    return DeepStackExecutor.call("nyala-growth", () -> measureCell(fixture, text));
+    return DeepStackExecutor.call("nyala-growth", () -> measureAsTableCell(fixture, text));
   }
 
   /**
    * Measures one statement. Parser and planner run on the calling thread, which must have a large
    * stack for their recursion.
    */
-  private static String measureCell(PlannerFixture fixture, String text) {
+  private static String measureAsTableCell(PlannerFixture fixture, String text) {
     long startCpuNanos = THREAD_BEAN.getCurrentThreadCpuTime();
     TimerTask timeoutTask = cancellationTask(Thread.currentThread(), startCpuNanos);
     TIMER.schedule(timeoutTask, 500, 500);
@@ -85,7 +85,7 @@ public final class PlanningGrowth {
     try {
       PlannerContext context = fixture.context(TestAccessControl.ADMIN);
       Analysis analysis = fixture.planner().analyze(fixture.planner().parse(text), context);
-      fixture.planner().plan(analysis, context, OptimizerSettings.forExecutors(10));
+      fixture.planner().plan(analysis, context, OptimizerSettings.defaultsForExecutors(10));
     } catch (NyalaException e) {
       cellFormat = e.code() == ErrorCode.STATEMENT_TOO_LARGE ? "(%s)" : e.code() + " %s";
       if (Boolean.getBoolean("growth.messages")) {

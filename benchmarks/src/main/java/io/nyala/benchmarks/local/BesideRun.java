@@ -31,13 +31,13 @@ public final class BesideRun implements Callable<Integer> {
       names = "--query",
       defaultValue = "9",
       description = "Number of the TPC-H query that runs in a loop, 1 to 22.")
-  private int query;
+  private int largeQueryNumber;
 
   @Option(
       names = "--count",
       defaultValue = "500",
       description = "How often the point query runs in each measurement (alone and under load).")
-  private int count;
+  private int pointQueryRunCount;
 
   @Option(
       names = "--threads",
@@ -64,7 +64,7 @@ public final class BesideRun implements Callable<Integer> {
     LocalQueries queries = new LocalQueries(tables);
     PlanWithSplits pointQuery =
         queries.plan("select n_name, n_comment from nation where n_nationkey = 7", "small");
-    PlanWithSplits largeQuery = queries.plan(PlannerFixture.tpchQuery(query), "large");
+    PlanWithSplits largeQuery = queries.plan(PlannerFixture.tpchQuery(largeQueryNumber), "large");
     try (InProcessCluster executor =
         new InProcessCluster(
             threads,
@@ -75,7 +75,7 @@ public final class BesideRun implements Callable<Integer> {
       measureLatencies(executor, pointQuery); // warm-up
       System.out.println("| | p50 ms | p99 ms | slowest ms | large queries finished meanwhile |");
       System.out.println("|---|---:|---:|---:|---:|");
-      print("alone", measureLatencies(executor, pointQuery), 0);
+      printLatencyRow("alone", measureLatencies(executor, pointQuery), 0);
       AtomicInteger finishedLargeQueries = new AtomicInteger();
       Thread largeQueryLoop =
           new Thread(
@@ -88,7 +88,8 @@ public final class BesideRun implements Callable<Integer> {
       largeQueryLoop.start();
       double[] latenciesUnderLoad = measureLatencies(executor, pointQuery);
       largeQueryLoop.interrupt();
-      print("beside q" + query, latenciesUnderLoad, finishedLargeQueries.get());
+      printLatencyRow(
+          "beside q" + largeQueryNumber, latenciesUnderLoad, finishedLargeQueries.get());
       largeQueryLoop.join();
     }
     return 0;
@@ -100,8 +101,8 @@ public final class BesideRun implements Callable<Integer> {
 
   /** Runs the query repeatedly. Returns the latencies in milliseconds, sorted. */
   private double[] measureLatencies(InProcessCluster executor, PlanWithSplits pointQuery) {
-    double[] millis = new double[count];
-    for (int i = 0; i < count; i++) {
+    double[] millis = new double[pointQueryRunCount];
+    for (int i = 0; i < pointQueryRunCount; i++) {
       long begin = System.nanoTime();
       run(executor, pointQuery);
       millis[i] = (System.nanoTime() - begin) / 1e6;
@@ -110,7 +111,7 @@ public final class BesideRun implements Callable<Integer> {
     return millis;
   }
 
-  private static void print(String label, double[] millis, int finishedLargeQueryCount) {
+  private static void printLatencyRow(String label, double[] millis, int finishedLargeQueryCount) {
     System.out.printf(
         Locale.ROOT,
         "| %s | %.2f | %.2f | %.2f | %d |%n",

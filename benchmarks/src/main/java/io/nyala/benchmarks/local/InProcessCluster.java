@@ -150,7 +150,7 @@ final class InProcessCluster implements AutoCloseable {
     }
 
     @Override
-    public Registration listen(Consumer<List<ExecutorNode>> listener) {
+    public Registration addListener(Consumer<List<ExecutorNode>> listener) {
       return () -> {};
     }
   }

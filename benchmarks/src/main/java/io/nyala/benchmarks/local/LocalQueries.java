@@ -62,7 +62,7 @@ final class LocalQueries {
             .plan(
                 fixture.planner().analyze(fixture.planner().parse(sql), context),
                 context,
-                OptimizerSettings.forExecutors(executors));
+                OptimizerSettings.defaultsForExecutors(executors));
     Map<Integer, List<Split>> splits = new HashMap<>();
     for (PlannedScan scan : planned.scans()) {
       splits.put(scan.nodeId(), tables.splits(scan.table().name().table(), scan.table().columns()));

@@ -185,7 +185,7 @@ public final class MemoryRun implements Callable<Integer> {
       if (limitMebibytes > 0) {
         long limitBytes = (long) (limitMebibytes * MIB);
         limitedRun = run(planned, tables, limitBytes);
-        liveHeapBytes = measuresHeap ? peakLiveHeap(planned, tables, limitBytes) : 0;
+        liveHeapBytes = measuresHeap ? measurePeakLiveHeap(planned, tables, limitBytes) : 0;
         AnswerComparison.difference(limitedRun.rows(), unlimitedRun.rows())
             .ifPresent(
                 difference -> problems.add("the memory limit changes the result: " + difference));
@@ -240,12 +240,12 @@ public final class MemoryRun implements Callable<Integer> {
    * Runs the query under the given memory limit and returns the peak growth of the live heap in
    * bytes.
    */
-  private long peakLiveHeap(PlanWithSplits planned, LocalTables tables, long limitBytes) {
-    LiveHeap liveHeap = LiveHeap.start();
+  private long measurePeakLiveHeap(PlanWithSplits planned, LocalTables tables, long limitBytes) {
+    LiveHeapSampler liveHeap = LiveHeapSampler.start();
     try (liveHeap) {
       run(planned, tables, limitBytes);
     }
-    return liveHeap.peakBytes();
+    return liveHeap.peakGrowthBytes();
   }
 
   private Run run(PlanWithSplits planned, LocalTables tables, long limitBytes) {
@@ -285,10 +285,10 @@ public final class MemoryRun implements Callable<Integer> {
         Object value =
             column.isNull(row)
                 ? null
-                : Literals.value(column.base(), column.basePosition(row), type);
+                : Literals.readValue(column.base(), column.basePosition(row), type);
         boolean date = type.kind() == TypeKind.DATE && value != null;
         values.add(
-            AnswerFile.normalized(
+            AnswerFile.normalizeValue(
                 date ? LocalDate.ofEpochDay((Long) requireNonNull(value)) : value));
       }
       rows.add(values);

@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description =
         "Runs TPC-H in this process, alternately on one executor and on several executors, and"
-            + " prints the CPU time of both configurations. Both have the same total number of threads.")
+            + " prints the CPU time of both configurations. Both have the same total number of"
+            + " threads.")
 public final class SpreadRun implements Callable<Integer> {
   @Option(names = "--scale", defaultValue = "1", description = "TPC-H's scale factor.")
   private double scale;
@@ -46,7 +47,7 @@ public final class SpreadRun implements Callable<Integer> {
       names = "--executors",
       defaultValue = "2",
       description = "Number of executors in the distributed configuration; each has one thread.")
-  private int executors;
+  private int executorCount;
 
   @Option(names = "--warm-up", defaultValue = "3", description = "Number of warm-up runs.")
   private int warmUpRuns;
@@ -55,7 +56,7 @@ public final class SpreadRun implements Callable<Integer> {
       names = "--runs",
       defaultValue = "3",
       description = "Number of measured runs; the fastest is reported.")
-  private int runs;
+  private int measuredRunCount;
 
   @Option(
       names = "--dir",
@@ -96,17 +97,20 @@ public final class SpreadRun implements Callable<Integer> {
       String sql = PlannerFixture.tpchQuery(number);
       times.add(
           new QueryTimes(
-              name, queries.plan(sql, name), queries.plan(sql, name + "-spread", executors)));
+              name, queries.plan(sql, name), queries.plan(sql, name + "-spread", executorCount)));
     }
     ProcessorFactory expressions = new CompiledExpressions();
     List<BatchSourceFactory> sources = new ArrayList<>();
-    IntStream.range(0, executors).forEach(i -> sources.add(tables.cachingSourceFactory()));
+    IntStream.range(0, executorCount).forEach(i -> sources.add(tables.cachingSourceFactory()));
     try (InProcessCluster singleExecutor =
             new InProcessCluster(
-                executors, tables.cachingSourceFactory(), expressions, directory.resolve("spill"));
+                executorCount,
+                tables.cachingSourceFactory(),
+                expressions,
+                directory.resolve("spill"));
         InProcessCluster multipleExecutors =
             new InProcessCluster(1, sources, expressions, directory.resolve("spill-spread"))) {
-      for (int run = 0; run < warmUpRuns + runs; run++) {
+      for (int run = 0; run < warmUpRuns + measuredRunCount; run++) {
         for (QueryTimes query : times) {
           double singleMillis = measureCpuMillis(singleExecutor, query.singleExecutorPlan);
           double spreadMillis = measureCpuMillis(multipleExecutors, query.distributedPlan);
@@ -157,7 +161,7 @@ public final class SpreadRun implements Callable<Integer> {
   }
 
   private void print(List<QueryTimes> times) {
-    System.out.printf("| CPU ms | one executor | %d executors | ratio |%n", executors);
+    System.out.printf("| CPU ms | one executor | %d executors | ratio |%n", executorCount);
     System.out.println("|---|---:|---:|---:|");
     double sumOfLogarithms = 0;
     for (QueryTimes query : times) {

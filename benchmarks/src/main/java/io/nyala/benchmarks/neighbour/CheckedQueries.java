@@ -29,18 +29,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckedQueries {
   /** The query whose latency is measured. It is an aggregation that is typical of a dashboard. */
-  static final String VICTIM =
+  static final String VICTIM_QUERY =
       "SELECT l_shipmode, count(DISTINCT l_partkey), sum(l_extendedprice * (1 - l_discount))"
           + " FROM lineitem WHERE l_shipdate >= DATE '1995-01-01' GROUP BY l_shipmode"
           + " ORDER BY l_shipmode";
 
-  static final String SCAN =
+  static final String SCAN_QUERY =
       "SELECT count(*), max(upper(l_comment)),"
           + " sum(l_extendedprice * l_tax), min(l_receiptdate) FROM lineitem"
           + " WHERE l_comment NOT LIKE '%special%requests%'";
 
   /** Joins each row of lineitem with about 8 rows of the same table. */
-  static final String JOIN =
+  static final String JOIN_QUERY =
       "SELECT count(*), max(b.l_comment), sum(a.l_quantity * b.l_discount)"
           + " FROM lineitem a JOIN lineitem b ON a.l_partkey = b.l_partkey AND a.l_suppkey ="
           + " b.l_suppkey"
@@ -49,10 +49,10 @@ final class CheckedQueries {
   private static final String PART_KEYS =
       "SELECT l_orderkey, l_linenumber, l_partkey FROM lineitem";
 
-  static final int NATIONS = 25;
+  static final int NATION_COUNT = 25;
 
   /** Every TPC-H order has fewer rows in lineitem than this number. */
-  private static final int LINES_PER_ORDER = 8;
+  private static final int LINE_NUMBER_BOUND = 8;
 
   private final Map<String, List<List<@Nullable Object>>> expectedRows = new HashMap<>();
 
@@ -67,7 +67,7 @@ final class CheckedQueries {
     }
     List<List<@Nullable Object>> lines = requireNonNull(expectedRows.remove(PART_KEYS));
     long maxOrder = lines.stream().mapToLong(line -> longAt(line, 0)).max().orElse(0);
-    partKeys = new int[rowIndex(maxOrder, LINES_PER_ORDER)];
+    partKeys = new int[rowIndex(maxOrder, LINE_NUMBER_BOUND)];
     for (List<@Nullable Object> line : lines) {
       partKeys[rowIndex(longAt(line, 0), longAt(line, 1))] = (int) longAt(line, 2);
     }
@@ -97,8 +97,9 @@ final class CheckedQueries {
   }
 
   private static List<String> allQueries() {
-    List<String> queries = new ArrayList<>(List.of(VICTIM, SCAN, JOIN, PART_KEYS));
-    for (int nation = 0; nation < NATIONS; nation++) {
+    List<String> queries =
+        new ArrayList<>(List.of(VICTIM_QUERY, SCAN_QUERY, JOIN_QUERY, PART_KEYS));
+    for (int nation = 0; nation < NATION_COUNT; nation++) {
       queries.add(smallQuery(nation));
     }
     return queries;
@@ -117,7 +118,7 @@ final class CheckedQueries {
   }
 
   private static int rowIndex(long orderKey, long lineNumber) {
-    return Math.toIntExact(orderKey * LINES_PER_ORDER + lineNumber);
+    return Math.toIntExact(orderKey * LINE_NUMBER_BOUND + lineNumber);
   }
 
   /**
@@ -132,7 +133,7 @@ final class CheckedQueries {
       JdbcRows.run(
           statement,
           query,
-          row -> rows.add(Arrays.stream(row).map(AnswerFile::normalized).toList()));
+          row -> rows.add(Arrays.stream(row).map(AnswerFile::normalizeValue).toList()));
     }
     long nanos = System.nanoTime() - begin;
     Optional<String> difference =
@@ -144,7 +145,7 @@ final class CheckedQueries {
   }
 
   /** Throws unless lineitem has a row with these three values. */
-  void checkLine(long orderKey, int lineNumber, long partKey) throws SQLException {
+  void checkLineitemRow(long orderKey, int lineNumber, long partKey) throws SQLException {
     if (partKeys[rowIndex(orderKey, lineNumber)] != partKey) {
       throw new SQLException(
           "Line %d of order %d has the wrong part key %d".formatted(lineNumber, orderKey, partKey));

@@ -3,7 +3,7 @@ package io.nyala.benchmarks.neighbour;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.nyala.benchmarks.neighbour.NeighbourLoad.Period;
+import io.nyala.benchmarks.neighbour.BackgroundLoad.Period;
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxLayout;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * controls it with pairs of lines on the standard input:
  *
  * <ol>
- *   <li>The name of a {@link Neighbour} starts its load.
+ *   <li>The name of a {@link BackgroundLoadKind} starts its load.
  *   <li>The begin and the end of a period stop the load. The process answers with the units of work
  *       that were completed in the period. On Linux, all processes share {@link System#nanoTime}.
  * </ol>
@@ -44,7 +44,11 @@ public final class NeighbourClientMain {
   private static void serve(Path sandboxDirectory, CheckedQueries queries) throws Exception {
     Sandbox sandbox = new Sandbox(new SandboxLayout(sandboxDirectory), Installation.current());
     KerberosUser user = KerberosUser.login(sandbox, SandboxPrincipals.ADMINISTRATOR);
-    int sessions = Stream.of(Neighbour.values()).mapToInt(Neighbour::sessions).max().orElseThrow();
+    int sessions =
+        Stream.of(BackgroundLoadKind.values())
+            .mapToInt(BackgroundLoadKind::sessionCount)
+            .max()
+            .orElseThrow();
     List<Connection> connections = new ArrayList<>();
     while (connections.size() < sessions) {
       connections.add(user.connect("tpch"));
@@ -52,7 +56,8 @@ public final class NeighbourClientMain {
     System.out.println("ready");
     BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String name = commands.readLine(); name != null; name = commands.readLine()) {
-      NeighbourLoad load = new NeighbourLoad(Neighbour.valueOf(name), connections, queries);
+      BackgroundLoad load =
+          new BackgroundLoad(BackgroundLoadKind.valueOf(name), connections, queries);
       String[] limits = requireNonNull(commands.readLine(), "the benchmark has ended").split(" ");
       Period period = new Period(Long.parseLong(limits[0]), Long.parseLong(limits[1]));
       System.out.println(

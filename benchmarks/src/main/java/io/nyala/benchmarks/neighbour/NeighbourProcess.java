@@ -2,7 +2,7 @@ package io.nyala.benchmarks.neighbour;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nyala.benchmarks.neighbour.NeighbourLoad.Period;
+import io.nyala.benchmarks.neighbour.BackgroundLoad.Period;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -65,7 +65,7 @@ final class NeighbourProcess implements AutoCloseable {
     }
   }
 
-  void start(Neighbour neighbour) throws IOException {
+  void start(BackgroundLoadKind neighbour) throws IOException {
     send(neighbour.name());
   }
 

@@ -30,10 +30,12 @@ final class NeighbourResult {
   }
 
   /** Formats one Markdown table for the victim, and one for the load. */
-  static String formatTables(NeighbourResult alone, Map<Neighbour, NeighbourResult> results) {
+  static String formatTables(
+      NeighbourResult alone, Map<BackgroundLoadKind, NeighbourResult> results) {
     StringBuilder text = new StringBuilder();
     text.append(
-            "| neighbour | queries | discarded | p50 ms | p95 ms | change of p95 | 90 % interval | goal |\n")
+            "| neighbour | queries | discarded | p50 ms | p95 ms | change of p95 | 90 % interval"
+                + " | goal |\n")
         .append("|---|---:|---:|---:|---:|---:|---:|---|\n")
         .append(alone.formatLatencies("none"))
         .append(" | | |\n");
@@ -74,14 +76,14 @@ final class NeighbourResult {
         verdict);
   }
 
-  private String formatLoad(Neighbour neighbour) {
+  private String formatLoad(BackgroundLoadKind neighbour) {
     return String.format(
         Locale.ROOT,
         "| %s | %d | %.1f %s | %.2f |\n",
         neighbour.label(),
-        neighbour.sessions(),
+        neighbour.sessionCount(),
         neighbourUnits * 1e9 / loadNanos,
-        neighbour.unit(),
+        neighbour.throughputUnit(),
         clusterProcessors());
   }
 

@@ -1,6 +1,6 @@
 package io.nyala.benchmarks.neighbour;
 
-import io.nyala.benchmarks.neighbour.NeighbourLoad.Period;
+import io.nyala.benchmarks.neighbour.BackgroundLoad.Period;
 import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,12 +56,12 @@ final class NeighbourRounds {
    * Runs each neighbour and the victim's query for a while, so that the JIT compiler compiles the
    * code that they use.
    */
-  void warmUp(List<Neighbour> neighbours, Duration duration) throws Exception {
+  void warmUp(List<BackgroundLoadKind> neighbours, Duration duration) throws Exception {
     if (duration.isZero()) {
       return;
     }
     Duration part = duration.dividedBy(neighbours.size() + 1);
-    for (Neighbour neighbour : neighbours) {
+    for (BackgroundLoadKind neighbour : neighbours) {
       neighbourClients.start(neighbour);
       runVictimWithoutPauses(part);
       double unused = neighbourClients.stop(new Period(0, 0));
@@ -72,7 +72,7 @@ final class NeighbourRounds {
   private void runVictimWithoutPauses(Duration duration) throws Exception {
     long deadline = System.nanoTime() + duration.toNanos();
     while (System.nanoTime() - deadline < 0) {
-      queries.run(victimConnection, CheckedQueries.VICTIM);
+      queries.run(victimConnection, CheckedQueries.VICTIM_QUERY);
     }
   }
 
@@ -82,15 +82,16 @@ final class NeighbourRounds {
    * @param duration how long the victim is measured beside each neighbour in each round. Each
    *     comparison needs the victim alone, so that phase is half as long again
    */
-  String measure(List<Neighbour> neighbours, int rounds, Duration duration) throws Exception {
+  String measure(List<BackgroundLoadKind> neighbours, int rounds, Duration duration)
+      throws Exception {
     NeighbourResult alone = new NeighbourResult();
-    Map<Neighbour, NeighbourResult> results = new EnumMap<>(Neighbour.class);
-    List<Neighbour> order = new ArrayList<>(neighbours);
+    Map<BackgroundLoadKind, NeighbourResult> results = new EnumMap<>(BackgroundLoadKind.class);
+    List<BackgroundLoadKind> order = new ArrayList<>(neighbours);
     for (int round = 1; round <= rounds; round++) {
       System.err.println("  round " + round + " of " + rounds);
       Period unused = runPhase("none", alone, duration.multipliedBy(3).dividedBy(2));
       Collections.shuffle(order, random);
-      for (Neighbour neighbour : order) {
+      for (BackgroundLoadKind neighbour : order) {
         NeighbourResult result = results.computeIfAbsent(neighbour, key -> new NeighbourResult());
         neighbourClients.start(neighbour);
         Period period = runPhase(neighbour.label(), result, duration);
@@ -145,7 +146,8 @@ final class NeighbourRounds {
     while (block.size() < QUERIES_PER_BLOCK) {
       Thread.sleep(random.nextInt(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
       long begin = System.nanoTime();
-      block.add(new Period(begin, begin + queries.run(victimConnection, CheckedQueries.VICTIM)));
+      block.add(
+          new Period(begin, begin + queries.run(victimConnection, CheckedQueries.VICTIM_QUERY)));
     }
     return block;
   }

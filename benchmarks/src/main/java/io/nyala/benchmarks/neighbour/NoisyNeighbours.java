@@ -41,7 +41,7 @@ public final class NoisyNeighbours implements Callable<Integer> {
       paramLabel = "<name>",
       defaultValue = "scans,joins,slow_clients,small_queries,metadata",
       description = "Kinds of load to measure.")
-  private List<Neighbour> neighbours = List.of();
+  private List<BackgroundLoadKind> neighbours = List.of();
 
   @Option(names = "--rounds", defaultValue = "4", description = "Rounds, each with all neighbours.")
   private int rounds;
@@ -52,7 +52,7 @@ public final class NoisyNeighbours implements Callable<Integer> {
       description =
           "How long the measured queries (the victim) and the load (the neighbour) run together"
               + " in each round.")
-  private int seconds;
+  private int secondsUnderLoad;
 
   @Option(names = "--warm-up", defaultValue = "60", description = "Seconds of warm-up.")
   private int warmUpSeconds;
@@ -113,7 +113,7 @@ public final class NoisyNeighbours implements Callable<Integer> {
         GeneratedSection.listItem(Machine.describe())
             + GeneratedSection.listItem(
                 "commit %s, scale %s, %d rounds of %d s"
-                    .formatted(Machine.commit(source), scale, rounds, seconds))
+                    .formatted(Machine.describeCommit(source), scale, rounds, secondsUnderLoad))
             + "\n"
             + tables;
     GeneratedSection.write(paths.reportFile(), "noisy neighbours", report);
@@ -130,7 +130,7 @@ public final class NoisyNeighbours implements Callable<Integer> {
           new NeighbourRounds(victim, clients, new CheckedQueries(answers), cluster.processIds());
       runner.warmUp(neighbours, Duration.ofSeconds(warmUpSeconds));
       clients.lowerPriority();
-      String tables = runner.measure(neighbours, rounds, Duration.ofSeconds(seconds));
+      String tables = runner.measure(neighbours, rounds, Duration.ofSeconds(secondsUnderLoad));
       if (samplesFile != null) {
         Files.writeString(samplesFile, runner.samples());
       }

@@ -73,7 +73,7 @@ public final class AnswerFile implements RowSink, AutoCloseable {
   }
 
   /** Returns a value in the form that it would have after being written and read again. */
-  public static @Nullable Object normalized(@Nullable Object value) {
+  public static @Nullable Object normalizeValue(@Nullable Object value) {
     return decodeField(encodeField(value));
   }
 

@@ -43,7 +43,7 @@ public final class Machine {
    * Returns the commit of the source tree, followed by a plus sign if there are uncommitted
    * changes.
    */
-  public static String commit(Path sourceRoot) {
+  public static String describeCommit(Path sourceRoot) {
     try {
       Process git =
           new ProcessBuilder(

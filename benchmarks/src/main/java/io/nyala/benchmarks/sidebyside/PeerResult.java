@@ -16,9 +16,9 @@ public final class PeerResult {
   private final Map<String, String> failures = new LinkedHashMap<>();
 
   private double firstRunCpuSeconds;
-  private double jitCompilerShare;
-  private double garbageCollectorShare;
-  private double storageShare;
+  private double jitCompilerCpuShare;
+  private double garbageCollectorCpuShare;
+  private double storageCpuShare;
 
   public PeerResult(String name, String description) {
     this.name = name;
@@ -50,30 +50,30 @@ public final class PeerResult {
    * Returns the fraction of the measured runs' CPU time that was spent on JIT compilation, from 0
    * to 1.
    */
-  double jitCompilerShare() {
-    return jitCompilerShare;
+  double jitCompilerCpuShare() {
+    return jitCompilerCpuShare;
   }
 
   /**
    * Returns the fraction of the measured runs' CPU time that was spent on garbage collection, from
    * 0 to 1.
    */
-  double garbageCollectorShare() {
-    return garbageCollectorShare;
+  double garbageCollectorCpuShare() {
+    return garbageCollectorCpuShare;
   }
 
   /**
    * Returns the fraction of the measured runs' CPU time that was spent in storage processes such as
    * HDFS, from 0 to 1.
    */
-  double storageShare() {
-    return storageShare;
+  double storageCpuShare() {
+    return storageCpuShare;
   }
 
   void setCpuShares(double compiler, double collector, double storage) {
-    jitCompilerShare = compiler;
-    garbageCollectorShare = collector;
-    storageShare = storage;
+    jitCompilerCpuShare = compiler;
+    garbageCollectorCpuShare = collector;
+    storageCpuShare = storage;
   }
 
   /** Excludes a query from the results, because it failed or its result was wrong. */

@@ -11,10 +11,14 @@ import java.util.List;
  * @param engine name of the engine under test
  * @param baselineEngine name of the engine that serves as the baseline
  * @param maxRatio the highest acceptable ratio
- * @param goalRatio the long-term goal for the ratio; lower than {@code maxRatio}
+ * @param longTermGoalRatio the long-term goal for the ratio; lower than {@code maxRatio}
  */
 record PerformanceTarget(
-    String description, String engine, String baselineEngine, double maxRatio, double goalRatio) {
+    String description,
+    String engine,
+    String baselineEngine,
+    double maxRatio,
+    double longTermGoalRatio) {
   static final List<PerformanceTarget> ALL =
       List.of(
           new PerformanceTarget(

@@ -55,7 +55,8 @@ public final class PointQueries implements Callable<Integer> {
       split = ",",
       defaultValue = "nyala,trino",
       description =
-          "Engines to measure: nyala, trino (default: ${DEFAULT-VALUE}). Unavailable engines are skipped.")
+          "Engines to measure: nyala, trino (default: ${DEFAULT-VALUE}). Unavailable engines are"
+              + " skipped.")
   private List<String> engineNames = List.of();
 
   @Option(
@@ -77,7 +78,7 @@ public final class PointQueries implements Callable<Integer> {
       description =
           "Minimum number of warm-up queries (default: ${DEFAULT-VALUE}). The warm-up also lasts at"
               + " least as long as one measurement; see --seconds.")
-  private int warmUpQueries;
+  private int minWarmUpQueryCount;
 
   @Option(
       names = "--scale",
@@ -118,8 +119,9 @@ public final class PointQueries implements Callable<Integer> {
             BenchmarkSettings.readVersions());
     StringBuilder text = new StringBuilder("## Point queries\n\n");
     text.append(
-            "Each query reads a few rows of one partition through JDBC. The warm-up takes at least ")
-        .append(warmUpQueries)
+            "Each query reads a few rows of one partition through JDBC. The warm-up takes at"
+                + " least ")
+        .append(minWarmUpQueryCount)
         .append(" queries and at least ")
         .append(measurementSeconds)
         .append(" s.\n\n");
@@ -141,12 +143,13 @@ public final class PointQueries implements Callable<Integer> {
       }
     }
     text.append("- ").append(Machine.describe()).append('\n');
-    text.append("- commit ").append(Machine.commit(source)).append("\n\n");
+    text.append("- commit ").append(Machine.describeCommit(source)).append("\n\n");
     text.append(PointQueryResult.formatTargets(results))
         .append(PointQueryResult.formatTable(results));
     text.append(
-            "\nAll of `lineitem` with its 16 columns, fetched over one connection with `getObject`:\n\n")
-        .append(RowFetching.TABLE_HEADER)
+            "\nAll of `lineitem` with its 16 columns, fetched over one connection with"
+                + " `getObject`:\n\n")
+        .append(RowFetchMeasurement.TABLE_HEADER)
         .append(fetchReport);
     GeneratedSection.write(paths.reportFile(), "point queries", text.toString());
     System.out.println(text);
@@ -154,8 +157,8 @@ public final class PointQueries implements Callable<Integer> {
   }
 
   /** Returns how often the whole table is fetched as a warm-up before fetching is measured. */
-  private int warmUpFetches() {
-    return Math.min(10, warmUpQueries / 100);
+  private int warmUpFetchCount() {
+    return Math.min(10, minWarmUpQueryCount / 100);
   }
 
   private void measureNyala(BenchmarkSettings settings) throws Exception {
@@ -167,8 +170,8 @@ public final class PointQueries implements Callable<Integer> {
       KerberosUser user = KerberosUser.login(engine.sandbox(), SandboxPrincipals.ADMINISTRATOR);
       Connector connector = () -> user.connect("default");
       fetchReport.append(
-          RowFetching.measure(
-              engine, connector, "tpch.lineitem", warmUpFetches(), measurementSeconds));
+          RowFetchMeasurement.measure(
+              engine, connector, "tpch.lineitem", warmUpFetchCount(), measurementSeconds));
       measure(engine, connector, "travel.flights");
     }
   }
@@ -178,8 +181,8 @@ public final class PointQueries implements Callable<Integer> {
       engine.start();
       engine.createFlightsTable();
       fetchReport.append(
-          RowFetching.measure(
-              engine, engine.connector(), "lineitem", warmUpFetches(), measurementSeconds));
+          RowFetchMeasurement.measure(
+              engine, engine.connector(), "lineitem", warmUpFetchCount(), measurementSeconds));
       measure(engine, engine.connector(), "flights");
     }
   }
@@ -191,7 +194,7 @@ public final class PointQueries implements Callable<Integer> {
   private void measure(PeerEngine engine, Connector connector, String table) throws Exception {
     try (Connection connection = connector.connect()) {
       long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(measurementSeconds);
-      for (int i = 0; i < warmUpQueries || System.nanoTime() < deadlineNanos; i++) {
+      for (int i = 0; i < minWarmUpQueryCount || System.nanoTime() < deadlineNanos; i++) {
         runQuery(
             connection, (i % 2 == 0 ? SqlVariation.SAME : SqlVariation.DISTINCT).query(table, i));
       }

@@ -10,7 +10,7 @@ import java.util.function.ToDoubleFunction;
  * reads only a few rows.
  *
  * @param engine name of the engine
- * @param clients number of concurrent connections
+ * @param connectionCount number of concurrent connections
  * @param sameSql whether all queries had the same SQL text
  * @param medianMillis median latency in milliseconds
  * @param p99Millis 99th percentile of the latency in milliseconds
@@ -19,7 +19,7 @@ import java.util.function.ToDoubleFunction;
  */
 record PointQueryResult(
     String engine,
-    int clients,
+    int connectionCount,
     boolean sameSql,
     double medianMillis,
     double p99Millis,
@@ -39,7 +39,7 @@ record PointQueryResult(
               Locale.ROOT,
               "| %s | %d | %s | %.1f | %.1f | %.0f | %.1f |%n",
               result.engine,
-              result.clients,
+              result.connectionCount,
               result.sameSql ? "same" : "distinct",
               result.medianMillis,
               result.p99Millis,
@@ -120,7 +120,7 @@ record PointQueryResult(
         .filter(
             result ->
                 result.engine.equals(engine)
-                    && result.clients == clients
+                    && result.connectionCount == clients
                     && result.sameSql == sameSql)
         .mapToDouble(metric)
         .findFirst();

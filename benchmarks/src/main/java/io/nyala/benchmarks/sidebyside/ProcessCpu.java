@@ -40,7 +40,7 @@ public final class ProcessCpu {
   public static long nanos(List<Long> processIds) throws IOException {
     long ticks = 0;
     for (long process : processIds) {
-      ticks += ticks(Files.readString(Path.of("/proc/" + process + "/stat")));
+      ticks += readCpuTicks(Files.readString(Path.of("/proc/" + process + "/stat")));
     }
     return ticks * NANOS_PER_TICK;
   }
@@ -54,24 +54,24 @@ public final class ProcessCpu {
     for (long process : processIds) {
       try (Stream<Path> threads = Files.list(Path.of("/proc/" + process + "/task"))) {
         for (Path thread : (Iterable<Path>) threads::iterator) {
-          ticks += ticks(thread.resolve("stat"), group);
+          ticks += readCpuTicks(thread.resolve("stat"), group);
         }
       }
     }
     return ticks * NANOS_PER_TICK;
   }
 
-  private static long ticks(Path thread, JvmThreadGroup group) {
+  private static long readCpuTicks(Path thread, JvmThreadGroup group) {
     try {
       String stat = Files.readString(thread);
       String name = stat.substring(stat.indexOf('(') + 1);
-      return group.namePrefixes.stream().anyMatch(name::startsWith) ? ticks(stat) : 0;
+      return group.namePrefixes.stream().anyMatch(name::startsWith) ? readCpuTicks(stat) : 0;
     } catch (IOException e) {
       return 0; // The thread has ended.
     }
   }
 
-  private static long ticks(String stat) {
+  private static long readCpuTicks(String stat) {
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     return Long.parseLong(fields[USER_TIME_FIELD]) + Long.parseLong(fields[SYSTEM_TIME_FIELD]);
   }

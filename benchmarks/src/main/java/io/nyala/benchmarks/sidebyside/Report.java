@@ -48,7 +48,7 @@ final class Report {
             .toList();
   }
 
-  String text() {
+  String toMarkdown() {
     StringBuilder text = new StringBuilder("## TPC-H side by side\n\n");
     runConditions.forEach(line -> text.append(GeneratedSection.listItem(line)));
     peers.forEach(
@@ -78,7 +78,7 @@ final class Report {
   private void appendTargets(StringBuilder text) {
     StringBuilder rows = new StringBuilder();
     for (PerformanceTarget target : PerformanceTarget.ALL) {
-      OptionalDouble ratio = ratio(target.engine(), target.baselineEngine());
+      OptionalDouble ratio = cpuTimeRatio(target.engine(), target.baselineEngine());
       if (ratio.isPresent()) {
         rows.append(
             String.format(
@@ -86,7 +86,7 @@ final class Report {
                 "| %s | %.2f | %.2f | %.2f |%n",
                 target.description(),
                 target.maxRatio(),
-                target.goalRatio(),
+                target.longTermGoalRatio(),
                 ratio.getAsDouble()));
       }
     }
@@ -104,15 +104,16 @@ final class Report {
   /**
    * Returns the ratio of the geometric means of two peers' CPU times; empty unless both peers ran.
    */
-  private OptionalDouble ratio(String name, String baseline) {
+  private OptionalDouble cpuTimeRatio(String name, String baseline) {
     Optional<PeerResult> peer = findPeer(name);
     Optional<PeerResult> divisor = findPeer(baseline);
     return peer.isEmpty() || divisor.isEmpty() || queriesPassedByAllPeers.isEmpty()
         ? OptionalDouble.empty()
-        : OptionalDouble.of(meanCpuSeconds(peer.get()) / meanCpuSeconds(divisor.get()));
+        : OptionalDouble.of(
+            geometricMeanCpuSeconds(peer.get()) / geometricMeanCpuSeconds(divisor.get()));
   }
 
-  private double meanCpuSeconds(PeerResult peer) {
+  private double geometricMeanCpuSeconds(PeerResult peer) {
     return peer.geometricMeanSeconds(queriesPassedByAllPeers, Measurement::cpuNanos)
         .orElse(Double.NaN);
   }
@@ -121,29 +122,32 @@ final class Report {
     text.append("\nThe next table covers the ")
         .append(queriesPassedByAllPeers.size())
         .append(
-            " queries for which every engine returns the same result as DuckDB.\nTimes are in seconds,"
-                + " and means are geometric. \"First run\" is the CPU time of all queries in a process"
-                + " that has just\nstarted. JIT, GC and HDFS are shares of the CPU time. The last column"
+            " queries for which every engine returns the same result as DuckDB.\nTimes are in"
+                + " seconds,"
+                + " and means are geometric. \"First run\" is the CPU time of all queries in a"
+                + " process"
+                + " that has just\nstarted. JIT, GC and HDFS are shares of the CPU time. The last"
+                + " column"
                 + " is the ratio of the CPU means.\n\n")
         .append("| | CPU mean | CPU total | wall mean | wall total")
         .append(" | first run | JIT | GC | HDFS | nyala ÷ this engine |\n")
         .append("|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n");
     for (PeerResult peer : peers) {
-      OptionalDouble ratio = ratio("nyala", peer.name());
+      OptionalDouble ratio = cpuTimeRatio("nyala", peer.name());
       text.append(
           String.format(
               Locale.ROOT,
               "| %s | %.3f | %.2f | %.3f | %.2f | %.1f | %.0f %% | %.0f %% | %.0f %% | %s |%n",
               peer.name(),
-              meanCpuSeconds(peer),
+              geometricMeanCpuSeconds(peer),
               peer.totalSeconds(queriesPassedByAllPeers, Measurement::cpuNanos),
               peer.geometricMeanSeconds(queriesPassedByAllPeers, Measurement::wallNanos)
                   .orElse(Double.NaN),
               peer.totalSeconds(queriesPassedByAllPeers, Measurement::wallNanos),
               peer.firstRunCpuSeconds(),
-              100 * peer.jitCompilerShare(),
-              100 * peer.garbageCollectorShare(),
-              100 * peer.storageShare(),
+              100 * peer.jitCompilerCpuShare(),
+              100 * peer.garbageCollectorCpuShare(),
+              100 * peer.storageCpuShare(),
               ratio.isEmpty() ? "" : String.format(Locale.ROOT, "%.2f", ratio.getAsDouble())));
     }
   }
@@ -175,7 +179,7 @@ final class Report {
       List<String> row = new ArrayList<>(List.of(query));
       columns.forEach(peer -> row.add(formatCell(peer, query, Measurement::cpuNanos)));
       if (showsRatio) {
-        row.add(ratio(nyala.get(), duckdb.get(), query));
+        row.add(cpuTimeRatio(nyala.get(), duckdb.get(), query));
       }
       text.append("| ").append(String.join(" | ", row)).append(" |\n");
     }
@@ -187,7 +191,7 @@ final class Report {
     return seconds == null ? "–" : String.format(Locale.ROOT, "%.2f", seconds);
   }
 
-  private static String ratio(PeerResult peer, PeerResult baseline, String query) {
+  private static String cpuTimeRatio(PeerResult peer, PeerResult baseline, String query) {
     Double peerSeconds = peer.medianSeconds(query, Measurement::cpuNanos);
     Double otherSeconds = baseline.medianSeconds(query, Measurement::cpuNanos);
     return peerSeconds == null || otherSeconds == null

@@ -51,7 +51,8 @@ public final class SideBySide implements Callable<Integer> {
       defaultValue = "duckdb,nyala,spark",
       paramLabel = "<name>",
       description =
-          "Engines to run, in the given order, or 'all' (default: ${DEFAULT-VALUE}). The engines are"
+          "Engines to run, in the given order, or 'all' (default: ${DEFAULT-VALUE}). The engines"
+              + " are"
               + " duckdb (Parquet), duckdb-native, nyala, trino and spark. These variants of Nyala"
               + " change one setting: nyala-uncached, nyala-local-reads, nyala-two-executors,"
               + " nyala-new-texts, nyala-interpreted."
@@ -68,14 +69,14 @@ public final class SideBySide implements Callable<Integer> {
       names = "--runs",
       defaultValue = "3",
       description = "Measured runs of each query (default: ${DEFAULT-VALUE}).")
-  private int runs;
+  private int measuredRunCount;
 
   @Option(
       names = "--warm-up",
       defaultValue = "2",
       description =
           "Warm-up runs of each query after its result is checked (default: ${DEFAULT-VALUE}).")
-  private int warmUpRuns;
+  private int warmUpRunCount;
 
   @Option(
       names = "--queries",
@@ -94,7 +95,7 @@ public final class SideBySide implements Callable<Integer> {
       names = "--heap",
       defaultValue = "4g",
       description = "Heap of Nyala's executor, of Spark and of Trino (default: ${DEFAULT-VALUE}).")
-  private String heap = "";
+  private String heapSize = "";
 
   @Option(
       names = "--executor-set",
@@ -135,7 +136,7 @@ public final class SideBySide implements Callable<Integer> {
             paths.workDirectory(),
             scale,
             threads,
-            heap,
+            heapSize,
             executorSettings,
             sessionSettings,
             BenchmarkSettings.readVersions());
@@ -154,8 +155,8 @@ public final class SideBySide implements Callable<Integer> {
     Report report =
         new Report(describeConditions(settings, startTime), names, results, skipReasonByEngine);
     Path reportFile = paths.reportFile();
-    GeneratedSection.write(reportFile, "side by side", report.text());
-    System.out.println(report.text());
+    GeneratedSection.write(reportFile, "side by side", report.toMarkdown());
+    System.out.println(report.toMarkdown());
     System.out.println(
         "The report was written to "
             + reportFile
@@ -212,7 +213,7 @@ public final class SideBySide implements Callable<Integer> {
         OrcExport.exportIfMissing(settings, nyala);
       }
       PeerResult result = new PeerResult(engine.name(), engine.description());
-      for (int run = 0; run <= warmUpRuns; run++) {
+      for (int run = 0; run <= warmUpRunCount; run++) {
         runAllQueries(engine, queries, settings, run, result, csvWriter);
       }
       List<Long> processes = engine.processIds();
@@ -220,7 +221,7 @@ public final class SideBySide implements Callable<Integer> {
       long compilerNanosBefore = ProcessCpu.nanos(processes, JvmThreadGroup.JIT_COMPILER);
       long collectorNanosBefore = ProcessCpu.nanos(processes, JvmThreadGroup.GARBAGE_COLLECTOR);
       long storageNanosBefore = ProcessCpu.nanos(engine.storageProcessIds());
-      for (int run = warmUpRuns + 1; run <= warmUpRuns + runs; run++) {
+      for (int run = warmUpRunCount + 1; run <= warmUpRunCount + measuredRunCount; run++) {
         runAllQueries(engine, queries, settings, run, result, csvWriter);
       }
       double spentCpuNanos = Math.max(1, ProcessCpu.nanos(processes) - all);
@@ -243,8 +244,8 @@ public final class SideBySide implements Callable<Integer> {
   }
 
   /**
-   * Runs all queries once. In run number 0 the results are checked. Runs 1 to {@code warmUpRuns}
-   * are the warm-up, and later runs are measured.
+   * Runs all queries once. In run number 0 the results are checked. Runs 1 to {@code
+   * warmUpRunCount} are the warm-up, and later runs are measured.
    */
   private void runAllQueries(
       PeerEngine engine,
@@ -278,7 +279,7 @@ public final class SideBySide implements Callable<Integer> {
         csvWriter.flush();
         wall += measured.wallNanos() / 1e9;
         cpu += measured.cpuNanos() / 1e9;
-        if (run > warmUpRuns) {
+        if (run > warmUpRunCount) {
           result.add(query.name(), measured);
         }
         if (answerFile != null) {
@@ -292,14 +293,14 @@ public final class SideBySide implements Callable<Integer> {
     if (run == 0) {
       result.setFirstRunCpuSeconds(cpu);
     }
-    String kind = run == 0 ? "result check" : run <= warmUpRuns ? "warm-up" : "measured";
+    String kind = run == 0 ? "result check" : run <= warmUpRunCount ? "warm-up" : "measured";
     printProgress(
         String.format(
             Locale.ROOT,
             "%s: run %d of %d (%s): wall %.1f s, CPU %.1f s",
             engine.name(),
             run,
-            warmUpRuns + runs,
+            warmUpRunCount + measuredRunCount,
             kind,
             wall,
             cpu));
@@ -327,7 +328,8 @@ public final class SideBySide implements Callable<Integer> {
       reportFailure(
           engine,
           query,
-          "the result cannot be checked, because DuckDB's result is missing. Run the benchmark once with"
+          "the result cannot be checked, because DuckDB's result is missing. Run the benchmark"
+              + " once with"
               + " --peers duckdb",
           result);
       return;
@@ -361,12 +363,13 @@ public final class SideBySide implements Callable<Integer> {
             Locale.ROOT,
             "scale %s, median of %d runs after %d warm-up runs; only one engine runs at a time",
             scale,
-            runs,
-            warmUpRuns + 1));
+            measuredRunCount,
+            warmUpRunCount + 1));
     lines.add(
-        "CPU: user and system time of all processes of the engine, JIT compiler and garbage collector included");
+        "CPU: user and system time of all processes of the engine, JIT compiler and garbage"
+            + " collector included");
     lines.add(Machine.describe());
-    lines.add("commit " + Machine.commit(settings.sourceRoot()) + ", " + startTime);
+    lines.add("commit " + Machine.describeCommit(settings.sourceRoot()) + ", " + startTime);
     if (spec != null) {
       lines.add(
           "command: `benchmarks/run "

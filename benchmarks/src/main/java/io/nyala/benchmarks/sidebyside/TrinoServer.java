@@ -65,7 +65,7 @@ public final class TrinoServer implements AutoCloseable {
                             + " or newer, but none was found. Install one"));
     Path home = installIfMissing();
     driverJarPath = download("trino-jdbc", "jar");
-    port = freePort();
+    port = findFreePort();
     writeConfiguration(home, catalogs);
     launch(java, home, jvmOptions);
     awaitServer();
@@ -253,7 +253,7 @@ public final class TrinoServer implements AutoCloseable {
     return file;
   }
 
-  private static int freePort() throws IOException {
+  private static int findFreePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0)) {
       return socket.getLocalPort();
     }

@@ -71,7 +71,8 @@ public final class StartupTimes implements Callable<Integer> {
       names = "--rounds",
       defaultValue = "6",
       description =
-          "Rounds of TPC-H. The last one counts as hot; 0 leaves TPC-H out (default: ${DEFAULT-VALUE}).")
+          "Rounds of TPC-H. The last one counts as hot; 0 leaves TPC-H out (default:"
+              + " ${DEFAULT-VALUE}).")
   private int rounds;
 
   @Option(
@@ -150,7 +151,7 @@ public final class StartupTimes implements Callable<Integer> {
   }
 
   private void measureCoordinator(Sandbox sandbox) throws Exception {
-    if (sandbox.loadedScale().isEmpty()) {
+    if (sandbox.loadedScaleFactor().isEmpty()) {
       start(sandbox);
       boolean unusedLoaded = new SampleData(sandbox).load(scale, StartupProgress.SILENT);
       List<String> unused = sandbox.stop();
@@ -203,7 +204,12 @@ public final class StartupTimes implements Callable<Integer> {
         "NYALA_JAVA_OPTIONS=-Xmx1g " + String.join(" ", coordinator.systemProperties(conf));
     coordinator.start(
         List.of(
-            "env", options, sandbox.launcher().toString(), COORDINATOR, "--conf", conf.toString()));
+            "env",
+            options,
+            sandbox.launcherScript().toString(),
+            COORDINATOR,
+            "--conf",
+            conf.toString()));
     while (coordinator.readyFileContent().isEmpty()) {
       if (!coordinator.isRunning()) {
         throw new IOException(
@@ -255,7 +261,7 @@ public final class StartupTimes implements Callable<Integer> {
     List<String> command =
         new ArrayList<>(
             List.of(
-                sandbox.launcher().toString(),
+                sandbox.launcherScript().toString(),
                 "sandbox",
                 "start",
                 "--data-dir",

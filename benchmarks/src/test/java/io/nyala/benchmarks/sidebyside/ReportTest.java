@@ -30,7 +30,7 @@ class ReportTest {
                 List.of("q01", "q02"),
                 List.of(result("duckdb", 1, 2), result("nyala", 3, 1), wrong),
                 Map.of("spark", "Maven cannot fetch it"))
-            .text();
+            .toMarkdown();
     assertThat(text)
         .contains("Nyala with the file cache ÷ DuckDB over Parquet | 1.50 | 1.00 | 0.50 |")
         .contains("trino q01 is excluded from the results: wrong answer")

@@ -60,12 +60,12 @@ public final class AdmissionQueue {
     }
 
     /** Returns the query's place in the queue; empty if the query does not wait. */
-    public Optional<QueuePlace> place() {
+    public Optional<QueuePlace> queuePlace() {
       synchronized (AdmissionQueue.this) {
         int position = queue.positionOf(ticket);
         return position == 0
             ? Optional.empty()
-            : Optional.of(waitEstimator.placeAt(position, queue.runningCount()));
+            : Optional.of(waitEstimator.estimateWaitAt(position, queue.runningCount()));
       }
     }
   }

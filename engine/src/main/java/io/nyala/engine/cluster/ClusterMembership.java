@@ -24,7 +24,7 @@ public interface ClusterMembership {
    * draining executors, whose queries continue. The listener is called on the thread that notices
    * the change, and must not block.
    */
-  Registration listen(Consumer<List<ExecutorNode>> listener);
+  Registration addListener(Consumer<List<ExecutorNode>> listener);
 
   /** The registration of a listener. Closing it removes the listener. */
   @FunctionalInterface

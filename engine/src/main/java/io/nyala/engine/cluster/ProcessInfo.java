@@ -49,7 +49,7 @@ public record ProcessInfo(
    * @param name names this process in the text, such as "this coordinator"
    * @param otherName names the other process
    */
-  public Optional<String> conflictWith(ProcessInfo other, String name, String otherName) {
+  public Optional<String> incompatibilityWith(ProcessInfo other, String name, String otherName) {
     if (!formats.equals(other.formats)) {
       return Optional.of(
           "%s runs version %s (formats: %s), but %s runs version %s (formats: %s)"

@@ -54,8 +54,8 @@ public final class ReachableExecutors implements ClusterMembership {
   }
 
   @Override
-  public Registration listen(Consumer<List<ExecutorNode>> listener) {
-    return membership.listen(listener);
+  public Registration addListener(Consumer<List<ExecutorNode>> listener) {
+    return membership.addListener(listener);
   }
 
   /**
@@ -67,7 +67,7 @@ public final class ReachableExecutors implements ClusterMembership {
       LOG.warn(
           "Executor {} is not responding. New queries will not use it until it answers a ping",
           executor.description());
-      pingAfter(executor, INITIAL_PING_DELAY_MILLIS);
+      schedulePing(executor, INITIAL_PING_DELAY_MILLIS);
     }
   }
 
@@ -79,7 +79,7 @@ public final class ReachableExecutors implements ClusterMembership {
    */
   public void markDraining(ExecutorNode executor) {
     if (isMember(executor) && suspectIds.add(executor.id())) {
-      pingAfter(executor, MAX_PING_DELAY_MILLIS);
+      schedulePing(executor, MAX_PING_DELAY_MILLIS);
     }
   }
 
@@ -107,7 +107,7 @@ public final class ReachableExecutors implements ClusterMembership {
     return membership.executors().stream().anyMatch(member -> member.id().equals(executor.id()));
   }
 
-  private void pingAfter(ExecutorNode executor, long delayMillis) {
+  private void schedulePing(ExecutorNode executor, long delayMillis) {
     Executor delayedExecutor =
         CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS);
     var unused =
@@ -121,7 +121,7 @@ public final class ReachableExecutors implements ClusterMembership {
                         "Executor {} is responding again. New queries can use it",
                         executor.description());
                   } else if (isMember(executor)) {
-                    pingAfter(executor, Math.min(MAX_PING_DELAY_MILLIS, 2 * delayMillis));
+                    schedulePing(executor, Math.min(MAX_PING_DELAY_MILLIS, 2 * delayMillis));
                   } else {
                     suspectIds.remove(executor.id());
                   }

@@ -8,15 +8,16 @@ import java.util.Optional;
  */
 public record RegisteredExecutor(ExecutorNode node, ProcessInfo info) {
   /** Explains why a coordinator cannot work with this executor; empty if the two are compatible. */
-  public Optional<String> conflictWith(ProcessInfo coordinator) {
-    return coordinator.conflictWith(info, "this coordinator", "executor " + node.description());
+  public Optional<String> incompatibilityWith(ProcessInfo coordinator) {
+    return coordinator.incompatibilityWith(
+        info, "this coordinator", "executor " + node.description());
   }
 
   /**
    * Explains why a coordinator gives this executor no new work; empty if the executor is usable.
    */
-  public Optional<String> reasonUnusedBy(ProcessInfo coordinator) {
-    return conflictWith(coordinator)
+  public Optional<String> reasonNotUsableBy(ProcessInfo coordinator) {
+    return incompatibilityWith(coordinator)
         .or(
             () ->
                 info.isDraining()

@@ -42,7 +42,7 @@ public final class ColumnHash {
    */
   public static void rehash(long[] hashes, int count) {
     for (int i = 0; i < count; i++) {
-      hashes[i] = mix(hashes[i]);
+      hashes[i] = hashLong(hashes[i]);
     }
   }
 
@@ -52,13 +52,13 @@ public final class ColumnHash {
       long[] dictionary = new long[column.base().size()];
       hashValues(column, null, dictionary.length, dictionary);
       for (int i = 0; i < count; i++) {
-        hashes[i] = combine(hashes[i], dictionary[ids[i]]);
+        hashes[i] = combineHashes(hashes[i], dictionary[ids[i]]);
       }
     } else {
       long[] values = new long[count];
       hashValues(column, ids, count, values);
       for (int i = 0; i < count; i++) {
-        hashes[i] = combine(hashes[i], values[i]);
+        hashes[i] = combineHashes(hashes[i], values[i]);
       }
     }
   }
@@ -74,14 +74,14 @@ public final class ColumnHash {
         LongVector vector = (LongVector) column.base();
         long[] values = vector.values();
         for (int i = 0; i < count; i++) {
-          out[i] = mix(values[ids == null ? i : ids[i]]);
+          out[i] = hashLong(values[ids == null ? i : ids[i]]);
         }
       }
       case DOUBLE -> {
         DoubleVector vector = (DoubleVector) column.base();
         double[] values = vector.values();
         for (int i = 0; i < count; i++) {
-          out[i] = mix(canonicalBits(values[ids == null ? i : ids[i]]));
+          out[i] = hashLong(canonicalBits(values[ids == null ? i : ids[i]]));
         }
       }
       case DECIMAL128 -> {
@@ -143,9 +143,9 @@ public final class ColumnHash {
     for (int i = 0; i < count; i++) {
       long hash = ranges.lengths()[i];
       for (int k = 0; k < ranges.lengths()[i]; k++) {
-        hash = isMap ? hash + mix(elements[next++]) : combine(hash, elements[next++]);
+        hash = isMap ? hash + hashLong(elements[next++]) : combineHashes(hash, elements[next++]);
       }
-      out[i] = mix(hash);
+      out[i] = hashLong(hash);
     }
   }
 
@@ -158,18 +158,18 @@ public final class ColumnHash {
 
   /** Returns the hash of a value that consists of two numbers. */
   static long hashPair(long first, long second) {
-    return mix(first ^ mix(second));
+    return hashLong(first ^ hashLong(second));
   }
 
   /** Returns the hash of a long, computed by scrambling its bits. */
-  public static long mix(long value) {
+  public static long hashLong(long value) {
     long h = value * MULTIPLIER;
     h ^= h >>> 32;
     h *= 0xD6E8FEB86659FD93L;
     return h ^ (h >>> 29);
   }
 
-  static long combine(long hash, long value) {
+  static long combineHashes(long hash, long value) {
     return (hash ^ value) * 0xD6E8FEB86659FD93L + Long.rotateLeft(hash, 27);
   }
 
@@ -178,12 +178,12 @@ public final class ColumnHash {
     int at = start;
     int end = start + length;
     for (; at + 8 <= end; at += 8) {
-      h = Long.rotateLeft(h ^ mix((long) LONG_VIEW.get(data, at)), 27) * MULTIPLIER;
+      h = Long.rotateLeft(h ^ hashLong((long) LONG_VIEW.get(data, at)), 27) * MULTIPLIER;
     }
     long tail = 0;
     for (; at < end; at++) {
       tail = (tail << 8) | (data[at] & 0xff);
     }
-    return mix(h ^ tail);
+    return hashLong(h ^ tail);
   }
 }

@@ -209,7 +209,7 @@ public abstract sealed class ColumnStore
     hashValues(from, count, values);
     for (int i = 0; i < count; i++) {
       hashes[i] =
-          ColumnHash.combine(
+          ColumnHash.combineHashes(
               hashes[i], nulls.isNullAt(from + i) ? ColumnHash.NULL_HASH : values[i]);
     }
   }

@@ -14,7 +14,7 @@ public final class ColumnTypes {
   private ColumnTypes() {}
 
   /** Returns a type whose values have the same vector layout as the given vector. */
-  public static DataType withLayoutOf(Vector vector) {
+  public static DataType typeWithLayoutOf(Vector vector) {
     FlatVector base = DecodedColumn.of(vector).base();
     List<Vector> children = base.children();
     return switch (base.kind()) {
@@ -23,13 +23,14 @@ public final class ColumnTypes {
       case DECIMAL128 -> new DataType.DecimalType(DataType.MAX_DECIMAL_PRECISION, 0);
       case TIMESTAMP -> DataType.TIMESTAMP;
       case BYTES -> DataType.BINARY;
-      case ARRAY -> new DataType.ArrayType(withLayoutOf(children.get(0)));
+      case ARRAY -> new DataType.ArrayType(typeWithLayoutOf(children.get(0)));
       case MAP ->
-          new DataType.MapType(withLayoutOf(children.get(0)), withLayoutOf(children.get(1)));
+          new DataType.MapType(
+              typeWithLayoutOf(children.get(0)), typeWithLayoutOf(children.get(1)));
       case STRUCT -> {
         List<DataType.StructType.Field> fields = new ArrayList<>();
         for (Vector child : children) {
-          fields.add(new DataType.StructType.Field("f" + fields.size(), withLayoutOf(child)));
+          fields.add(new DataType.StructType.Field("f" + fields.size(), typeWithLayoutOf(child)));
         }
         yield new DataType.StructType(fields);
       }

@@ -87,7 +87,8 @@ final class DoubleStore extends ColumnStore {
   void hashValues(int from, int count, long[] hashes) {
     for (int i = 0; i < count; i++) {
       hashes[i] =
-          ColumnHash.mix(ColumnHash.canonicalBits(Double.longBitsToDouble(bits.get(from + i))));
+          ColumnHash.hashLong(
+              ColumnHash.canonicalBits(Double.longBitsToDouble(bits.get(from + i))));
     }
   }
 

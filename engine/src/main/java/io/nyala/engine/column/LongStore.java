@@ -75,7 +75,7 @@ final class LongStore extends ColumnStore {
   @Override
   void hashValues(int from, int count, long[] hashes) {
     for (int i = 0; i < count; i++) {
-      hashes[i] = ColumnHash.mix(values.get(from + i));
+      hashes[i] = ColumnHash.hashLong(values.get(from + i));
     }
   }
 

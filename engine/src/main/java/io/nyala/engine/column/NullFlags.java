@@ -45,7 +45,7 @@ final class NullFlags {
     pages = currentPages;
   }
 
-  void clear(int row) {
+  void clearNull(int row) {
     int page = row >>> LongPages.PAGE_SHIFT;
     boolean[] @Nullable [] currentPages = pages;
     if (currentPages != null && page < currentPages.length && currentPages[page] != null) {

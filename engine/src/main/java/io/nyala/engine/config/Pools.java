@@ -113,9 +113,9 @@ public record Pools(Map<String, Integer> weights, Set<String> administrators) {
    * Returns the pool that the coordinator has selected for a query. If the query carries no pool,
    * selects the pool by the query's user and groups.
    */
-  public PoolShare shareOf(QueryConstants query) {
+  public PoolShare poolOfQuery(QueryConstants query) {
     PoolShare selected = query.pool();
-    return selected.equals(PoolShare.NONE) ? poolOf(query.user(), query.groups()) : selected;
+    return selected.equals(PoolShare.NONE) ? poolOfUser(query.user(), query.groups()) : selected;
   }
 
   /**
@@ -123,7 +123,7 @@ public record Pools(Map<String, Integer> weights, Set<String> administrators) {
    * slot.
    */
   public Claimant claimantOf(QueryConstants query) {
-    PoolShare pool = shareOf(query);
+    PoolShare pool = poolOfQuery(query);
     return new Claimant(
         pool.name(), pool.weight(), query.user(), "", administrators.contains(query.user()));
   }
@@ -132,12 +132,12 @@ public record Pools(Map<String, Integer> weights, Set<String> administrators) {
    * Returns the first pool that is named after the user or one of the user's groups. If there is
    * none, returns a pool of weight 1 for this user alone.
    */
-  public PoolShare poolOf(String user, Set<String> groups) {
+  public PoolShare poolOfUser(String user, Set<String> groups) {
     for (Map.Entry<String, Integer> entry : weights.entrySet()) {
       if (entry.getKey().equals(user) || groups.contains(entry.getKey())) {
-        return PoolShare.weighted(entry.getKey(), entry.getValue());
+        return PoolShare.withoutLimits(entry.getKey(), entry.getValue());
       }
     }
-    return PoolShare.weighted("user " + user, 1);
+    return PoolShare.withoutLimits("user " + user, 1);
   }
 }

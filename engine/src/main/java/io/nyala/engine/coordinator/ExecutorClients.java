@@ -18,7 +18,7 @@ public final class ExecutorClients implements Function<RpcAddress, RpcClient>, A
 
   @Override
   public RpcClient apply(RpcAddress address) {
-    return clients.computeIfAbsent(address, factory::client);
+    return clients.computeIfAbsent(address, factory::createClient);
   }
 
   @Override

@@ -37,7 +37,7 @@ record ExecutorProbe(
    * repeated once after a second, because a pause of this coordinator (such as a long GC) makes all
    * executors look unresponsive until they answer again. The future never completes exceptionally.
    */
-  CompletableFuture<List<ExecutorNode>> answeringExecutors() {
+  CompletableFuture<List<ExecutorNode>> findAnsweringExecutors() {
     return pingAll()
         .thenCompose(
             answering ->

@@ -121,8 +121,8 @@ final class QueryAttempt {
    * Starts polling the status of the tasks and fetching the result. Call this method after {@link
    * #start}.
    */
-  void watchAndFetch() {
-    remoteQueries.forEach(RemoteQuery::watchStatus);
+  void startPollingStatusAndResult() {
+    remoteQueries.forEach(RemoteQuery::pollStatus);
     resultClient.start();
   }
 

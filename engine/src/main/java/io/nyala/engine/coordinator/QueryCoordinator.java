@@ -134,7 +134,7 @@ public final class QueryCoordinator {
   }
 
   /** Asks an executor for its current resource usage. The future has no time limit. */
-  public CompletableFuture<ExecutorUsage> usageOf(ExecutorNode executor) {
+  public CompletableFuture<ExecutorUsage> requestUsage(ExecutorNode executor) {
     return clients
         .apply(executor.address())
         .call(RpcChannel.CONTROL, TaskProtocol.USAGE, ByteBuffer.allocate(0))

@@ -116,7 +116,7 @@ public final class QueryExecution {
   private final Set<String> executorIdsWithBadSpillDisk = ConcurrentHashMap.newKeySet();
 
   /** Whether the consumer has received any rows of the current attempt. */
-  private boolean rowsHandedOut;
+  private boolean hasReturnedRows;
 
   /**
    * The error for an executor that was lost after the first result row was returned, or null. The
@@ -147,7 +147,7 @@ public final class QueryExecution {
     this.clients = clients;
     this.pageFetcher = pageFetcher;
     this.config = config;
-    this.memory = memory.child("results of query " + queryId);
+    this.memory = memory.createChild("results of query " + queryId);
   }
 
   void startWhenAdmitted(CompletableFuture<Permit> admitted) {
@@ -158,12 +158,12 @@ public final class QueryExecution {
         admitted.whenComplete(
             (grantedPermit, error) -> {
               if (error == null) {
-                runOrFail(this::startFirstAttempt);
+                runOrFailQuery(this::startFirstAttempt);
               }
             });
   }
 
-  private void runOrFail(Runnable step) {
+  private void runOrFailQuery(Runnable step) {
     try {
       step.run();
     } catch (NyalaException e) {
@@ -186,7 +186,7 @@ public final class QueryExecution {
       }
       state = QueryState.STARTING;
       startNanoTime = OptionalLong.of(System.nanoTime());
-      membershipRegistration = reachableExecutors.listen(this::onMembersChanged);
+      membershipRegistration = reachableExecutors.addListener(this::onMembersChanged);
     }
     startTasks(0, reachableExecutors.executorsForNewQuery());
   }
@@ -217,7 +217,7 @@ public final class QueryExecution {
                   if (error != null) {
                     onAttemptFailed(next, toNyalaException(error));
                   } else {
-                    runOrFail(() -> onAttemptStarted(next));
+                    runOrFailQuery(() -> onAttemptStarted(next));
                   }
                 });
   }
@@ -242,7 +242,7 @@ public final class QueryExecution {
             ExchangeClient.forQueryResult(
                 pageFetcher,
                 schedule.resultLocations(),
-                memory.child("result pages of query " + queryId),
+                memory.createChild("result pages of query " + queryId),
                 config.resultBufferBytes(),
                 config.resultFetchBytes()),
             writesTable());
@@ -257,7 +257,7 @@ public final class QueryExecution {
       }
       state = QueryState.RUNNING;
     }
-    current.watchAndFetch();
+    current.startPollingStatusAndResult();
     signalAttemptStarted();
   }
 
@@ -315,13 +315,14 @@ public final class QueryExecution {
           || (isExecutorLost && failedAttempt.resultClient().hasReceivedAllPages())) {
         return;
       }
-      if (RemoteQuery.isRefusal(describedError) && refusedAttemptCount < MAX_UNCOUNTED_REFUSALS) {
+      if (RemoteQuery.isRefusalByDrainingExecutor(describedError)
+          && refusedAttemptCount < MAX_UNCOUNTED_REFUSALS) {
         refusedAttemptCount++;
       }
       canRetry =
           (isExecutorLost || !withBadDisk.isEmpty())
               && failedAttempt.attemptIndex() + 1 - refusedAttemptCount < MAX_ATTEMPTS;
-      if (canRetry && rowsHandedOut) {
+      if (canRetry && hasReturnedRows) {
         pendingExecutorLoss = describedError;
       } else if (canRetry) {
         released = abandonAttempt(failedAttempt, describedError);
@@ -369,7 +370,7 @@ public final class QueryExecution {
     }
     unused =
         new ExecutorProbe(reachableExecutors, clients, config.executorTimeout())
-            .answeringExecutors()
+            .findAnsweringExecutors()
             .thenApply(
                 all ->
                     all.stream()
@@ -380,7 +381,7 @@ public final class QueryExecution {
                   if (executors.isEmpty()) {
                     endQuery(QueryState.FAILED, reason);
                   } else {
-                    runOrFail(() -> startTasks(failedAttempt.attemptIndex() + 1, executors));
+                    runOrFailQuery(() -> startTasks(failedAttempt.attemptIndex() + 1, executors));
                   }
                 });
   }
@@ -480,7 +481,9 @@ public final class QueryExecution {
 
   /** Returns the query's place in the admission queue; empty if the query does not wait. */
   public Optional<QueuePlace> queuePlace() {
-    return admissionPermit() instanceof PermitRequest request ? request.place() : Optional.empty();
+    return admissionPermit() instanceof PermitRequest request
+        ? request.queuePlace()
+        : Optional.empty();
   }
 
   /**
@@ -585,7 +588,7 @@ public final class QueryExecution {
       if (batch == null && current.isFinished() && isActiveAttempt(current)) {
         endQuery(QueryState.FINISHED, null);
       }
-      return batch == null || !markRowsHandedOut(current) ? null : batch;
+      return batch == null || !markRowsReturned(current) ? null : batch;
     }
 
     /**
@@ -613,7 +616,7 @@ public final class QueryExecution {
           return;
         }
         pendingExecutorLoss = null;
-        rowsHandedOut = false;
+        hasReturnedRows = false;
         released = abandonAttempt(failedAttempt, lost);
       }
       retry(failedAttempt, lost, released);
@@ -624,10 +627,10 @@ public final class QueryExecution {
      * requires the consumer to discard them. Returns false if the attempt has failed or has been
      * replaced in the meantime.
      */
-    private boolean markRowsHandedOut(QueryAttempt current) {
+    private boolean markRowsReturned(QueryAttempt current) {
       synchronized (lock) {
         boolean isStillActive = isActiveAttempt(current);
-        rowsHandedOut |= isStillActive;
+        hasReturnedRows |= isStillActive;
         return isStillActive;
       }
     }

@@ -2,7 +2,7 @@ package io.nyala.engine.coordinator;
 
 import io.nyala.engine.cluster.ExecutorNode;
 import io.nyala.engine.cluster.ReachableExecutors;
-import io.nyala.engine.cost.CostTerms;
+import io.nyala.engine.cost.CostAccountingOptions;
 import io.nyala.engine.exchange.FetchedPages;
 import io.nyala.engine.plan.TaskSpec;
 import io.nyala.engine.profile.TaskProfile;
@@ -106,8 +106,9 @@ final class RemoteQuery {
       Function<RpcAddress, RpcClient> clients,
       CostMeter costMeter,
       Consumer<NyalaException> onFailure) {
-    CostTerms costTerms =
-        new CostTerms(costMeter.isProtected(), reachableExecutors.executors().size());
+    CostAccountingOptions costTerms =
+        new CostAccountingOptions(
+            costMeter.isHiddenFromUser(), reachableExecutors.executors().size());
     Map<ExecutorNode, List<TaskSpec>> byExecutor = new LinkedHashMap<>();
     for (ScheduledTask task : schedule.tasks()) {
       byExecutor.computeIfAbsent(task.executor(), executor -> new ArrayList<>()).add(task.spec());
@@ -153,7 +154,8 @@ final class RemoteQuery {
 
   /** Returns whether an error says that this executor cannot write to its spill disk. */
   boolean hasBadSpillDisk(NyalaException error) {
-    return request.tasks().stream().anyMatch(task -> SpillDiskFailure.happenedIn(error, task));
+    return request.tasks().stream()
+        .anyMatch(task -> SpillDiskFailure.isSpillWriteErrorOf(error, task));
   }
 
   List<TaskProfile> taskProfiles() {
@@ -201,7 +203,7 @@ final class RemoteQuery {
     taskProfiles = status.tasks();
     chargeCost(status);
     statusVersion = status.version();
-    releasedByExecutor = answer.released();
+    releasedByExecutor = answer.isQueryReleased();
     if (status.failure().isPresent()) {
       throw status.failure().get();
     }
@@ -220,7 +222,7 @@ final class RemoteQuery {
       increase = total.minus(chargedCost);
       chargedCost = total;
     }
-    costMeter.addRemote(increase);
+    costMeter.addRemoteCost(increase);
   }
 
   CompletableFuture<Void> start() {
@@ -276,7 +278,7 @@ final class RemoteQuery {
   }
 
   /** Returns whether an attempt has failed only because a draining executor has refused it. */
-  static boolean isRefusal(NyalaException error) {
+  static boolean isRefusalByDrainingExecutor(NyalaException error) {
     return error.getCause() instanceof NyalaException cause
         && cause.code() == ErrorCode.EXECUTOR_DRAINING;
   }
@@ -310,13 +312,13 @@ final class RemoteQuery {
    * Without the heartbeat, the executor would consider the query orphaned and drop result rows that
    * the client has not fetched yet.
    */
-  void watchStatus() {
+  void pollStatus() {
     if (!releasedByExecutor) {
-      watchStatus(statusVersion);
+      pollStatus(statusVersion);
     }
   }
 
-  private void watchStatus(long version) {
+  private void pollStatus(long version) {
     if (releaseRequested) {
       return;
     }
@@ -337,7 +339,7 @@ final class RemoteQuery {
                   taskProfiles = status.tasks();
                   chargeCost(status);
                   status.failure().ifPresent(onFailure);
-                  watchStatus(status.version());
+                  pollStatus(status.version());
                 });
   }
 

@@ -39,7 +39,7 @@ public record CostReport(Cost overhead, Map<CostAccount, Cost> lateCosts) {
     WireReader in = new WireReader(bytes);
     Cost overhead = Cost.read(in);
     Map<CostAccount, Cost> lateCosts = new HashMap<>();
-    for (int remaining = in.readSize(); remaining > 0; remaining--) {
+    for (int remaining = in.readNonNegativeInt(); remaining > 0; remaining--) {
       lateCosts.put(
           new CostAccount(in.readString(), in.readString(), in.readBoolean()), Cost.read(in));
     }

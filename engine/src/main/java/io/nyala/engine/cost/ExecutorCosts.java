@@ -37,7 +37,8 @@ public final class ExecutorCosts {
   }
 
   /** Starts to measure one attempt of a query. */
-  public QueryCost open(QueryConstants query, CostTerms terms, CancellationToken cancellation) {
+  public QueryCost startMeasuring(
+      QueryConstants query, CostAccountingOptions terms, CancellationToken cancellation) {
     String pool = query.pool().name();
     nameNodeBudgets.setBudget(
         pool,
@@ -52,7 +53,7 @@ public final class ExecutorCosts {
 
   /** Returns the overhead and the late costs since the last call. */
   public synchronized CostReport takeReport() {
-    CostReport report = new CostReport(overheadMeter.take(), lateCosts);
+    CostReport report = new CostReport(overheadMeter.takeOverheadSinceLastCall(), lateCosts);
     lateCosts.clear();
     return report;
   }
@@ -61,7 +62,7 @@ public final class ExecutorCosts {
   public final class QueryCost {
     private final CostAccount account;
     private final CostMeter meter;
-    private final MemoryIntegral memory = new MemoryIntegral(System::nanoTime);
+    private final MemoryIntegral memoryOverTime = new MemoryIntegral(System::nanoTime);
 
     // The fields below are guarded by this object's monitor.
     private Cost costWithoutMemory = Cost.ZERO;
@@ -87,8 +88,8 @@ public final class ExecutorCosts {
     }
 
     /** Returns the accumulator of the query's memory use over time. */
-    public MemoryIntegral memory() {
-      return memory;
+    public MemoryIntegral memoryOverTime() {
+      return memoryOverTime;
     }
 
     private synchronized void add(Cost cost) {
@@ -104,21 +105,22 @@ public final class ExecutorCosts {
      * Returns the query's total cost so far, and records that total as reported. The caller sends
      * the total to the coordinator.
      */
-    public synchronized Cost report() {
+    public synchronized Cost reportTotal() {
       if (!isClosed) {
         meter.chargeCallingThread();
-        reportedCost = costWithoutMemory.plus(memory.cost());
+        reportedCost = costWithoutMemory.plus(memoryOverTime.cost());
       }
       return reportedCost;
     }
 
     /**
-     * Records the cost that has accrued since the last {@link #report} as a late cost. Idempotent.
+     * Records the cost that has accrued since the last {@link #reportTotal} as a late cost.
+     * Idempotent.
      */
     public synchronized void close() {
       if (!isClosed) {
         isClosed = true;
-        addLateCost(account, costWithoutMemory.plus(memory.cost()).minus(reportedCost));
+        addLateCost(account, costWithoutMemory.plus(memoryOverTime.cost()).minus(reportedCost));
       }
     }
   }

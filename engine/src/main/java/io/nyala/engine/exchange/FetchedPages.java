@@ -13,7 +13,7 @@ import java.util.List;
  * @param finished whether the producer has no more pages after these
  */
 public record FetchedPages(List<Page> pages, boolean finished) {
-  static final FetchedPages NOTHING_YET = new FetchedPages(List.of(), false);
+  static final FetchedPages NO_PAGES_YET = new FetchedPages(List.of(), false);
 
   /**
    * Serializes this response for a consumer in another process.

@@ -55,7 +55,7 @@ public final class OutputBuffer implements TaskOutput {
     private final ArrayDeque<BufferedPage> pages = new ArrayDeque<>();
 
     /** Whether the consumer runs in this process. */
-    private boolean local;
+    private boolean isLocal;
 
     /** Network speed that the consumer has measured, or 0 if it is not known yet. */
     private volatile long bytesPerSecond;
@@ -120,7 +120,7 @@ public final class OutputBuffer implements TaskOutput {
    * method before the first page is added.
    */
   public void markConsumerLocal(int partition) {
-    consumerQueues.get(partition).local = true;
+    consumerQueues.get(partition).isLocal = true;
   }
 
   /** Records how fast pages reach a consumer, see {@link NetworkSpeed}. */
@@ -138,7 +138,7 @@ public final class OutputBuffer implements TaskOutput {
           case LZ4 -> true;
           case NONE -> false;
         };
-    Page page = shouldCompress ? Page.compress(batch) : Page.encode(batch);
+    Page page = shouldCompress ? Page.encodeAndCompress(batch) : Page.encode(batch);
     remoteBytesListener.accept(page.bytes());
     return page;
   }
@@ -164,19 +164,19 @@ public final class OutputBuffer implements TaskOutput {
   /** Adds a batch for one consumer. The batch must not have lazy columns. */
   public void add(int partition, VectorBatch batch) {
     List<ConsumerQueue> target = List.of(consumerQueues.get(partition));
-    add(target, target.get(0).local ? Page.of(batch) : encode(batch, target));
+    add(target, target.get(0).isLocal ? Page.of(batch) : encode(batch, target));
   }
 
   /** Adds a batch for all consumers. The batch must not have lazy columns. */
   public void addToAll(VectorBatch batch) {
     List<ConsumerQueue> localConsumers =
-        consumerQueues.stream().filter(partition -> partition.local).toList();
+        consumerQueues.stream().filter(partition -> partition.isLocal).toList();
     if (!localConsumers.isEmpty()) {
       add(localConsumers, Page.of(batch));
     }
     if (localConsumers.size() < consumerQueues.size()) {
       List<ConsumerQueue> remoteConsumers =
-          consumerQueues.stream().filter(other -> !other.local).toList();
+          consumerQueues.stream().filter(other -> !other.isLocal).toList();
       add(remoteConsumers, encode(batch, remoteConsumers));
     }
   }
@@ -226,7 +226,7 @@ public final class OutputBuffer implements TaskOutput {
     if (partition.pages.isEmpty()) {
       return noMorePages || partition.needsNoMorePages;
     }
-    return partition.local
+    return partition.isLocal
         || noMorePages
         || !notFull.isDone()
         || partition.firstToken < partition.flushedUpToToken
@@ -302,14 +302,14 @@ public final class OutputBuffer implements TaskOutput {
       } else {
         CompletableFuture<FetchedPages> previousFetch = partition.waitingFetch;
         if (previousFetch != null) {
-          completions.add(() -> previousFetch.complete(FetchedPages.NOTHING_YET));
+          completions.add(() -> previousFetch.complete(FetchedPages.NO_PAGES_YET));
         }
         CompletableFuture<FetchedPages> waiter = new CompletableFuture<>();
         partition.waitingFetch = waiter;
         partition.waitingFetchMaxBytes = maxBytes;
         result =
             waiter.completeOnTimeout(
-                FetchedPages.NOTHING_YET, wait.toMillis(), TimeUnit.MILLISECONDS);
+                FetchedPages.NO_PAGES_YET, wait.toMillis(), TimeUnit.MILLISECONDS);
       }
     }
     completions.forEach(Runnable::run);
@@ -325,7 +325,7 @@ public final class OutputBuffer implements TaskOutput {
       partition.firstToken++;
     }
     if (partition.firstToken != token) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "a consumer requested page "
               + token
               + ", but the output buffer starts at page "

@@ -108,7 +108,8 @@ public final class RowCoalescer {
       }
       for (int from = 0; from < rows.size(); from += maxRows) {
         sender.send(
-            receiverIndex, Selection.range(rows, from, Math.min(maxRows, rows.size() - from)));
+            receiverIndex,
+            Selection.selectRange(rows, from, Math.min(maxRows, rows.size() - from)));
       }
       return;
     }

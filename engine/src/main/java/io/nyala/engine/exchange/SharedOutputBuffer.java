@@ -186,7 +186,7 @@ public final class SharedOutputBuffer implements TaskOutput {
       CompletableFuture<FetchedPages> waiter = reader.waitingFetch;
       if (waiter != null) {
         reader.waitingFetch = null;
-        completions.add(() -> waiter.complete(FetchedPages.NOTHING_YET));
+        completions.add(() -> waiter.complete(FetchedPages.NO_PAGES_YET));
       }
     }
   }
@@ -218,7 +218,7 @@ public final class SharedOutputBuffer implements TaskOutput {
       ReaderState reader, long token, long maxBytes, Duration wait, List<Runnable> completions) {
     long firstDiskToken = firstMemoryToken + memoryPages.size();
     if (token < reader.requestedToken || token > firstDiskToken + spilledPageCount) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "a reader requested page "
               + token
               + ", but that page is already acknowledged or does not exist yet;"
@@ -242,12 +242,12 @@ public final class SharedOutputBuffer implements TaskOutput {
     }
     CompletableFuture<FetchedPages> previousFetch = reader.waitingFetch;
     if (previousFetch != null) {
-      completions.add(() -> previousFetch.complete(FetchedPages.NOTHING_YET));
+      completions.add(() -> previousFetch.complete(FetchedPages.NO_PAGES_YET));
     }
     CompletableFuture<FetchedPages> waiter = new CompletableFuture<>();
     reader.waitingFetch = waiter;
     return waiter.completeOnTimeout(
-        FetchedPages.NOTHING_YET, wait.toMillis(), TimeUnit.MILLISECONDS);
+        FetchedPages.NO_PAGES_YET, wait.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private FetchedPages collectPages(long token, long maxBytes) {
@@ -290,7 +290,8 @@ public final class SharedOutputBuffer implements TaskOutput {
       diskPosition = new DiskPosition(token, 0);
     }
     if (diskPosition == null || diskPosition.token() != token) {
-      throw WireReader.malformed("a reader requested the spilled page " + token + " out of order");
+      throw WireReader.malformedMessageError(
+          "a reader requested the spilled page " + token + " out of order");
     }
     reader.lastReadPosition = diskPosition;
     return source
@@ -298,7 +299,7 @@ public final class SharedOutputBuffer implements TaskOutput {
         .thenApply(
             read -> {
               if (read == null) {
-                return FetchedPages.NOTHING_YET;
+                return FetchedPages.NO_PAGES_YET;
               }
               synchronized (lock) {
                 reader.nextReadPosition = new DiskPosition(token + 1, read.nextPosition());

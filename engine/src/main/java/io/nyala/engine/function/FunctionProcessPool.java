@@ -78,7 +78,7 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
   }
 
   @Override
-  public Signature signature(
+  public Signature resolveSignature(
       UserFunction function,
       UserFunctionKind kind,
       List<Expression> arguments,
@@ -108,7 +108,7 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
   }
 
   @Override
-  public Documentation documentation(
+  public Documentation loadDocumentation(
       UserFunction function, String user, String queryId, CancellationToken cancellation) {
     Documentation cached = documentationCache.get(function);
     if (cached != null) {
@@ -215,7 +215,7 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
         lease = new WorkerLease(key, worker);
         leases.put(key, lease);
       }
-      lease.addEvaluation();
+      lease.incrementEvaluationCount();
     }
     if (evicted != null) {
       evicted.kill(
@@ -265,7 +265,7 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
    */
   void release(WorkerLease lease) {
     synchronized (lock) {
-      if (!lease.removeEvaluation()) {
+      if (!lease.decrementEvaluationCount()) {
         return;
       }
       leases.remove(lease.key());
@@ -283,7 +283,7 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
     List<byte[]> contents = new ArrayList<>();
     for (FunctionResource resource : resources) {
       byte[] content = readJar(resource.uri());
-      if (!digest(content).equals(resource.digest())) {
+      if (!sha256Hex(content).equals(resource.digest())) {
         throw FunctionProcess.userFunctionError(
             "The jar " + resource.uri() + " has changed since the query began; run the query again",
             null);
@@ -313,10 +313,10 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
    * @throws NyalaException USER_FUNCTION_FAILED if the jar cannot be read
    */
   public FunctionResource resolveWithDigest(String uri) {
-    return new FunctionResource(uri, digest(readJar(uri)));
+    return new FunctionResource(uri, sha256Hex(readJar(uri)));
   }
 
-  private static String digest(byte[] content) {
+  private static String sha256Hex(byte[] content) {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
     } catch (NoSuchAlgorithmException e) {

@@ -61,7 +61,7 @@ final class RemoteEvaluation implements Evaluation {
   /** Checks that the function still has the result type that it had when the query was planned. */
   private ByteBuffer checkResultType(ByteBuffer reply) {
     Signature signature = UserFunctionCodec.readSignature(new WireReader(reply));
-    if (signature.kind() != call.kind() || !signature.type().equals(call.type())) {
+    if (signature.kind() != call.kind() || !signature.resultColumnType().equals(call.type())) {
       throw FunctionProcess.userFunctionError(
           "the function has changed since the query was planned with the result type "
               + call.type().hiveName()

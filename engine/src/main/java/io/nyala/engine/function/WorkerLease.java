@@ -35,12 +35,12 @@ final class WorkerLease {
     return key;
   }
 
-  void addEvaluation() {
+  void incrementEvaluationCount() {
     evaluationCount++;
   }
 
   /** Decrements the count of open evaluations. Returns true if no evaluation is left. */
-  boolean removeEvaluation() {
+  boolean decrementEvaluationCount() {
     evaluationCount--;
     return evaluationCount == 0;
   }

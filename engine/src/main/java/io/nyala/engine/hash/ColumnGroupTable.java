@@ -57,7 +57,7 @@ final class ColumnGroupTable implements GroupTable {
   }
 
   @Override
-  public void find(DecodedColumn[] keys, int count, int[] result) {
+  public void findGroups(DecodedColumn[] keys, int count, int[] result) {
     probe(keys, count, result, false);
   }
 

@@ -57,7 +57,7 @@ final class DictionaryGroupCache {
       int combinations,
       int[] groups,
       GroupAssigner uncachedAssigner) {
-    if (!hasCachedGroups(keys)) {
+    if (!isForSameDictionaries(keys)) {
       dictionaries = new FlatVector[keys.length];
       for (int k = 0; k < keys.length; k++) {
         dictionaries[k] = keys[k].base();
@@ -90,7 +90,7 @@ final class DictionaryGroupCache {
   }
 
   /** Returns whether the cache was built for the same dictionaries that these key columns use. */
-  boolean hasCachedGroups(DecodedColumn[] keys) {
+  boolean isForSameDictionaries(DecodedColumn[] keys) {
     if (dictionaries.length != keys.length) {
       return false;
     }

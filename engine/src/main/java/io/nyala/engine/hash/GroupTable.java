@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * A hash table that gives each distinct key a group number: 0, 1, 2, … in the order of first
  * appearance. NULL equals NULL. All methods work on a batch at a time. One thread at a time may use
- * a growing table. Many threads may call {@link #find} once the table no longer grows.
+ * a growing table. Many threads may call {@link #findGroups} once the table no longer grows.
  */
 public sealed interface GroupTable permits LongGroupTable, PackedGroupTable, ColumnGroupTable {
   /** Creates the implementation that is best for keys of the given types. */
@@ -35,7 +35,7 @@ public sealed interface GroupTable permits LongGroupTable, PackedGroupTable, Col
    * Writes the group number of each row into {@code groups}, or -1 if the row's key is not in the
    * table.
    */
-  void find(DecodedColumn[] keys, int count, int[] groups);
+  void findGroups(DecodedColumn[] keys, int count, int[] groups);
 
   /**
    * Returns the keys of the groups {@code from} to {@code from + count - 1}, as one vector per key

@@ -99,11 +99,11 @@ final class KeyPacking {
   }
 
   /** The smallest and the largest value seen so far in each key column. */
-  static final class Bounds {
+  static final class ValueBounds {
     private final long[] minValues;
     private final long[] maxValues;
 
-    Bounds(int keys) {
+    ValueBounds(int keys) {
       minValues = new long[keys];
       maxValues = new long[keys];
       Arrays.fill(minValues, Long.MAX_VALUE);
@@ -131,7 +131,7 @@ final class KeyPacking {
   }
 
   /** Returns a packing for all values within the bounds, or null if 64 bits are not enough. */
-  static @Nullable KeyPacking of(Bounds bounds) {
+  static @Nullable KeyPacking of(ValueBounds bounds) {
     int keys = bounds.minValues.length;
     int[] bits = new int[keys];
     int freeBits = Long.SIZE;
@@ -162,8 +162,8 @@ final class KeyPacking {
   }
 
   /**
-   * Returns whether each type is stored as a long or as a byte string. {@link #toNumbers} accepts
-   * only such types.
+   * Returns whether each type is stored as a long or as a byte string. {@link #stringKeysToLongs}
+   * accepts only such types.
    */
   static boolean arePackable(List<DataType> types) {
     return types.stream()
@@ -181,7 +181,7 @@ final class KeyPacking {
    *     above 0
    * @return null if a string has more than seven bytes and {@code allowsOversizedStrings} is false
    */
-  static DecodedColumn @Nullable [] toNumbers(
+  static DecodedColumn @Nullable [] stringKeysToLongs(
       DecodedColumn[] keys, int count, boolean allowsOversizedStrings) {
     DecodedColumn[] numbers = keys.clone();
     for (int k = 0; k < keys.length; k++) {
@@ -247,8 +247,8 @@ final class KeyPacking {
         .toArray(DecodedColumn[]::new);
   }
 
-  /** Reverses {@link #toNumbers}: converts the numbers of a string key back to strings. */
-  static Vector toStrings(LongVector numbers) {
+  /** Reverses {@link #stringKeysToLongs}: converts the numbers of a string key back to strings. */
+  static Vector longsToStrings(LongVector numbers) {
     int count = numbers.size();
     int[] starts = new int[count];
     int[] lengths = new int[count];

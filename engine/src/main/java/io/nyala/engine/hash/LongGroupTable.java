@@ -106,7 +106,7 @@ final class LongGroupTable implements GroupTable {
   }
 
   @Override
-  public void find(DecodedColumn[] keys, int count, int[] groups) {
+  public void findGroups(DecodedColumn[] keys, int count, int[] groups) {
     DecodedColumn column = keys[0];
     long[] values = ((LongVector) column.base()).values();
     boolean[] nulls = column.nulls();

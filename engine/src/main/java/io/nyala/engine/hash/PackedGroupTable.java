@@ -95,7 +95,7 @@ final class PackedGroupTable implements GroupTable {
    * rows cannot be packed.
    */
   private long @Nullable [] packRows(DecodedColumn[] keys, int count) {
-    DecodedColumn[] numbers = KeyPacking.toNumbers(keys, count, false);
+    DecodedColumn[] numbers = KeyPacking.stringKeysToLongs(keys, count, false);
     KeyPacking currentPacking = packing;
     if (numbers == null) {
       return null;
@@ -113,7 +113,7 @@ final class PackedGroupTable implements GroupTable {
    * Returns the new packing, or null if 64 bits are not enough.
    */
   private @Nullable KeyPacking repackWider(DecodedColumn[] numbers, int count) {
-    KeyPacking.Bounds bounds = new KeyPacking.Bounds(keyTypes.size());
+    KeyPacking.ValueBounds bounds = new KeyPacking.ValueBounds(keyTypes.size());
     bounds.add(numbers, count);
     KeyPacking currentPacking = packing;
     for (int from = 0;
@@ -169,16 +169,16 @@ final class PackedGroupTable implements GroupTable {
   }
 
   @Override
-  public void find(DecodedColumn[] keys, int count, int[] groups) {
+  public void findGroups(DecodedColumn[] keys, int count, int[] groups) {
     KeyPacking currentPacking = packing;
     if (fallbackTable != null) {
-      fallbackTable.find(keys, count, groups);
+      fallbackTable.findGroups(keys, count, groups);
     } else if (currentPacking == null) {
       Arrays.fill(groups, 0, count, -1);
     } else {
       long[] outOfRange = new long[count];
-      DecodedColumn[] numbers = requireNonNull(KeyPacking.toNumbers(keys, count, true));
-      packedTable.find(
+      DecodedColumn[] numbers = requireNonNull(KeyPacking.stringKeysToLongs(keys, count, true));
+      packedTable.findGroups(
           asKeyColumns(currentPacking.packAndMarkOutOfRange(numbers, count, outOfRange)),
           count,
           groups);
@@ -213,7 +213,7 @@ final class PackedGroupTable implements GroupTable {
     for (int k = 0; k < keys.length; k++) {
       LongVector values = (LongVector) numbers[k].base();
       boolean isString = keyTypes.get(k).physical() == PhysicalKind.BYTES;
-      keys[k] = isString ? KeyPacking.toStrings(values) : values;
+      keys[k] = isString ? KeyPacking.longsToStrings(values) : values;
     }
     return keys;
   }
@@ -225,12 +225,12 @@ final class PackedGroupTable implements GroupTable {
       return fallbackTable.growthBytes(keys, count);
     }
     int combinations = DictionaryGroupCache.countCombinations(keys, count);
-    if (combinations > 0 && dictionaryCache.hasCachedGroups(keys)) {
+    if (combinations > 0 && dictionaryCache.isForSameDictionaries(keys)) {
       return packedTable.growthBytes(keys, combinations);
     }
     KeyPacking currentPacking = packing;
     DecodedColumn[] numbers =
-        currentPacking == null ? null : KeyPacking.toNumbers(keys, count, false);
+        currentPacking == null ? null : KeyPacking.stringKeysToLongs(keys, count, false);
     long[] packed = numbers == null ? null : currentPacking.pack(numbers, count);
     if (packed != null) {
       precomputedCodes = new PrecomputedCodes(keys, currentPacking, packed);

@@ -40,8 +40,8 @@ public final class MemoryPool implements MemoryContext {
 
   /**
    * Measures memory use over time (bytes multiplied by how long they are held). This account
-   * reports each change of {@link #totalReservedBytes} to it. Null unless {@link #measureWith} has
-   * been called.
+   * reports each change of {@link #totalReservedBytes} to it. Null unless {@link
+   * #measureUsageOverTime} has been called.
    */
   private volatile @Nullable MemoryIntegral usageOverTime;
 
@@ -92,7 +92,7 @@ public final class MemoryPool implements MemoryContext {
   }
 
   @Override
-  public MemoryPool child(String childName) {
+  public MemoryPool createChild(String childName) {
     return child(childName, Long.MAX_VALUE, limitExceededAdvice);
   }
 
@@ -213,7 +213,7 @@ public final class MemoryPool implements MemoryContext {
   private void recordChange(long bytes) {
     MemoryIntegral current = usageOverTime;
     if (current != null) {
-      current.change(bytes);
+      current.recordChange(bytes);
     }
   }
 
@@ -222,7 +222,7 @@ public final class MemoryPool implements MemoryContext {
    * memory use over time (bytes multiplied by how long they are held). Call this method before the
    * first reservation.
    */
-  public void measureWith(MemoryIntegral newIntegral) {
+  public void measureUsageOverTime(MemoryIntegral newIntegral) {
     usageOverTime = newIntegral;
   }
 

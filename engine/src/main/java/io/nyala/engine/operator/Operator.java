@@ -67,8 +67,8 @@ public interface Operator extends AutoCloseable {
   }
 
   /**
-   * Returns the number of bytes that {@link #startRevoke} could free. Returns 0 while the operator
-   * is already freeing memory.
+   * Returns the number of bytes that {@link #startRevokingMemory} could free. Returns 0 while the
+   * operator is already freeing memory.
    */
   default long revocableBytes() {
     return 0;
@@ -79,7 +79,7 @@ public interface Operator extends AutoCloseable {
    * future completes. The future never completes exceptionally. {@code finish} and {@code close}
    * may be called in the meantime.
    */
-  default CompletableFuture<Void> startRevoke() {
+  default CompletableFuture<Void> startRevokingMemory() {
     return NOT_BLOCKED;
   }
 

@@ -57,7 +57,7 @@ public record OperatorContext(
     return new OperatorContext(
         constants,
         driverId,
-        memory.child(memory.name() + ", " + name),
+        memory.createChild(memory.name() + ", " + name),
         cancellation,
         faultInjectionPoints,
         statistics,

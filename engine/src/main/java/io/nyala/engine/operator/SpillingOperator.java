@@ -47,7 +47,8 @@ public abstract class SpillingOperator implements Operator {
   /**
    * Adds a batch if {@link #reserveUnlessSpillNeeded} grants the necessary memory.
    *
-   * @return false if there is no memory; the batch is offered again after {@link #startRevoke}
+   * @return false if there is no memory; the batch is offered again after {@link
+   *     #startRevokingMemory}
    */
   protected abstract boolean tryAdd(VectorBatch batch);
 
@@ -92,10 +93,10 @@ public abstract class SpillingOperator implements Operator {
    * #onWriteFinished} is called.
    */
   protected final CompletableFuture<Void> registerSpillWrite(CompletableFuture<Void> write) {
-    return pendingWrite.begin(write);
+    return pendingWrite.startTracking(write);
   }
 
-  protected final boolean isWriting() {
+  protected final boolean isWritingToDisk() {
     return pendingWrite.isActive();
   }
 
@@ -107,7 +108,7 @@ public abstract class SpillingOperator implements Operator {
    * Returns whether the input has ended. The last input batch may nevertheless still be waiting for
    * memory, in which case its rows have not been collected yet.
    */
-  protected final boolean isFinishing() {
+  protected final boolean hasInputEnded() {
     return finishing;
   }
 
@@ -156,10 +157,11 @@ public abstract class SpillingOperator implements Operator {
     for (int from = 0; !closed && from < batch.size(); from += maxRows) {
       boolean canAccept = from == 0 || isCollectingAndNotWriting();
       if (!canAccept
-          || !tryAdd(Selection.range(batch, from, Math.min(maxRows, batch.size() - from)))) {
-        pendingBatch = Selection.loadAllColumns(Selection.range(batch, from, batch.size() - from));
+          || !tryAdd(Selection.selectRange(batch, from, Math.min(maxRows, batch.size() - from)))) {
+        pendingBatch =
+            Selection.loadAllColumns(Selection.selectRange(batch, from, batch.size() - from));
         if (canAccept) {
-          var unused = startRevoke();
+          var unused = startRevokingMemory();
         }
         return;
       }

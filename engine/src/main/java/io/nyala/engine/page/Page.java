@@ -38,7 +38,7 @@ public sealed interface Page {
   }
 
   /** Creates an encoded page and compresses it if that makes it smaller. */
-  static Page compress(VectorBatch batch) {
+  static Page encodeAndCompress(VectorBatch batch) {
     return new Encoded(PageCompressor.compress(PageCodec.encode(batch)));
   }
 

@@ -49,11 +49,13 @@ public final class PageCodec {
     WireReader in = new WireReader(page);
     int version = in.readByte();
     if (version != VERSION) {
-      throw WireReader.malformed("a page has format version " + version + " instead of " + VERSION);
+      throw WireReader.malformedMessageError(
+          "a page has format version " + version + " instead of " + VERSION);
     }
-    int rows = in.readSize();
+    int rows = in.readNonNegativeInt();
     if (rows > MAX_ROWS) {
-      throw WireReader.malformed("a page has " + rows + " rows, but the limit is " + MAX_ROWS);
+      throw WireReader.malformedMessageError(
+          "a page has " + rows + " rows, but the limit is " + MAX_ROWS);
     }
     Vector[] columns = new Vector[in.readCount()];
     for (int i = 0; i < columns.length; i++) {

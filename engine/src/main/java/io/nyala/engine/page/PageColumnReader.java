@@ -29,35 +29,37 @@ final class PageColumnReader {
     int encoding = in.readByte();
     Vector vector =
         switch (encoding) {
-          case PageColumnWriter.FLAT -> readFlat(in, rows);
-          case PageColumnWriter.CONSTANT -> new ConstantVector(rows, readFlat(in, 1));
+          case PageColumnWriter.FLAT -> readFlatVector(in, rows);
+          case PageColumnWriter.CONSTANT -> new ConstantVector(rows, readFlatVector(in, 1));
           case PageColumnWriter.DICTIONARY -> readDictionary(in, rows);
-          default -> throw WireReader.malformed("a column has the unknown encoding " + encoding);
+          default ->
+              throw WireReader.malformedMessageError(
+                  "a column has the unknown encoding " + encoding);
         };
     in.leaveNesting();
     return vector;
   }
 
   private static Vector readDictionary(WireReader in, int rows) {
-    int size = in.readSize();
+    int size = in.readNonNegativeInt();
     if (size > rows) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "a column's dictionary has "
               + size
               + " entries, but the column has only "
               + rows
               + " rows");
     }
-    FlatVector dictionary = readFlat(in, size);
+    FlatVector dictionary = readFlatVector(in, size);
     int[] ids = readInts(in, rows, size - 1);
     return new DictionaryVector(rows, dictionary, ids);
   }
 
-  private static FlatVector readFlat(WireReader in, int count) {
+  private static FlatVector readFlatVector(WireReader in, int count) {
     PhysicalKind kind = in.readEnum(PhysicalKind.values());
     boolean[] nulls = readNulls(in, count);
     return switch (kind) {
-      case LONG -> new LongVector(count, nulls, readNumbers(in, count));
+      case LONG -> new LongVector(count, nulls, readPackedLongs(in, count));
       case DOUBLE -> {
         in.requireRemaining(8L * count);
         double[] values = new double[count];
@@ -67,10 +69,11 @@ final class PageColumnReader {
         yield new DoubleVector(count, nulls, values);
       }
       case DECIMAL128 ->
-          new Decimal128Vector(count, nulls, readNumbers(in, count), readNumbers(in, count));
+          new Decimal128Vector(
+              count, nulls, readPackedLongs(in, count), readPackedLongs(in, count));
       case TIMESTAMP ->
           new TimestampVector(
-              count, nulls, readNumbers(in, count), readInts(in, count, 999_999_999));
+              count, nulls, readPackedLongs(in, count), readInts(in, count, 999_999_999));
       case BYTES -> readByteStrings(in, nulls, count);
       case ARRAY, MAP -> readArrayOrMap(in, kind, nulls, count);
       case STRUCT -> {
@@ -93,7 +96,8 @@ final class PageColumnReader {
       total += lengths[i];
     }
     if (total > Integer.MAX_VALUE) {
-      throw WireReader.malformed("an ARRAY or MAP column has too many elements: " + total);
+      throw WireReader.malformedMessageError(
+          "an ARRAY or MAP column has too many elements: " + total);
     }
     Vector first = read(in, (int) total);
     return kind == PhysicalKind.ARRAY
@@ -131,11 +135,11 @@ final class PageColumnReader {
   }
 
   private static int[] readInts(WireReader in, int count, int max) {
-    long[] numbers = readNumbers(in, count);
+    long[] numbers = readPackedLongs(in, count);
     int[] result = new int[count];
     for (int i = 0; i < count; i++) {
       if (numbers[i] < 0 || numbers[i] > max) {
-        throw WireReader.malformed(
+        throw WireReader.malformedMessageError(
             "a column contains the number "
                 + numbers[i]
                 + " as a length, a dictionary index or the nanoseconds of a timestamp, but the"
@@ -147,15 +151,15 @@ final class PageColumnReader {
     return result;
   }
 
-  private static long[] readNumbers(WireReader in, int count) {
+  private static long[] readPackedLongs(WireReader in, int count) {
     int width = in.readByte();
     if (width != 0 && width != 1 && width != 2 && width != 4 && width != 8) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "a column is encoded with " + width + " bytes per value instead of 0, 1, 2, 4 or 8");
     }
     long min = in.readLong();
     if (width == 0 && count > PageCodec.MAX_ROWS) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "a column repeats a single value "
               + count
               + " times, but this encoding allows at most "

@@ -32,30 +32,31 @@ final class PageColumnWriter {
   static void write(WireWriter out, Vector vector) {
     if (vector instanceof ConstantVector constant) {
       out.writeByte(CONSTANT);
-      writeFlat(out, DecodedColumn.of(constant.value()), 1);
+      writeFlatVector(out, DecodedColumn.of(constant.value()), 1);
     } else if (vector instanceof DictionaryVector dictionary
         && dictionary.dictionary().size() <= dictionary.size() / 2) {
       out.writeByte(DICTIONARY);
       out.writeCount(dictionary.dictionary().size());
-      writeFlat(out, DecodedColumn.of(dictionary.dictionary()), dictionary.dictionary().size());
+      writeFlatVector(
+          out, DecodedColumn.of(dictionary.dictionary()), dictionary.dictionary().size());
       long[] ids = new long[dictionary.size()];
       for (int i = 0; i < ids.length; i++) {
         ids[i] = dictionary.ids()[i];
       }
-      writeNumbers(out, ids, ids.length);
+      writePackedLongs(out, ids, ids.length);
     } else {
       out.writeByte(FLAT);
-      writeFlat(out, DecodedColumn.of(vector), vector.size());
+      writeFlatVector(out, DecodedColumn.of(vector), vector.size());
     }
   }
 
-  private static void writeFlat(WireWriter out, DecodedColumn column, int count) {
+  private static void writeFlatVector(WireWriter out, DecodedColumn column, int count) {
     out.writeEnum(column.base().kind());
     boolean[] nulls = writeNulls(out, column, count);
     int[] ids = column.ids();
     switch (column.base().kind()) {
       case LONG ->
-          writeNumbers(
+          writePackedLongs(
               out,
               gatherValuesFillingNulls(((LongVector) column.base()).values(), ids, nulls, count),
               count);
@@ -68,17 +69,17 @@ final class PageColumnWriter {
       }
       case DECIMAL128 -> {
         Decimal128Vector vector = (Decimal128Vector) column.base();
-        writeNumbers(out, gatherValuesFillingNulls(vector.high(), ids, nulls, count), count);
-        writeNumbers(out, gatherValuesFillingNulls(vector.low(), ids, nulls, count), count);
+        writePackedLongs(out, gatherValuesFillingNulls(vector.high(), ids, nulls, count), count);
+        writePackedLongs(out, gatherValuesFillingNulls(vector.low(), ids, nulls, count), count);
       }
       case TIMESTAMP -> {
         TimestampVector vector = (TimestampVector) column.base();
-        writeNumbers(out, gatherValuesFillingNulls(vector.seconds(), ids, nulls, count), count);
+        writePackedLongs(out, gatherValuesFillingNulls(vector.seconds(), ids, nulls, count), count);
         long[] nanos = new long[count];
         for (int i = 0; i < count; i++) {
           nanos[i] = nulls != null && nulls[i] ? 0 : vector.nanos()[ids == null ? i : ids[i]];
         }
-        writeNumbers(out, nanos, count);
+        writePackedLongs(out, nanos, count);
       }
       case BYTES -> writeByteStrings(out, (BytesVector) column.base(), ids, nulls, count);
       case ARRAY, MAP -> writeArrayOrMap(out, column, count);
@@ -97,8 +98,8 @@ final class PageColumnWriter {
       return values;
     }
     long[] selected = new long[count];
-    // writeNumbers() needs more bytes per value if the values have a wider range. To keep the range
-    // narrow, a NULL is replaced by the previous value (0 if there is none).
+    // writePackedLongs() needs more bytes per value if the values have a wider range. To keep the
+    // range narrow, a NULL is replaced by the previous value (0 if there is none).
     long last = 0;
     for (int i = 0; i < count; i++) {
       if (nulls == null || !nulls[i]) {
@@ -119,7 +120,7 @@ final class PageColumnWriter {
     for (int i = 0; i < count; i++) {
       lengths[i] = ranges.lengths()[i];
     }
-    writeNumbers(out, lengths, count);
+    writePackedLongs(out, lengths, count);
     for (Vector child : column.base().children()) {
       write(out, selectRows(child, ranges.positions(), ranges.elementCount()));
     }
@@ -149,7 +150,7 @@ final class PageColumnWriter {
       lengths[i] = nulls != null && nulls[i] ? 0 : vector.lengths()[ids == null ? i : ids[i]];
       total = Math.addExact(total, (int) lengths[i]);
     }
-    writeNumbers(out, lengths, count);
+    writePackedLongs(out, lengths, count);
     out.ensureCapacity(total);
     for (int i = 0; i < count; i++) {
       if (lengths[i] > 0) {
@@ -189,7 +190,7 @@ final class PageColumnWriter {
    * Writes numbers with frame-of-reference encoding: a base value (normally the minimum), and then
    * each number's difference from the base in 0, 1, 2, 4 or 8 bytes.
    */
-  private static void writeNumbers(WireWriter out, long[] values, int count) {
+  private static void writePackedLongs(WireWriter out, long[] values, int count) {
     long min = count == 0 ? 0 : Long.MAX_VALUE;
     long max = count == 0 ? 0 : Long.MIN_VALUE;
     for (int i = 0; i < count; i++) {

@@ -46,7 +46,7 @@ public final class PageCompressor {
     }
     int length = ByteBuffer.wrap(bytes).getInt(1);
     if (length < 0 || length > MAX_COMPRESSION_RATIO * bytes.length) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "a compressed page of "
               + bytes.length
               + " bytes declares an impossible uncompressed size of "
@@ -60,7 +60,7 @@ public final class PageCompressor {
               .decompress(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, page, 0, page.length);
       return ByteBuffer.wrap(page, 0, found);
     } catch (MalformedInputException | IndexOutOfBoundsException e) {
-      throw WireReader.malformed("a compressed page is not valid LZ4 data");
+      throw WireReader.malformedMessageError("a compressed page is not valid LZ4 data");
     }
   }
 }

@@ -23,7 +23,7 @@ public final class Driver implements AutoCloseable {
    * The name of a fault injection point: a place in the code where a test can inject a failure. The
    * driver reaches this point each time a batch moves between two operators.
    */
-  public static final String BATCH_FAULT = "task.batch";
+  public static final String BATCH_FAULT_POINT = "task.batch";
 
   /** Shortest time that a driver works before it yields to other queries. */
   private static final long MIN_RUN_NANOS = 1_000_000;
@@ -84,7 +84,7 @@ public final class Driver implements AutoCloseable {
     long[] busyNanos = new long[operators.size()];
     CompletableFuture<Void> wait = Operator.NOT_BLOCKED;
     try {
-      revokeIfMemoryShort();
+      freeMemoryIfShort();
       while (!isFinished()) {
         cancellation.check();
         boolean madeProgress = moveBatches(busyNanos);
@@ -126,7 +126,7 @@ public final class Driver implements AutoCloseable {
    * operator starts to free memory, wakes the query's other drivers, so that they ask their own
    * operators.
    */
-  private void revokeIfMemoryShort() {
+  private void freeMemoryIfShort() {
     if (!cancellation.isCancelled() && revocationPolicy.isMemoryShort()) {
       boolean hasStartedFreeing = false;
       for (int i = firstOpenOperator; i < operators.size(); i++) {
@@ -156,7 +156,7 @@ public final class Driver implements AutoCloseable {
         long between = System.nanoTime();
         busyNanos[i] += between - before;
         if (batch != null && batch.size() > 0) {
-          faults.reach(BATCH_FAULT, cancellation);
+          faults.reach(BATCH_FAULT_POINT, cancellation);
           current.statistics().add(Counter.OUTPUT_ROWS, batch.size());
           current.statistics().add(Counter.BATCHES, 1);
           current.statistics().add(Counter.OUTPUT_BYTES, batch.retainedBytes());
@@ -172,7 +172,7 @@ public final class Driver implements AutoCloseable {
         before = System.nanoTime();
         busyNanos[i + 1] += before - between;
       }
-      if (current.operator().isFinished() && !next.isFinishing()) {
+      if (current.operator().isFinished() && !next.wasToldToFinish()) {
         next.finish();
         busyNanos[i + 1] += System.nanoTime() - before;
         madeProgress = true;

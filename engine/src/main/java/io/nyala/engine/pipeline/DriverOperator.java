@@ -25,14 +25,14 @@ public final class DriverOperator {
   private long batchesSinceRevocation;
 
   private int revocationCount;
-  private boolean finishing;
+  private boolean hasInputEnded;
   private boolean closed;
 
   public DriverOperator(Operator operator, MemoryPool memory, OperatorStatistics statistics) {
     this.operator = operator;
     this.memory = memory;
     this.statistics = statistics;
-    this.outputMemory = memory.child("output of " + statistics.name());
+    this.outputMemory = memory.createChild("output of " + statistics.name());
   }
 
   /** Returns the next batch and reserves its memory. Returns null if none is ready. */
@@ -74,7 +74,9 @@ public final class DriverOperator {
     batchesSinceRevocation = 0;
     revocationCount++;
     var unused =
-        operator.startRevoke(); // The future can be ignored: the operator stays blocked() until the
+        operator
+            .startRevokingMemory(); // The future can be ignored: the operator stays blocked() until
+                                    // the
     // memory is freed.
     return true;
   }
@@ -83,13 +85,13 @@ public final class DriverOperator {
     return !operator.blocked().isDone();
   }
 
-  boolean isFinishing() {
-    return finishing;
+  boolean wasToldToFinish() {
+    return hasInputEnded;
   }
 
   void finish() {
-    if (!finishing) {
-      finishing = true;
+    if (!hasInputEnded) {
+      hasInputEnded = true;
       operator.finish();
     }
   }

@@ -129,7 +129,7 @@ final class FairQueue<T> {
   private long nextSequenceNumber;
 
   /** Returns the level of a query that has used this many nanoseconds. */
-  static int level(long nanos) {
+  static int levelForUsedNanos(long nanos) {
     int level = 0;
     while (level < LEVEL_END_NANOS.length && nanos >= LEVEL_END_NANOS[level]) {
       level++;
@@ -147,7 +147,7 @@ final class FairQueue<T> {
               .weight(); // The weight may have been reconfigured, and a new query carries the
       // latest value.
     }
-    Level level = pool.levels.get(level(used));
+    Level level = pool.levels.get(levelForUsedNanos(used));
     pool.addWaitingEntry(virtualTime);
     level.addWaitingEntry(pool.virtualTime);
     level.entries.add(new Entry<>(used, nextSequenceNumber++, work));
@@ -172,7 +172,7 @@ final class FairQueue<T> {
   void charge(QueryWorkerTime queryTime, long nanos) {
     PoolQueue pool = getOrCreatePool(queryTime.pool());
     pool.charge(nanos);
-    pool.levels.get(level(queryTime.usedNanos())).charge(nanos);
+    pool.levels.get(levelForUsedNanos(queryTime.usedNanos())).charge(nanos);
     queryTime.add(nanos);
   }
 
@@ -182,7 +182,7 @@ final class FairQueue<T> {
    *
    * @param isEligible selects the pools to consider, by their names
    */
-  @Nullable T next(Predicate<String> isEligible) {
+  @Nullable T pollNextWork(Predicate<String> isEligible) {
     PoolQueue pool = nextPool(isEligible);
     if (pool == null) {
       return null;
@@ -199,7 +199,7 @@ final class FairQueue<T> {
     }
     virtualTime = Math.max(virtualTime, pool.weightedTime);
     pool.virtualTime = Math.max(pool.virtualTime, level.weightedTime);
-    return take(pool, level);
+    return removeFirstWork(pool, level);
   }
 
   private @Nullable PoolQueue nextPool(Predicate<String> isEligible) {
@@ -231,7 +231,7 @@ final class FairQueue<T> {
     return nextPool(name -> true) != null;
   }
 
-  private @Nullable T take(PoolQueue pool, Level level) {
+  private @Nullable T removeFirstWork(PoolQueue pool, Level level) {
     pool.waitingCount--;
     level.waitingCount--;
     Entry<T> entry = level.entries.poll();
@@ -250,12 +250,12 @@ final class FairQueue<T> {
 
   /**
    * Removes and returns the next driver of a short query, or returns null if none waits. Unlike
-   * {@link #next}, this method may choose a pool that has already had more than its share of worker
-   * time. A short query must not wait for the other pools to catch up.
+   * {@link #pollNextWork}, this method may choose a pool that has already had more than its share
+   * of worker time. A short query must not wait for the other pools to catch up.
    */
-  @Nullable T nextShortQueryWork(Predicate<String> isEligible) {
+  @Nullable T pollShortQueryWork(Predicate<String> isEligible) {
     PoolQueue pool = nextPoolWithShortQuery(isEligible);
-    return pool == null ? null : take(pool, pool.levels.get(0));
+    return pool == null ? null : removeFirstWork(pool, pool.levels.get(0));
   }
 
   /**

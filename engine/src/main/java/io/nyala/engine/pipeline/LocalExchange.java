@@ -37,9 +37,9 @@ public final class LocalExchange implements AutoCloseable {
   private final BitSet closedQueues = new BitSet();
 
   private long queuedBytes;
-  private int openSinks;
-  private int openSources;
-  private CompletableFuture<Void> notFull = CompletableFuture.completedFuture(null);
+  private int openSinkCount;
+  private int openSourceCount;
+  private CompletableFuture<Void> notFullFuture = CompletableFuture.completedFuture(null);
 
   /** Completed, and replaced by a new future, whenever a batch is added or a sink finishes. */
   private CompletableFuture<Void> nextChange = new CompletableFuture<>();
@@ -55,8 +55,8 @@ public final class LocalExchange implements AutoCloseable {
       MemoryContext memory, long limitBytes, int sinkCount, int sourceCount, boolean partitioned) {
     this.memory = memory;
     this.limitBytes = limitBytes;
-    this.openSinks = sinkCount;
-    this.openSources = sourceCount;
+    this.openSinkCount = sinkCount;
+    this.openSourceCount = sourceCount;
     this.sourceCount = sourceCount;
     for (int i = 0; i < (partitioned ? sourceCount : 1); i++) {
       queues.add(new ArrayDeque<>());
@@ -75,14 +75,14 @@ public final class LocalExchange implements AutoCloseable {
     long bytes = batch.retainedBytes();
     CompletableFuture<Void> toComplete;
     synchronized (lock) {
-      if (openSources == 0 || closedQueues.get(partition)) {
+      if (openSourceCount == 0 || closedQueues.get(partition)) {
         return;
       }
       memory.reserve(bytes);
       queues.get(partition).add(new QueuedBatch(batch, bytes));
       queuedBytes += bytes;
-      if (queuedBytes > limitBytes && notFull.isDone()) {
-        notFull = new CompletableFuture<>();
+      if (queuedBytes > limitBytes && notFullFuture.isDone()) {
+        notFullFuture = new CompletableFuture<>();
       }
       toComplete = nextChange;
       nextChange = new CompletableFuture<>();
@@ -99,7 +99,7 @@ public final class LocalExchange implements AutoCloseable {
         queuedBytes -= next.bytes();
         memory.release(next.bytes());
         if (queuedBytes <= limitBytes) {
-          toComplete = notFull;
+          toComplete = notFullFuture;
         }
       }
     }
@@ -112,7 +112,7 @@ public final class LocalExchange implements AutoCloseable {
   /** Returns a future that completes when the exchange has room for more batches. */
   CompletableFuture<Void> whenNotFull() {
     synchronized (lock) {
-      return notFull;
+      return notFullFuture;
     }
   }
 
@@ -123,28 +123,30 @@ public final class LocalExchange implements AutoCloseable {
   CompletableFuture<Void> whenSourceCanProgress(int source) {
     synchronized (lock) {
       boolean hasBatches = !queues.get(queues.size() == 1 ? 0 : source).isEmpty();
-      return hasBatches || openSinks == 0 || openSources == 0 ? Operator.NOT_BLOCKED : nextChange;
+      return hasBatches || openSinkCount == 0 || openSourceCount == 0
+          ? Operator.NOT_BLOCKED
+          : nextChange;
     }
   }
 
-  boolean isFinished(int source) {
+  boolean isSourceFinished(int source) {
     synchronized (lock) {
-      return openSources == 0
-          || (openSinks == 0 && queues.get(queues.size() == 1 ? 0 : source).isEmpty());
+      return openSourceCount == 0
+          || (openSinkCount == 0 && queues.get(queues.size() == 1 ? 0 : source).isEmpty());
     }
   }
 
   /** Returns whether all sources have closed. */
   boolean areAllSourcesClosed() {
     synchronized (lock) {
-      return openSources == 0;
+      return openSourceCount == 0;
     }
   }
 
   void onSinkFinished() {
     CompletableFuture<Void> toComplete;
     synchronized (lock) {
-      openSinks--;
+      openSinkCount--;
       toComplete = nextChange;
       nextChange = new CompletableFuture<>();
     }
@@ -154,11 +156,11 @@ public final class LocalExchange implements AutoCloseable {
   void onSourceClosed(int source) {
     CompletableFuture<Void> toComplete = null;
     synchronized (lock) {
-      openSources--;
-      if (openSources == 0) {
+      openSourceCount--;
+      if (openSourceCount == 0) {
         queues.forEach(ArrayDeque::clear);
         memory.close();
-        toComplete = notFull;
+        toComplete = notFullFuture;
       } else if (queues.size() > 1) {
         ArrayDeque<QueuedBatch> sourceQueue = queues.get(source);
         long bytes = sourceQueue.stream().mapToLong(QueuedBatch::bytes).sum();
@@ -166,7 +168,7 @@ public final class LocalExchange implements AutoCloseable {
         closedQueues.set(source);
         queuedBytes -= bytes;
         memory.release(bytes);
-        toComplete = queuedBytes <= limitBytes ? notFull : null;
+        toComplete = queuedBytes <= limitBytes ? notFullFuture : null;
       }
     }
     if (toComplete != null) {
@@ -178,7 +180,7 @@ public final class LocalExchange implements AutoCloseable {
   public void close() {
     synchronized (lock) {
       queues.forEach(ArrayDeque::clear);
-      openSources = 0;
+      openSourceCount = 0;
       memory.close();
     }
   }

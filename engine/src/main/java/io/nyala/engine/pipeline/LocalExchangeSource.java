@@ -33,7 +33,7 @@ public final class LocalExchangeSource implements SourceOperator {
 
   @Override
   public boolean isFinished() {
-    return closed || exchange.isFinished(sourceIndex);
+    return closed || exchange.isSourceFinished(sourceIndex);
   }
 
   @Override

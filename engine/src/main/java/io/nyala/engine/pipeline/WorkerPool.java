@@ -44,8 +44,8 @@ public final class WorkerPool implements AutoCloseable {
    * A task for a thread. {@code slice} is the query's time slice that the task runs, or null if the
    * task is urgent work.
    */
-  private record Work(Runnable task, WorkerSchedule.@Nullable Slice slice) {
-    static @Nullable Work of(WorkerSchedule.@Nullable Slice slice) {
+  private record Work(Runnable task, WorkerSchedule.@Nullable TimeSlice slice) {
+    static @Nullable Work of(WorkerSchedule.@Nullable TimeSlice slice) {
       return slice == null ? null : new Work(slice.work(), slice);
     }
   }
@@ -68,7 +68,7 @@ public final class WorkerPool implements AutoCloseable {
   /** Per thread, the time at which it started its current work, or 0 while it is idle. */
   private final AtomicLongArray busySinceNanos;
 
-  private volatile boolean shortWorkIsWaiting;
+  private volatile boolean isShortWorkWaiting;
   private volatile boolean heavyPoolsMustYield;
   private volatile boolean closed;
 
@@ -177,7 +177,7 @@ public final class WorkerPool implements AutoCloseable {
    * </ul>
    */
   boolean shouldYield(QueryWorkerTime queryTime) {
-    return (shortWorkIsWaiting && FairQueue.level(queryTime.usedNanos()) > 0)
+    return (isShortWorkWaiting && FairQueue.levelForUsedNanos(queryTime.usedNanos()) > 0)
         || (heavyPoolsMustYield && schedule.mustYield(queryTime.pool().name()));
   }
 
@@ -212,9 +212,9 @@ public final class WorkerPool implements AutoCloseable {
   private Work finishWorkAndAwaitNext(@Nullable Work finished) throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      end(finished);
+      endTimeSlice(finished);
       while (true) {
-        Work next = urgentWork.isEmpty() ? Work.of(schedule.next()) : takeUrgentWork();
+        Work next = urgentWork.isEmpty() ? Work.of(schedule.startNextSlice()) : takeUrgentWork();
         if (next != null) {
           // Several delayed time slices can become runnable at once, so wake the next idle thread
           // too.
@@ -239,9 +239,9 @@ public final class WorkerPool implements AutoCloseable {
    * Tells the schedule that the time slice of the finished work has ended. Does nothing for urgent
    * work, which has no time slice.
    */
-  private void end(@Nullable Work finished) {
+  private void endTimeSlice(@Nullable Work finished) {
     if (finished != null && finished.slice() != null) {
-      schedule.end(finished.slice());
+      schedule.endSlice(finished.slice());
     }
   }
 
@@ -274,7 +274,7 @@ public final class WorkerPool implements AutoCloseable {
     while (!closed) {
       lock.lock();
       try {
-        while (!shortWorkIsWaiting) {
+        while (!isShortWorkWaiting) {
           shortWorkAvailable.await();
         }
         var unused =
@@ -297,7 +297,8 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   private @Nullable Work takeShortWork() {
-    Work next = urgentWork.isEmpty() ? Work.of(schedule.nextOfShortQuery()) : takeUrgentWork();
+    Work next =
+        urgentWork.isEmpty() ? Work.of(schedule.startNextShortQuerySlice()) : takeUrgentWork();
     updateYieldRequests();
     return next;
   }
@@ -311,15 +312,15 @@ public final class WorkerPool implements AutoCloseable {
   private void updateYieldRequests() {
     boolean hasShortWork =
         idleThreadCount == 0 && (!urgentWork.isEmpty() || schedule.hasRunnableShortQuery());
-    boolean hasExcess = schedule.excessHeavySlices() > 0;
+    boolean hasExcess = schedule.excessHeavySliceCount() > 0;
     boolean isNewExcess = hasExcess && !heavyPoolsMustYield;
     if (isNewExcess) {
       yieldRequestNanos = System.nanoTime();
     }
-    if (hasShortWork && (isNewExcess || !shortWorkIsWaiting)) {
+    if (hasShortWork && (isNewExcess || !isShortWorkWaiting)) {
       shortWorkAvailable.signal();
     }
-    shortWorkIsWaiting = hasShortWork;
+    isShortWorkWaiting = hasShortWork;
     heavyPoolsMustYield = hasExcess;
   }
 
@@ -331,7 +332,7 @@ public final class WorkerPool implements AutoCloseable {
       count += begin != 0 && now - begin > STUCK_WORKER_NANOS ? 1 : 0;
     }
     boolean isYieldOverdue = heavyPoolsMustYield && now - yieldRequestNanos >= YIELD_TIMEOUT_NANOS;
-    return isYieldOverdue ? Math.max(count, schedule.excessHeavySlices()) : count;
+    return isYieldOverdue ? Math.max(count, schedule.excessHeavySliceCount()) : count;
   }
 
   /**
@@ -344,7 +345,7 @@ public final class WorkerPool implements AutoCloseable {
       run(next.task());
       lock.lock();
       try {
-        end(next);
+        endTimeSlice(next);
         next = !closed && activeReliefThreadCount <= stuckWorkerCount() ? takeShortWork() : null;
         if (next == null) {
           activeReliefThreadCount--;

@@ -28,7 +28,7 @@ final class WorkerSchedule {
    * How long a pool still counts as busy after its last time slice. This period bridges the pauses
    * between the steps of a query, and the transfer of the query's result.
    */
-  static final Duration GRACE_PERIOD = Duration.ofMillis(5);
+  static final Duration BUSY_GRACE_PERIOD = Duration.ofMillis(5);
 
   /**
    * A pool with a CPU cap can save unused CPU time and spend it later in a burst. A pool can save
@@ -37,12 +37,12 @@ final class WorkerSchedule {
   private static final long CAP_BURST_NANOS = 100_000_000;
 
   /** One turn of a query on a worker thread. */
-  record Slice(Runnable work, ProcessorShares.Account account, boolean isBulk) {}
+  record TimeSlice(Runnable work, ProcessorShares.PoolUsage account, boolean isBulk) {}
 
   private final int threadCount;
   private final LongSupplier clock;
   private final ProcessorShares cpuShares;
-  private final FairQueue<Slice> queue = new FairQueue<>();
+  private final FairQueue<TimeSlice> queue = new FairQueue<>();
 
   /**
    * For each pool with a CPU cap, the clock value until which the pool must wait in order to stay
@@ -56,21 +56,22 @@ final class WorkerSchedule {
   WorkerSchedule(int threadCount, int reservedProcessors, LongSupplier clock) {
     this.threadCount = threadCount;
     this.clock = clock;
-    this.cpuShares = new ProcessorShares(threadCount, reservedProcessors, GRACE_PERIOD, clock);
+    this.cpuShares = new ProcessorShares(threadCount, reservedProcessors, BUSY_GRACE_PERIOD, clock);
   }
 
   void add(QueryWorkerTime queryTime, Runnable work) {
     PoolShare pool = queryTime.pool();
     boolean isBulk = queryTime.isBulk();
-    ProcessorShares.Account account =
+    ProcessorShares.PoolUsage account =
         isBulk
             ? cpuShares.addBulkTask(pool.name(), pool.weight())
             : cpuShares.addTask(pool.name(), pool.weight());
-    queue.add(queryTime, new Slice(work, account, isBulk));
+    queue.add(queryTime, new TimeSlice(work, account, isBulk));
   }
 
   /**
-   * Counts a pool as busy for {@link #GRACE_PERIOD}, because one of its queries is about to start.
+   * Counts a pool as busy for {@link #BUSY_GRACE_PERIOD}, because one of its queries is about to
+   * start.
    */
   void announce(PoolShare pool) {
     cpuShares.closeStatement(cpuShares.openStatement(pool.name(), pool.weight()));
@@ -78,31 +79,31 @@ final class WorkerSchedule {
 
   /**
    * Removes and returns the next slice, or returns null if no slice may run now. The caller runs
-   * the slice, and then calls {@link #end}.
+   * the slice, and then calls {@link #endSlice}.
    */
-  @Nullable Slice next() {
-    Slice slice = queue.next(this::isLightAndBelowCap);
+  @Nullable TimeSlice startNextSlice() {
+    TimeSlice slice = queue.pollNextWork(this::isLightAndBelowCap);
     if (slice != null) {
       queue.forfeitWaitingTime(this::mustYield);
-      return start(slice);
+      return recordSliceStart(slice);
     }
-    return start(queue.next(this::mayRun));
+    return recordSliceStart(queue.pollNextWork(this::mayRun));
   }
 
-  /** Like {@link #next}, but considers only queries that have used little time so far. */
-  @Nullable Slice nextOfShortQuery() {
-    Slice slice = queue.nextShortQueryWork(this::isLightAndBelowCap);
-    return start(slice != null ? slice : queue.nextShortQueryWork(this::mayRun));
+  /** Like {@link #startNextSlice}, but considers only queries that have used little time so far. */
+  @Nullable TimeSlice startNextShortQuerySlice() {
+    TimeSlice slice = queue.pollShortQueryWork(this::isLightAndBelowCap);
+    return recordSliceStart(slice != null ? slice : queue.pollShortQueryWork(this::mayRun));
   }
 
-  private @Nullable Slice start(@Nullable Slice slice) {
+  private @Nullable TimeSlice recordSliceStart(@Nullable TimeSlice slice) {
     if (slice != null) {
       cpuShares.startTask(slice.account());
     }
     return slice;
   }
 
-  void end(Slice slice) {
+  void endSlice(TimeSlice slice) {
     if (slice.isBulk()) {
       cpuShares.endBulkTask(slice.account());
     } else {
@@ -122,7 +123,7 @@ final class WorkerSchedule {
           pool.name(), cappedUntilNanos.getOrDefault(pool.name(), earliest) + cost);
       if (!isBelowCap(pool.name())) {
         // The cap stops this pool from running, so other pools must not keep threads idle for it.
-        cpuShares.exhaustShare(pool.name(), pool.weight());
+        cpuShares.markShareExhausted(pool.name(), pool.weight());
       }
     }
   }
@@ -136,7 +137,7 @@ final class WorkerSchedule {
   }
 
   /** Returns how many threads the heavy pools must give up. */
-  int excessHeavySlices() {
+  int excessHeavySliceCount() {
     return Math.max(0, cpuShares.runningHeavyTasks() - cpuShares.heavyTaskLimit());
   }
 

@@ -19,7 +19,8 @@ public record TaskId(String queryId, int fragment, int index, int attempt) {
   }
 
   public static TaskId read(WireReader in) {
-    return new TaskId(in.readString(), in.readSignedInt(), in.readSize(), in.readSize());
+    return new TaskId(
+        in.readString(), in.readSignedInt(), in.readNonNegativeInt(), in.readNonNegativeInt());
   }
 
   @Override

@@ -13,26 +13,27 @@ import java.util.Map;
  * Everything that an executor needs to run a task.
  *
  * @param splits the task's splits, keyed by the plan node id of the scan
- * @param producers the tasks that send their output to this task, keyed by their fragment id
- * @param outputPartitions number of partitions of this task's output. There is one partition per
- *     consumer, which is a task that reads the output.
- * @param bucketConsumers for each bucket, the index of the consumer that receives the bucket's
- *     rows. Applies only to output that is partitioned like a bucketed Hive table. If the list is
- *     empty, buckets are assigned to consumers round-robin.
+ * @param producersByFragmentId the tasks that send their output to this task, keyed by their
+ *     fragment id
+ * @param outputPartitionCount number of partitions of this task's output. There is one partition
+ *     per consumer, which is a task that reads the output.
+ * @param consumerIndexByBucket for each bucket, the index of the consumer that receives the
+ *     bucket's rows. Applies only to output that is partitioned like a bucketed Hive table. If the
+ *     list is empty, buckets are assigned to consumers round-robin.
  * @param workStealing other tasks from which this task may take over unstarted splits
  */
 public record TaskSpec(
     TaskId id,
     PlanFragment fragment,
     Map<Integer, List<AssignedSplit>> splits,
-    Map<Integer, List<ExchangeLocation>> producers,
-    int outputPartitions,
-    List<Integer> bucketConsumers,
+    Map<Integer, List<ExchangeLocation>> producersByFragmentId,
+    int outputPartitionCount,
+    List<Integer> consumerIndexByBucket,
     WorkStealingSpec workStealing) {
   public TaskSpec {
     splits = Map.copyOf(splits);
-    producers = Map.copyOf(producers);
-    bucketConsumers = List.copyOf(bucketConsumers);
+    producersByFragmentId = Map.copyOf(producersByFragmentId);
+    consumerIndexByBucket = List.copyOf(consumerIndexByBucket);
   }
 
   public static void writeSplit(WireWriter out, AssignedSplit split) {
@@ -54,13 +55,13 @@ public record TaskSpec(
           w.writeList(entry.getValue(), TaskSpec::writeSplit);
         });
     out.writeList(
-        producers.entrySet(),
+        producersByFragmentId.entrySet(),
         (w, entry) -> {
           w.writeSignedLong(entry.getKey());
           w.writeList(entry.getValue(), TaskSpec::writeLocation);
         });
-    out.writeCount(outputPartitions);
-    out.writeInts(bucketConsumers);
+    out.writeCount(outputPartitionCount);
+    out.writeInts(consumerIndexByBucket);
     workStealing.write(out);
   }
 
@@ -75,15 +76,15 @@ public record TaskSpec(
     for (int i = in.readCount(); i > 0; i--) {
       producers.put(in.readSignedInt(), in.readList(TaskSpec::readLocation));
     }
-    int partitions = in.readSize();
+    int partitions = in.readNonNegativeInt();
     if (partitions < 1 || partitions > 100_000) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "a task has " + partitions + " output partitions, but must have 1 to 100000");
     }
     List<Integer> bucketConsumers = in.readInts();
     for (int consumer : bucketConsumers) {
       if (consumer < 0 || consumer >= partitions) {
-        throw WireReader.malformed(
+        throw WireReader.malformedMessageError(
             "a bucket is assigned to consumer "
                 + consumer
                 + ", but the number of consumers is "
@@ -110,6 +111,6 @@ public record TaskSpec(
   }
 
   public static RpcAddress readAddress(WireReader in) {
-    return new RpcAddress(in.readString(), in.readSize(), in.readString());
+    return new RpcAddress(in.readString(), in.readNonNegativeInt(), in.readString());
   }
 }

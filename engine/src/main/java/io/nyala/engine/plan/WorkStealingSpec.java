@@ -12,23 +12,23 @@ import java.util.Map;
  *
  * @param host host name of the task's executor, in the form that HDFS uses in block locations
  * @param rack rack of this host
- * @param lenders the lenders for each scan, keyed by the scan's plan node id. Lenders run on other
- *     executors and have enough splits to give some away.
+ * @param lendersByScanId the lenders for each scan, keyed by the scan's plan node id. Lenders run
+ *     on other executors and have enough splits to give some away.
  */
 public record WorkStealingSpec(
-    String host, String rack, Map<Integer, List<ExchangeLocation>> lenders) {
+    String host, String rack, Map<Integer, List<ExchangeLocation>> lendersByScanId) {
   /** No work stealing: the task reads only its own splits. */
   public static final WorkStealingSpec NONE = new WorkStealingSpec("", "", Map.of());
 
   public WorkStealingSpec {
-    lenders = Map.copyOf(lenders);
+    lendersByScanId = Map.copyOf(lendersByScanId);
   }
 
   void write(WireWriter out) {
     out.writeString(host);
     out.writeString(rack);
     out.writeList(
-        lenders.entrySet(),
+        lendersByScanId.entrySet(),
         (w, entry) -> {
           w.writeSignedLong(entry.getKey());
           w.writeList(entry.getValue(), TaskSpec::writeLocation);

@@ -46,14 +46,14 @@ public record OperatorProfile(int planNodeId, String name, long[] values) {
   }
 
   /** Returns whether the operator receives rows from outside of the task. */
-  boolean isSource() {
+  boolean isTaskInput() {
     return name.startsWith("TableScan ")
         || name.equals("ExchangeSource")
         || name.equals("MergeSource");
   }
 
   /** Returns whether the operator sends rows out of the task. */
-  boolean isOutput() {
+  boolean isTaskOutput() {
     return name.startsWith("Output ");
   }
 

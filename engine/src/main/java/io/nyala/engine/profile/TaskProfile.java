@@ -65,12 +65,12 @@ public record TaskProfile(
    * redacted profile.
    */
   public long receivedRows() {
-    return sumInputRows(OperatorProfile::isSource);
+    return sumInputRows(OperatorProfile::isTaskInput);
   }
 
   /** Returns the number of rows that the task has received through one scan or exchange. */
   public long receivedRows(int planNodeId) {
-    return sumInputRows(operator -> operator.isSource() && operator.planNodeId() == planNodeId);
+    return sumInputRows(operator -> operator.isTaskInput() && operator.planNodeId() == planNodeId);
   }
 
   /** Returns the sum of a counter over the task's operators. */
@@ -84,7 +84,7 @@ public record TaskProfile(
 
   /** Returns the number of rows that the task has sent to other tasks. */
   public long sentRows() {
-    return sumInputRows(OperatorProfile::isOutput);
+    return sumInputRows(OperatorProfile::isTaskOutput);
   }
 
   private long sumInputRows(Predicate<OperatorProfile> operatorFilter) {
@@ -122,10 +122,10 @@ public record TaskProfile(
   public static TaskProfile read(WireReader in) {
     return new TaskProfile(
         in.readSignedInt(),
-        in.readSize(),
+        in.readNonNegativeInt(),
         in.readString(),
-        in.readSize(),
-        in.readSize(),
+        in.readNonNegativeInt(),
+        in.readNonNegativeInt(),
         in.readSignedLong(),
         in.readSignedLong(),
         in.readList(TaskProfile::readOperator));
@@ -136,7 +136,7 @@ public record TaskProfile(
     String name = in.readString();
     long[] values = new long[Counter.values().length];
     if (in.readCount() != values.length) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "an operator profile does not have the expected "
               + values.length
               + " counters; the sender may run a different version of Nyala");

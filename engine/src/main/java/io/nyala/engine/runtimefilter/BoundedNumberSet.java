@@ -8,7 +8,7 @@ import java.util.Arrays;
  */
 final class BoundedNumberSet {
   /** A set of capacity 0, which ignores all numbers. */
-  static final BoundedNumberSet NONE = new BoundedNumberSet(0);
+  static final BoundedNumberSet DISABLED = new BoundedNumberSet(0);
 
   /**
    * Maximum number of distinct numbers in the set. The numbers are join keys, which are pushed down

@@ -31,7 +31,7 @@ final class JoinKeyCombiner {
     this.memory = memory;
   }
 
-  RuntimeFilterSlot slot() {
+  RuntimeFilterSlot runtimeFilterSlot() {
     return filterSlot;
   }
 
@@ -41,17 +41,19 @@ final class JoinKeyCombiner {
    * @param taskKeys null if the task cannot provide its keys
    */
   synchronized void add(int task, @Nullable TaskJoinKeys taskKeys) {
-    if (task >= taskCount || tasksThatSentKeys.get(task) || filterSlot.ready(false).isDone()) {
+    if (task >= taskCount
+        || tasksThatSentKeys.get(task)
+        || filterSlot.whenCompleted(false).isDone()) {
       return;
     }
     tasksThatSentKeys.set(task);
     if (taskKeys == null || !tryReserve(taskKeys.heapBytes())) {
-      finish(null);
+      completeFilter(null);
       return;
     }
     receivedKeys.add(taskKeys);
     if (receivedKeys.size() == taskCount) {
-      finish(RuntimeFilter.of(receivedKeys, this::tryReserve));
+      completeFilter(RuntimeFilter.of(receivedKeys, this::tryReserve));
     }
   }
 
@@ -67,7 +69,7 @@ final class JoinKeyCombiner {
     }
   }
 
-  private void finish(@Nullable RuntimeFilter filter) {
+  private void completeFilter(@Nullable RuntimeFilter filter) {
     receivedKeys.forEach(taskKeys -> memory.release(taskKeys.heapBytes()));
     receivedKeys.clear();
     filterSlot.complete(filter);

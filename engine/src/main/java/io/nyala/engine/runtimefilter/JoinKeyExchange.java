@@ -87,7 +87,7 @@ public final class JoinKeyExchange {
               taskKeys.write(out);
             }
           });
-      add(key, taskIndex, taskKeys);
+      addTaskKeys(key, taskIndex, taskKeys);
     }
   }
 
@@ -134,21 +134,22 @@ public final class JoinKeyExchange {
         .computeIfAbsent(
             key,
             none -> new JoinKeyCombiner(type, taskCount, java.util.Objects.requireNonNull(memory)))
-        .slot();
+        .runtimeFilterSlot();
   }
 
   /** Receives the keys that another executor has sent. */
   public void receive(WireReader in) {
-    KeyColumnId key = new KeyColumnId(in.readSignedInt(), in.readSignedInt(), in.readSize());
-    int task = in.readSize();
+    KeyColumnId key =
+        new KeyColumnId(in.readSignedInt(), in.readSignedInt(), in.readNonNegativeInt());
+    int task = in.readNonNegativeInt();
     if (combinersByKeyColumn.containsKey(key)) {
       TaskJoinKeys taskKeys = in.readBoolean() ? TaskJoinKeys.read(in) : null;
       in.requireEnd();
-      workers.execute(() -> add(key, task, taskKeys));
+      workers.execute(() -> addTaskKeys(key, task, taskKeys));
     }
   }
 
-  private void add(KeyColumnId key, int task, @Nullable TaskJoinKeys taskKeys) {
+  private void addTaskKeys(KeyColumnId key, int task, @Nullable TaskJoinKeys taskKeys) {
     JoinKeyCombiner keys = combinersByKeyColumn.get(key);
     if (keys != null) {
       keys.add(task, taskKeys);

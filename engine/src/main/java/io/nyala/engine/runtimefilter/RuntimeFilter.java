@@ -150,7 +150,8 @@ public final class RuntimeFilter {
   private static @Nullable RuntimeFilter createEmpty(
       boolean isNumeric, long min, long max, long count, LongPredicate tryReserve) {
     if (min > max) {
-      return new RuntimeFilter(isNumeric, true, 0, -1, new long[0], 0, BoundedNumberSet.NONE, null);
+      return new RuntimeFilter(
+          isNumeric, true, 0, -1, new long[0], 0, BoundedNumberSet.DISABLED, null);
     }
     long range = max - min; // negative if the range does not fit into a long
     long limit = Math.min(MAX_BITS, Math.max(SMALL_RANGE_LIMIT, MAX_BITMAP_BITS_PER_VALUE * count));
@@ -166,12 +167,12 @@ public final class RuntimeFilter {
       return null;
     }
     int wordIndexShift = Long.numberOfLeadingZeros(words) + 1;
-    BoundedNumberSet smallValues = isNumeric ? new BoundedNumberSet() : BoundedNumberSet.NONE;
+    BoundedNumberSet smallValues = isNumeric ? new BoundedNumberSet() : BoundedNumberSet.DISABLED;
     return new RuntimeFilter(
         isNumeric, usesBitmap, min, max, new long[words], wordIndexShift, smallValues, null);
   }
 
-  private static long countValues(List<TaskJoinKeys> keysOfTasks) {
+  private static long totalValueCount(List<TaskJoinKeys> keysOfTasks) {
     return keysOfTasks.stream()
         .mapToLong(taskKeys -> taskKeys.values() == null ? 0 : taskKeys.values().length)
         .sum();
@@ -189,7 +190,7 @@ public final class RuntimeFilter {
    *     reservation fails, this method returns null
    */
   static @Nullable RuntimeFilter of(List<TaskJoinKeys> keysOfTasks, LongPredicate tryReserve) {
-    boolean isNumeric = keysOfTasks.get(0).valuesAreKeys();
+    boolean isNumeric = keysOfTasks.get(0).holdsKeysNotHashes();
     long min = Long.MAX_VALUE;
     long max = Long.MIN_VALUE;
     boolean allValuesKnown = true;
@@ -202,10 +203,11 @@ public final class RuntimeFilter {
       // A Bloom filter with all bits set accepts every value, so only the range check applies.
       return isNumeric
           ? new RuntimeFilter(
-              true, false, min, max, new long[] {-1, -1}, 63, BoundedNumberSet.NONE, null)
+              true, false, min, max, new long[] {-1, -1}, 63, BoundedNumberSet.DISABLED, null)
           : null;
     }
-    RuntimeFilter filter = createEmpty(isNumeric, min, max, countValues(keysOfTasks), tryReserve);
+    RuntimeFilter filter =
+        createEmpty(isNumeric, min, max, totalValueCount(keysOfTasks), tryReserve);
     for (TaskJoinKeys taskKeys : filter == null ? List.<TaskJoinKeys>of() : keysOfTasks) {
       for (long value : requireNonNull(taskKeys.values())) {
         filter.add(value);
@@ -237,7 +239,7 @@ public final class RuntimeFilter {
       words[(int) (offset >>> 6)] |= 1L << offset;
     } else {
       long hash = value * HASH_MULTIPLIER;
-      words[(int) (hash >>> wordIndexShift)] |= bloomBits(hash);
+      words[(int) (hash >>> wordIndexShift)] |= bloomBitMask(hash);
     }
   }
 
@@ -245,7 +247,7 @@ public final class RuntimeFilter {
    * Returns a mask with up to three bits set, chosen by the hash. The mask and the index of the
    * Bloom filter word come from different bits of the hash.
    */
-  private static long bloomBits(long hash) {
+  private static long bloomBitMask(long hash) {
     return 1L << (hash >>> 24) | 1L << (hash >>> 30) | 1L << (hash >>> 36);
   }
 
@@ -326,7 +328,7 @@ public final class RuntimeFilter {
 
   private boolean mayContain(long value) {
     long hash = value * HASH_MULTIPLIER;
-    long pattern = bloomBits(hash);
+    long pattern = bloomBitMask(hash);
     return (words[(int) (hash >>> wordIndexShift)] & pattern) == pattern;
   }
 
@@ -358,7 +360,7 @@ public final class RuntimeFilter {
       long value = values[ids == null ? row : ids[row]];
       if (value >= minValue && value <= maxValue) {
         long hash = value * HASH_MULTIPLIER;
-        long pattern = bloomBits(hash);
+        long pattern = bloomBitMask(hash);
         rows[kept] = row;
         kept += (bits[(int) (hash >>> wordIndexShift)] & pattern) == pattern ? 1 : 0;
       }

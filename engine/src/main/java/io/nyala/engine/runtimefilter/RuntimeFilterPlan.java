@@ -115,13 +115,13 @@ public final class RuntimeFilterPlan {
       plan.tasksByFragment.computeIfAbsent(task.id().fragment(), id -> new ArrayList<>()).add(task);
     }
     for (TaskSpec task : tasks) {
-      plan.visit(task, task.fragment().root());
+      plan.findJoinsAndConnectKeys(task, task.fragment().root());
     }
     return plan;
   }
 
   /** Finds the joins at or below a node, and connects their keys to the scans that can use them. */
-  private void visit(TaskSpec task, PlanNode node) {
+  private void findJoinsAndConnectKeys(TaskSpec task, PlanNode node) {
     if (node instanceof Join join && dropsUnmatchedLeftRows(join.kind())) {
       for (int i = 0; i < join.leftKeys().size(); i++) {
         if (!join.nullSafe().get(i) && isFilterableKey(join, i)) {
@@ -129,7 +129,7 @@ public final class RuntimeFilterPlan {
         }
       }
     }
-    node.inputs().forEach(input -> visit(task, input));
+    node.inputs().forEach(input -> findJoinsAndConnectKeys(task, input));
   }
 
   private static boolean dropsUnmatchedLeftRows(JoinKind kind) {
@@ -163,7 +163,7 @@ public final class RuntimeFilterPlan {
             key,
             isBroadcast(join.right()),
             alreadyTracedJoinKeys.add(List.of(task.id().fragment(), join.id(), leftKey, rightKey)));
-    if (trace.follow(task, join.left(), leftKey, new TracedFilter(slot, false, false))) {
+    if (trace.traceKey(task, join.left(), leftKey, new TracedFilter(slot, false, false))) {
       filterSlotsOfJoins.computeIfAbsent(nodeInTask, none -> new HashMap<>()).put(rightKey, slot);
     }
     if (trace.needsKeyExchange) {
@@ -219,25 +219,25 @@ public final class RuntimeFilterPlan {
      * {@code tracedFilter}. If a scan instead needs the combined keys of all tasks, the method sets
      * {@link #needsKeyExchange}.
      */
-    boolean follow(TaskSpec task, PlanNode node, int column, TracedFilter tracedFilter) {
+    boolean traceKey(TaskSpec task, PlanNode node, int column, TracedFilter tracedFilter) {
       if (node instanceof TableScan scan) {
         attachToScan(new NodeInTask(task.id(), scan.id()), scan.scanSpec(), column, tracedFilter);
         return true;
       }
       if (node instanceof Filter || node instanceof Sort) {
-        return follow(task, node.inputs().get(0), column, tracedFilter);
+        return traceKey(task, node.inputs().get(0), column, tracedFilter);
       }
       if (node instanceof Project project) {
         return project.expressions().get(column) instanceof ColumnReference reference
-            && follow(task, project.input(), reference.index(), tracedFilter);
+            && traceKey(task, project.input(), reference.index(), tracedFilter);
       }
       if (node instanceof Unnest unnest) {
         return column < unnest.input().outputTypes().size()
-            && follow(task, unnest.input(), column, tracedFilter);
+            && traceKey(task, unnest.input(), column, tracedFilter);
       }
       if (node instanceof Aggregate aggregate) {
         return column < aggregate.groupKeys().size()
-            && follow(task, aggregate.input(), aggregate.groupKeys().get(column), tracedFilter);
+            && traceKey(task, aggregate.input(), aggregate.groupKeys().get(column), tracedFilter);
       }
       if (node instanceof Join join) {
         return followJoin(task, join, column, tracedFilter);
@@ -245,7 +245,7 @@ public final class RuntimeFilterPlan {
       if (node instanceof UnionAll union) {
         boolean found = false;
         for (PlanNode input : union.inputs()) {
-          found |= follow(task, input, column, tracedFilter);
+          found |= traceKey(task, input, column, tracedFilter);
         }
         return found;
       }
@@ -269,7 +269,7 @@ public final class RuntimeFilterPlan {
       if (scan.buckets().isPresent()
           && scan.buckets().get().columns().equals(List.of(output.name()))
           && output.type().equals(slot.type())
-          && BucketSpec.hashesEqualValuesToSameBucket(output.type())) {
+          && BucketSpec.putsEqualValuesInSameBucket(output.type())) {
         slot.requestBucketHashes();
         splitFilterTargets
             .computeIfAbsent(nodeInTask, key -> new ArrayList<>())
@@ -284,14 +284,14 @@ public final class RuntimeFilterPlan {
       return switch (join.kind()) {
         case INNER ->
             column < leftColumnCount
-                ? follow(task, join.left(), column, tracedFilter)
-                : follow(task, join.right(), column - leftColumnCount, tracedFilter);
+                ? traceKey(task, join.left(), column, tracedFilter)
+                : traceKey(task, join.right(), column - leftColumnCount, tracedFilter);
         case LEFT, LEFT_SEMI, LEFT_ANTI, LEFT_MARK ->
-            column < leftColumnCount && follow(task, join.left(), column, tracedFilter);
+            column < leftColumnCount && traceKey(task, join.left(), column, tracedFilter);
         case RIGHT ->
             column >= leftColumnCount
-                && follow(task, join.right(), column - leftColumnCount, tracedFilter);
-        case RIGHT_SEMI, RIGHT_ANTI -> follow(task, join.right(), column, tracedFilter);
+                && traceKey(task, join.right(), column - leftColumnCount, tracedFilter);
+        case RIGHT_SEMI, RIGHT_ANTI -> traceKey(task, join.right(), column, tracedFilter);
         case FULL -> false;
       };
     }
@@ -321,14 +321,15 @@ public final class RuntimeFilterPlan {
       PlanNode root = producer.fragment().root();
       if (tracedFilter.coversAllTasks()
           || taskHasAllBuildRows
-          || producer.outputPartitions() == 1) {
-        return follow(producer, root, column, new TracedFilter(tracedFilter.slot(), true, true));
+          || producer.outputPartitionCount() == 1) {
+        return traceKey(producer, root, column, new TracedFilter(tracedFilter.slot(), true, true));
       }
       if (keyExchange.isEnabled()) {
         RuntimeFilterSlot combinedSlot =
-            keyExchange.requestFilter(key, tracedFilter.slot().type(), producer.outputPartitions());
+            keyExchange.requestFilter(
+                key, tracedFilter.slot().type(), producer.outputPartitionCount());
         boolean producerNeedsFilter =
-            follow(producer, root, column, new TracedFilter(combinedSlot, true, true));
+            traceKey(producer, root, column, new TracedFilter(combinedSlot, true, true));
         // Do not write "needsKeyExchange |= follow(...)": that would read the field before the
         // call, and lose a change that follow() makes to it.
         needsKeyExchange |= producerNeedsFilter;

@@ -37,13 +37,14 @@ public final class RuntimeFilterPushdown {
    * Returns a copy of the scan with a condition for each runtime filter that is available now. Some
    * filters arrive only after the scan has started.
    */
-  public ScanSpec addTo(ScanSpec scan) {
+  public ScanSpec addConditionsTo(ScanSpec scan) {
     List<Expression> conjuncts = new ArrayList<>(scan.pushedConditions());
     for (RuntimeRowFilter.Target target : targets) {
       RuntimeFilter filter = target.slot().filter();
       if (filter != null && filter.hasRange()) {
         DataType type = scan.outputColumns().get(target.column()).type();
-        Expression condition = condition(new ColumnReference(target.column(), type), filter);
+        Expression condition =
+            createKeyCondition(new ColumnReference(target.column(), type), filter);
         if (condition != null) {
           conjuncts.add(condition);
         }
@@ -54,9 +55,10 @@ public final class RuntimeFilterPushdown {
         : scan.withPushedConditions(conjuncts);
   }
 
-  private static @Nullable Expression condition(ColumnReference key, RuntimeFilter filter) {
-    Literal min = literal(key.type(), filter.min());
-    Literal max = literal(key.type(), filter.max());
+  private static @Nullable Expression createKeyCondition(
+      ColumnReference key, RuntimeFilter filter) {
+    Literal min = toLiteral(key.type(), filter.min());
+    Literal max = toLiteral(key.type(), filter.max());
     if (min == null || max == null) {
       return null;
     }
@@ -67,7 +69,7 @@ public final class RuntimeFilterPushdown {
     List<Expression> arguments = new ArrayList<>();
     arguments.add(key);
     for (long value : values) {
-      arguments.add(literal(key.type(), value));
+      arguments.add(toLiteral(key.type(), value));
     }
     return new Special(Form.IN, DataType.BOOLEAN, arguments);
   }
@@ -76,7 +78,7 @@ public final class RuntimeFilterPushdown {
    * Converts a number to a literal of the column's type. Returns null unless the type is an integer
    * type, DECIMAL or DATE.
    */
-  private static @Nullable Literal literal(DataType type, long value) {
+  private static @Nullable Literal toLiteral(DataType type, long value) {
     return switch (type.kind()) {
       case TINYINT, SMALLINT, INT, BIGINT, DATE -> new Literal(type, value);
       case DECIMAL -> new Literal(type, BigDecimal.valueOf(value, ((DecimalType) type).scale()));

@@ -20,7 +20,7 @@ public final class RuntimeFilterSlot {
   private static final long OTHER_FRAGMENT_WAIT_MILLIS = 2_000;
 
   private final DataType type;
-  private final CompletableFuture<Void> ready = new CompletableFuture<>();
+  private final CompletableFuture<Void> whenCompleted = new CompletableFuture<>();
   private volatile @Nullable RuntimeFilter filter;
   private volatile boolean bucketHashesRequested;
 
@@ -52,9 +52,9 @@ public final class RuntimeFilterSlot {
 
   /** Provides the filter, or null if there is none. Only the first call has an effect. */
   void complete(@Nullable RuntimeFilter createdFilter) {
-    if (!ready.isDone()) {
+    if (!whenCompleted.isDone()) {
       filter = createdFilter;
-      ready.complete(null);
+      whenCompleted.complete(null);
     }
   }
 
@@ -68,9 +68,11 @@ public final class RuntimeFilterSlot {
    * fromOtherFragment} is true (the join is in another fragment than the scan), the future also
    * completes after a timeout.
    */
-  CompletableFuture<Void> ready(boolean fromOtherFragment) {
-    return fromOtherFragment && !ready.isDone()
-        ? ready.copy().completeOnTimeout(null, OTHER_FRAGMENT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
-        : ready;
+  CompletableFuture<Void> whenCompleted(boolean fromOtherFragment) {
+    return fromOtherFragment && !whenCompleted.isDone()
+        ? whenCompleted
+            .copy()
+            .completeOnTimeout(null, OTHER_FRAGMENT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+        : whenCompleted;
   }
 }

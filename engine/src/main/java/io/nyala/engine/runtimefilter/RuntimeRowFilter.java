@@ -20,7 +20,7 @@ public final class RuntimeRowFilter {
    * Number of rows that a filter must process before it can be disabled for letting too many rows
    * pass.
    */
-  private static final long TRIAL_ROWS = 1 << 15;
+  private static final long MIN_ROWS_BEFORE_DISABLING = 1 << 15;
 
   /** A filter is disabled if more than this fraction of the rows pass it. */
   private static final double MAX_PASS_RATE = 0.85;
@@ -45,21 +45,21 @@ public final class RuntimeRowFilter {
     }
 
     boolean isIneffective() {
-      return inputRows >= TRIAL_ROWS && passedRows > MAX_PASS_RATE * inputRows;
+      return inputRows >= MIN_ROWS_BEFORE_DISABLING && passedRows > MAX_PASS_RATE * inputRows;
     }
   }
 
   private final List<FilterWithStatistics> filters = new ArrayList<>();
-  private final CompletableFuture<Void> ready;
+  private final CompletableFuture<Void> whenFiltersReady;
 
   public RuntimeRowFilter(List<Target> targets) {
     targets.forEach(target -> filters.add(new FilterWithStatistics(target)));
-    ready =
+    whenFiltersReady =
         targets.isEmpty()
             ? Operator.NOT_BLOCKED
             : CompletableFuture.allOf(
                 targets.stream()
-                    .map(target -> target.slot().ready(target.fromOtherFragment()))
+                    .map(target -> target.slot().whenCompleted(target.fromOtherFragment()))
                     .toArray(CompletableFuture[]::new));
   }
 
@@ -67,8 +67,8 @@ public final class RuntimeRowFilter {
    * Returns a future that completes when the scan can start: each filter has been published, has
    * turned out to be unavailable, or has timed out. The future never fails.
    */
-  public CompletableFuture<Void> ready() {
-    return ready;
+  public CompletableFuture<Void> whenFiltersReady() {
+    return whenFiltersReady;
   }
 
   /** Returns whether one of the filters has no keys, so that every row will be removed. */

@@ -53,32 +53,32 @@ public final class RuntimeSplitFilter {
   public record BucketTarget(RuntimeFilterSlot slot, boolean fromOtherFragment, int bucketCount)
       implements Target {}
 
-  private interface Condition {
+  private interface SplitCondition {
     boolean mayMatch(Split split);
   }
 
   private final List<Target> targets;
   private final List<RuntimeRowFilter.Target> dataColumnTargets;
-  private final CompletableFuture<Void> ready;
-  private @Nullable List<Condition> conditions;
+  private final CompletableFuture<Void> whenFiltersReady;
+  private @Nullable List<SplitCondition> conditions;
 
   /**
    * Creates the filter for one scan.
    *
    * @param dataColumnTargets the runtime filters on ordinary columns, whose values are stored in
    *     the data files. An Iceberg table, unlike a Hive table, can be partitioned by an ordinary
-   *     column. A filter on that column can then exclude whole files. {@link #ready} does not wait
-   *     for these filters.
+   *     column. A filter on that column can then exclude whole files. {@link #whenFiltersReady}
+   *     does not wait for these filters.
    */
   public RuntimeSplitFilter(List<Target> targets, List<RuntimeRowFilter.Target> dataColumnTargets) {
     this.dataColumnTargets = List.copyOf(dataColumnTargets);
     this.targets = List.copyOf(targets);
-    this.ready =
+    this.whenFiltersReady =
         targets.isEmpty()
             ? Operator.NOT_BLOCKED
             : CompletableFuture.allOf(
                 targets.stream()
-                    .map(target -> target.slot().ready(target.fromOtherFragment()))
+                    .map(target -> target.slot().whenCompleted(target.fromOtherFragment()))
                     .toArray(CompletableFuture[]::new));
   }
 
@@ -86,18 +86,18 @@ public final class RuntimeSplitFilter {
    * Returns a future that completes when the scan can start: each filter has been published, has
    * turned out to be unavailable, or has timed out. The future never fails.
    */
-  public CompletableFuture<Void> ready() {
-    return ready;
+  public CompletableFuture<Void> whenFiltersReady() {
+    return whenFiltersReady;
   }
 
   /** Returns whether the split may contain a row that matches a build row. */
   public boolean mayContainMatches(Split split) {
-    List<Condition> all = conditions;
+    List<SplitCondition> all = conditions;
     if (all == null) {
       all = createConditions();
       conditions = all;
     }
-    for (Condition condition : all) {
+    for (SplitCondition condition : all) {
       if (!condition.mayMatch(split)) {
         return false;
       }
@@ -113,22 +113,22 @@ public final class RuntimeSplitFilter {
     for (RuntimeRowFilter.Target target : dataColumnTargets) {
       RuntimeFilter filter = target.slot().filter();
       Literal value = valuesByColumn.get(target.column());
-      if (filter != null && value != null && !mayContain(filter, value)) {
+      if (filter != null && value != null && !mayContainValue(filter, value)) {
         return false;
       }
     }
     return true;
   }
 
-  private List<Condition> createConditions() {
-    List<Condition> found = new ArrayList<>();
+  private List<SplitCondition> createConditions() {
+    List<SplitCondition> found = new ArrayList<>();
     for (Target target : targets) {
       RuntimeFilter filter = target.slot().filter();
       if (filter == null) {
         continue; // the filter came too late or would have been too large
       }
       if (target instanceof PartitionTarget partition) {
-        found.add(partitionCondition(filter, partition.partitionColumnIndex()));
+        found.add(createPartitionCondition(filter, partition.partitionColumnIndex()));
       } else if (target instanceof BucketTarget bucket) {
         BucketHashes hashes = filter.bucketHashes();
         if (hashes != null) {
@@ -144,14 +144,14 @@ public final class RuntimeSplitFilter {
    * Creates the condition for a partition column. The condition remembers the result for each
    * value, because many splits have the same value.
    */
-  private static Condition partitionCondition(RuntimeFilter filter, int columnIndex) {
+  private static SplitCondition createPartitionCondition(RuntimeFilter filter, int columnIndex) {
     Map<Literal, Boolean> mayMatchByValue = new HashMap<>();
     return split ->
         mayMatchByValue.computeIfAbsent(
-            split.partitionValues().get(columnIndex), value -> mayContain(filter, value));
+            split.partitionValues().get(columnIndex), value -> mayContainValue(filter, value));
   }
 
-  private static boolean mayContain(RuntimeFilter filter, Literal value) {
+  private static boolean mayContainValue(RuntimeFilter filter, Literal value) {
     return value.value() != null
         && filter.retainMatching(DecodedColumn.of(Literals.toVector(value)), new int[] {0}, 1) == 1;
   }

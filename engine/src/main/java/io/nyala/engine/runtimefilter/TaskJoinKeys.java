@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * executors. Each executor combines the keys of all tasks into one {@link RuntimeFilter} for its
  * scans. Immutable.
  *
- * @param valuesAreKeys true if {@code values} contains the keys themselves, which is the case for
- *     keys that are stored as a {@code long}; false if it contains hashes of the keys
+ * @param holdsKeysNotHashes true if {@code values} contains the keys themselves, which is the case
+ *     for keys that are stored as a {@code long}; false if it contains hashes of the keys
  * @param min the smallest value; larger than {@code max} if there are no values
  * @param values the distinct values; null if there are too many. In that case only {@code min} and
  *     {@code max} are known.
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings(
     "ArrayRecordComponent") // Safe: the array is never changed, and equals is never called on this
 // record.
-record TaskJoinKeys(boolean valuesAreKeys, long min, long max, long @Nullable [] values) {
+record TaskJoinKeys(boolean holdsKeysNotHashes, long min, long max, long @Nullable [] values) {
   private static final int ROWS_PER_CANCELLATION_CHECK = 4096;
 
   /**
@@ -37,7 +37,7 @@ record TaskJoinKeys(boolean valuesAreKeys, long min, long max, long @Nullable []
     boolean hasNulls = column.hasNulls();
     long min = Long.MAX_VALUE;
     long max = Long.MIN_VALUE;
-    DistinctNumbers distinct = new DistinctNumbers(limit);
+    LimitedLongHashSet distinct = new LimitedLongHashSet(limit);
     long[] chunk = new long[Math.min(rows, ROWS_PER_CANCELLATION_CHECK)];
     for (int from = 0; from < rows; from += ROWS_PER_CANCELLATION_CHECK) {
       cancellation.check();
@@ -57,7 +57,7 @@ record TaskJoinKeys(boolean valuesAreKeys, long min, long max, long @Nullable []
   /** Returns an upper bound for the heap bytes that {@link #of} needs for this many rows. */
   static long maxHeapBytesForCollecting(int rows, int limit) {
     return 4L * Long.BYTES * Math.min(rows, limit)
-        + 2L * Long.BYTES * DistinctNumbers.INITIAL_SLOTS;
+        + 2L * Long.BYTES * LimitedLongHashSet.INITIAL_SLOTS;
   }
 
   long heapBytes() {
@@ -65,7 +65,7 @@ record TaskJoinKeys(boolean valuesAreKeys, long min, long max, long @Nullable []
   }
 
   void write(WireWriter out) {
-    out.writeBoolean(valuesAreKeys);
+    out.writeBoolean(holdsKeysNotHashes);
     out.writeLong(min);
     out.writeLong(max);
     out.writeBoolean(values != null);
@@ -83,7 +83,7 @@ record TaskJoinKeys(boolean valuesAreKeys, long min, long max, long @Nullable []
     if (!in.readBoolean()) {
       return range;
     }
-    int count = in.readSize();
+    int count = in.readNonNegativeInt();
     in.requireRemaining((long) range.bytesPerValue() * count);
     long[] values = new long[count];
     in.readFixedWidth(values, count, range.wireBaseValue(), range.bytesPerValue());
@@ -108,7 +108,7 @@ record TaskJoinKeys(boolean valuesAreKeys, long min, long max, long @Nullable []
    * A growing hash set of numbers that discards its content when the count of numbers exceeds a
    * limit.
    */
-  private static final class DistinctNumbers {
+  private static final class LimitedLongHashSet {
     static final int INITIAL_SLOTS = 1 << 10;
 
     private final int limit;
@@ -119,7 +119,7 @@ record TaskJoinKeys(boolean valuesAreKeys, long min, long max, long @Nullable []
 
     private int size;
 
-    DistinctNumbers(int limit) {
+    LimitedLongHashSet(int limit) {
       this.limit = limit;
     }
 
@@ -139,7 +139,7 @@ record TaskJoinKeys(boolean valuesAreKeys, long min, long max, long @Nullable []
 
     private static boolean put(long[] slots, long value) {
       int mask = slots.length - 1;
-      int slot = (int) (io.nyala.engine.column.ColumnHash.mix(value) >>> 32) & mask;
+      int slot = (int) (io.nyala.engine.column.ColumnHash.hashLong(value) >>> 32) & mask;
       while (slots[slot] != 0) {
         if (slots[slot] == value) {
           return false;

@@ -54,7 +54,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
           "The query cannot run, because no executor is registered. Start an executor, or wait"
               + " until one has joined the cluster.");
     }
-    return new ScheduleBuilder(plan, splits, executors, attempt).schedule();
+    return new ScheduleBuilder(plan, splits, executors, attempt).buildSchedule();
   }
 
   /** Holds the intermediate state while a schedule is computed. */
@@ -79,7 +79,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
      * Maps a fragment id to the executor index of each bucket. Contains only the fragments that
      * process bucketed tables one bucket at a time.
      */
-    private final Map<Integer, int[]> bucketExecutors = new HashMap<>();
+    private final Map<Integer, int[]> bucketExecutorsByFragment = new HashMap<>();
 
     /** Maps a fragment id to the executor index of each of the fragment's tasks. */
     private final Map<Integer, List<Integer>> executorsByFragment = new HashMap<>();
@@ -103,11 +103,11 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
       this.assigner = new SplitAssigner(executors);
     }
 
-    QuerySchedule schedule() {
+    QuerySchedule buildSchedule() {
       Map<Integer, Integer> consumers = new HashMap<>();
       for (PlanFragment fragment : plan.fragments()) {
         executorsByFragment.put(fragment.id(), assignExecutors(fragment));
-        exchanges(fragment.root())
+        findExchangeSources(fragment.root())
             .forEach(
                 source ->
                     source
@@ -127,7 +127,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
                 isShared ? fragment.outputRouting().bucketOrReaderCount() : partitions,
                 consumer == null ? List.of() : consumerTaskByBucket(fragment, consumer)));
       }
-      return new QuerySchedule(tasks, locations(plan.root().id()));
+      return new QuerySchedule(tasks, taskLocationsOf(plan.root().id()));
     }
 
     /**
@@ -183,8 +183,8 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
         }
         case BUCKETS -> assignBucketExecutors(fragment);
         case SINGLE -> {
-          assignSplitsToExecutors(fragment, List.of(defaultExecutor()));
-          yield List.of(defaultExecutor());
+          assignSplitsToExecutors(fragment, List.of(defaultExecutorIndex()));
+          yield List.of(defaultExecutorIndex());
         }
       };
     }
@@ -193,7 +193,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
      * Returns the index of the executor for fragments that have a single task or no splits. The
      * choice depends on the query id, so that queries are spread over the executors.
      */
-    private int defaultExecutor() {
+    private int defaultExecutorIndex() {
       return Math.floorMod(plan.constants().queryId().hashCode(), executors.size());
     }
 
@@ -202,7 +202,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
       TreeSet<Integer> used =
           new TreeSet<>(assignedSplits.getOrDefault(fragment.id(), Map.of()).keySet());
       if (used.isEmpty()) {
-        used.add(defaultExecutor());
+        used.add(defaultExecutorIndex());
       }
       return List.copyOf(used);
     }
@@ -214,7 +214,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
      * keys get the same number in all tables.
      */
     private List<Integer> assignBucketExecutors(PlanFragment fragment) {
-      List<TableScan> scans = scans(fragment.root());
+      List<TableScan> scans = findTableScans(fragment.root());
       int count = 0;
       for (TableScan scan : scans) {
         count = greatestCommonDivisor(count, scan.scanSpec().buckets().orElseThrow().count());
@@ -229,7 +229,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
         }
       }
       int[] executorByBucket = assigner.assignBuckets(splitsByBucket);
-      bucketExecutors.put(fragment.id(), executorByBucket);
+      bucketExecutorsByFragment.put(fragment.id(), executorByBucket);
       for (TableScan scan : scans) {
         for (Split split : splits.getOrDefault(scan.id(), List.of())) {
           int executor = executorByBucket[commonBucketNumber(scan, split, count)];
@@ -271,7 +271,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
      * bucketed tables one bucket at a time. Otherwise the list is empty.
      */
     private List<Integer> consumerTaskByBucket(PlanFragment fragment, int consumer) {
-      int[] executorByBucket = bucketExecutors.get(consumer);
+      int[] executorByBucket = bucketExecutorsByFragment.get(consumer);
       if (executorByBucket == null
           || fragment.outputRouting().kind() != OutputRouting.Kind.BUCKET) {
         return List.of();
@@ -291,7 +291,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
      *     If the list is empty, the splits are distributed over all executors.
      */
     private void assignSplitsToExecutors(PlanFragment fragment, List<Integer> fixedExecutor) {
-      for (TableScan scan : scans(fragment.root())) {
+      for (TableScan scan : findTableScans(fragment.root())) {
         List<Split> scanSplits = splits.getOrDefault(scan.id(), List.of());
         List<List<AssignedSplit>> perExecutor;
         if (fixedExecutor.isEmpty()) {
@@ -320,11 +320,12 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     private List<ScheduledTask> createTasks(
         PlanFragment fragment, int partitions, List<Integer> bucketConsumers) {
       Map<Integer, List<ExchangeLocation>> producers = new HashMap<>();
-      for (ExchangeSource source : exchanges(fragment.root())) {
+      for (ExchangeSource source : findExchangeSources(fragment.root())) {
         source
             .sourceFragmentIds()
             .forEach(
-                producerFragment -> producers.put(producerFragment, locations(producerFragment)));
+                producerFragment ->
+                    producers.put(producerFragment, taskLocationsOf(producerFragment)));
       }
       List<ScheduledTask> tasks = new ArrayList<>();
       List<Integer> executorIndexes = executorIndexesOf(fragment.id());
@@ -356,9 +357,9 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
      */
     private WorkStealingSpec planWorkStealing(PlanFragment fragment, int index) {
       List<Integer> executorIndexes = executorIndexesOf(fragment.id());
-      List<ExchangeLocation> tasks = locations(fragment.id());
+      List<ExchangeLocation> tasks = taskLocationsOf(fragment.id());
       Map<Integer, List<ExchangeLocation>> lenders = new HashMap<>();
-      for (TableScan scan : scans(fragment.root())) {
+      for (TableScan scan : findTableScans(fragment.root())) {
         List<ExchangeLocation> scanLenders = new ArrayList<>();
         for (int i = 1;
             i < executorIndexes.size() && scanLenders.size() < MAX_TASKS_TO_STEAL_FROM;
@@ -383,7 +384,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
       return new WorkStealingSpec(executor.host(), executor.rack(), lenders);
     }
 
-    private List<ExchangeLocation> locations(int fragment) {
+    private List<ExchangeLocation> taskLocationsOf(int fragment) {
       List<ExchangeLocation> locations = new ArrayList<>();
       List<Integer> executorIndexes = executorIndexesOf(fragment);
       for (int index = 0; index < executorIndexes.size(); index++) {
@@ -395,19 +396,19 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
       return locations;
     }
 
-    private static List<ExchangeSource> exchanges(PlanNode node) {
-      return collect(node, ExchangeSource.class, new ArrayList<>());
+    private static List<ExchangeSource> findExchangeSources(PlanNode node) {
+      return collectNodesOfType(node, ExchangeSource.class, new ArrayList<>());
     }
 
-    private static List<TableScan> scans(PlanNode node) {
-      return collect(node, TableScan.class, new ArrayList<>());
+    private static List<TableScan> findTableScans(PlanNode node) {
+      return collectNodesOfType(node, TableScan.class, new ArrayList<>());
     }
 
-    private static <T> List<T> collect(PlanNode node, Class<T> type, List<T> found) {
+    private static <T> List<T> collectNodesOfType(PlanNode node, Class<T> type, List<T> found) {
       if (type.isInstance(node)) {
         found.add(type.cast(node));
       }
-      node.inputs().forEach(input -> collect(input, type, found));
+      node.inputs().forEach(input -> collectNodesOfType(input, type, found));
       return found;
     }
   }

@@ -55,15 +55,16 @@ public final class SplitAssigner {
   public List<List<AssignedSplit>> assign(List<Split> splits) {
     List<List<AssignedSplit>> assigned = new ArrayList<>();
     executors.forEach(executor -> assigned.add(new ArrayList<>()));
-    Loads loads = new Loads(splits.stream().mapToLong(SplitAssigner::cost).toArray());
+    AssignedLoads loads =
+        new AssignedLoads(splits.stream().mapToLong(SplitAssigner::costInBytes).toArray());
     List<Split> unassignedSplits = new ArrayList<>(splits);
-    unassignedSplits.sort(Comparator.comparingLong(SplitAssigner::cost).reversed());
+    unassignedSplits.sort(Comparator.comparingLong(SplitAssigner::costInBytes).reversed());
     for (Locality locality : Locality.values()) {
       List<Split> deferredSplits = new ArrayList<>();
       for (Split split : unassignedSplits) {
         int executor =
             loads.assignToExecutor(
-                cost(split),
+                costInBytes(split),
                 rendezvousKey(split),
                 candidate -> localityOf(split, candidate).compareTo(locality) <= 0,
                 locality == Locality.OFF_SWITCH);
@@ -90,9 +91,10 @@ public final class SplitAssigner {
     long[] costs = new long[buckets.size()];
     for (int i = 0; i < costs.length; i++) {
       costs[i] =
-          SPLIT_OVERHEAD_BYTES + buckets.get(i).stream().mapToLong(SplitAssigner::cost).sum();
+          SPLIT_OVERHEAD_BYTES
+              + buckets.get(i).stream().mapToLong(SplitAssigner::costInBytes).sum();
     }
-    Loads loads = new Loads(costs);
+    AssignedLoads loads = new AssignedLoads(costs);
     int[] chosen = new int[costs.length];
     List<Integer> order =
         IntStream.range(0, costs.length)
@@ -138,7 +140,7 @@ public final class SplitAssigner {
     return new AssignedSplit(split, localityOf(split, executor));
   }
 
-  private static long cost(Split split) {
+  private static long costInBytes(Split split) {
     return split.length() + SPLIT_OVERHEAD_BYTES;
   }
 
@@ -156,7 +158,7 @@ public final class SplitAssigner {
   }
 
   /** The load of the executors during one assignment. */
-  private final class Loads {
+  private final class AssignedLoads {
     private final long[] loadByExecutor = new long[executors.size()];
     private final long fairShareBytes;
 
@@ -168,7 +170,7 @@ public final class SplitAssigner {
      *
      * @param costs the cost, in bytes, of each item (split or bucket) to assign
      */
-    Loads(long[] costs) {
+    AssignedLoads(long[] costs) {
       long average = Arrays.stream(costs).sum() / loadByExecutor.length;
       long halfOfLargestCost = Arrays.stream(costs).max().orElse(0) / 2;
       fairShareBytes = average + halfOfLargestCost;
@@ -196,7 +198,9 @@ public final class SplitAssigner {
           continue;
         }
         long weight =
-            ColumnHash.mix(rendezvousKey ^ ColumnHash.mix(executors.get(i).id().hashCode())) >>> 1;
+            ColumnHash.hashLong(
+                    rendezvousKey ^ ColumnHash.hashLong(executors.get(i).id().hashCode()))
+                >>> 1;
         if (loadByExecutor[i] + cost <= fairShareBytes
             && (preferred < 0 || weight > highestWeight)) {
           preferred = i;

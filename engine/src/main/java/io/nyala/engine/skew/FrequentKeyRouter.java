@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Normally the hash of the key determines the consumer. For a frequent key, the key's build rows
  * are first copied to several consumers. The key's probe rows are then spread round-robin over
  * these consumers. The drivers (parallel pipeline instances) of a task share this object, and each
- * has its own {@link Sampler}. Thread-safe.
+ * has its own {@link SamplingRouter}. Thread-safe.
  */
 public final class FrequentKeyRouter {
   /** Largest number of frequent keys for which one task spreads the rows over several consumers. */
@@ -40,7 +40,9 @@ public final class FrequentKeyRouter {
    */
   private static final int SAMPLE_STRIDE = 17;
 
-  /** Number of candidates for frequent keys that a {@link Sampler} tracks at the same time. */
+  /**
+   * Number of candidates for frequent keys that a {@link SamplingRouter} tracks at the same time.
+   */
   private static final int VOTE_SLOT_COUNT = 256;
 
   /**
@@ -54,7 +56,7 @@ public final class FrequentKeyRouter {
   private record SpreadKey(long hash, List<Integer> consumers) {}
 
   private final int consumerCount;
-  private final LongFunction<CompletableFuture<List<Integer>>> requestSpreading;
+  private final LongFunction<CompletableFuture<List<Integer>>> spreadingRequester;
   private volatile List<SpreadKey> spreadKeys = List.of();
 
   // The fields below are guarded by this object's monitor.
@@ -65,15 +67,15 @@ public final class FrequentKeyRouter {
   /**
    * Creates a router that initially spreads no keys.
    *
-   * @param requestSpreading given the hash of a key, requests that the key's build rows be copied
+   * @param spreadingRequester given the hash of a key, requests that the key's build rows be copied
    *     to other consumers. The returned future yields the consumers that have these rows. An
    *     answer with fewer than two consumers counts as a refusal. The key's probe rows are then
    *     still routed by hash.
    */
   FrequentKeyRouter(
-      int consumerCount, LongFunction<CompletableFuture<List<Integer>>> requestSpreading) {
+      int consumerCount, LongFunction<CompletableFuture<List<Integer>>> spreadingRequester) {
     this.consumerCount = consumerCount;
-    this.requestSpreading = requestSpreading;
+    this.spreadingRequester = spreadingRequester;
   }
 
   /**
@@ -91,7 +93,7 @@ public final class FrequentKeyRouter {
       }
     }
     var unused =
-        requestSpreading
+        spreadingRequester
             .apply(hash)
             .whenComplete((tasks, error) -> onSpreadingResponse(hash, tasks, error));
   }
@@ -112,7 +114,7 @@ public final class FrequentKeyRouter {
    * Routes the rows of one driver, and samples their keys in order to find frequent ones. Not
    * thread-safe.
    */
-  public final class Sampler {
+  public final class SamplingRouter {
     // A sampled key is assigned to a slot by its hash. Each slot finds its most frequent key with
     // the Boyer-Moore majority vote algorithm. For each slot, these arrays hold the hash of the
     // current candidate key and that key's vote count.
@@ -164,7 +166,7 @@ public final class FrequentKeyRouter {
     }
   }
 
-  public Sampler newSampler() {
-    return new Sampler();
+  public SamplingRouter newSamplingRouter() {
+    return new SamplingRouter();
   }
 }

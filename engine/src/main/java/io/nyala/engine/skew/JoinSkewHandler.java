@@ -86,7 +86,7 @@ public final class JoinSkewHandler {
    * tasks. Without a router, rows are always routed by hash.
    */
   public @Nullable FrequentKeyRouter createRouterFor(TaskSpec producer) {
-    int consumers = producer.outputPartitions();
+    int consumers = producer.outputPartitionCount();
     for (TaskSpec task : consumers > 1 ? tasks : List.<TaskSpec>of()) {
       SpreadableJoin join =
           SpreadableJoin.of(task.fragment(), producer.fragment(), broadcastFragments).orElse(null);
@@ -107,7 +107,7 @@ public final class JoinSkewHandler {
     int owner = PartitionedPositions.partitionNumbers(new long[] {key.hash()}, 1, consumers)[0];
     List<CompletableFuture<List<Integer>>> answers = sendToOtherExecutors(key, owner, null);
     answers.add(replicateIfOwner(key, owner));
-    return union(answers);
+    return unionOfAnswers(answers);
   }
 
   /**
@@ -153,11 +153,11 @@ public final class JoinSkewHandler {
         new FrequentJoinKey(
             new SpreadableJoin(in.readSignedInt(), in.readSignedInt(), in.readInts()),
             in.readLong());
-    int owner = in.readSize();
+    int owner = in.readNonNegativeInt();
     byte[] rows = in.readBoolean() ? in.readBytes() : null;
     in.requireEnd();
     return (rows == null ? replicateIfOwner(key, owner) : acceptBuildRows(key, rows))
-        .thenApply(JoinSkewHandler::encode);
+        .thenApply(JoinSkewHandler::encodeTaskIndexes);
   }
 
   /**
@@ -165,10 +165,10 @@ public final class JoinSkewHandler {
    * longer runs on this executor.
    */
   public static ByteBuffer emptyAnswer() {
-    return encode(List.of());
+    return encodeTaskIndexes(List.of());
   }
 
-  private static ByteBuffer encode(List<Integer> numbers) {
+  private static ByteBuffer encodeTaskIndexes(List<Integer> numbers) {
     WireWriter out = new WireWriter();
     out.writeInts(numbers);
     return out.toByteBuffer();
@@ -211,11 +211,11 @@ public final class JoinSkewHandler {
                 answers.addAll(sendToOtherExecutors(key, side.taskIndex(), rows.get()));
                 answers.add(CompletableFuture.completedFuture(List.of(side.taskIndex())));
               }
-              return union(answers);
+              return unionOfAnswers(answers);
             })
         .whenComplete(
             (tasks, error) -> {
-              if (!side.replicatedRows().isReady()) {
+              if (!side.replicatedRows().isBuildSideComplete()) {
                 // Forget the result, so that a later request can try again when the build side is
                 // complete.
                 tasksWithBuildRowsByKey.remove(key);
@@ -224,7 +224,7 @@ public final class JoinSkewHandler {
   }
 
   /** Returns the union of all answers. A failed answer counts as empty. */
-  private static CompletableFuture<List<Integer>> union(
+  private static CompletableFuture<List<Integer>> unionOfAnswers(
       List<CompletableFuture<List<Integer>>> answers) {
     CompletableFuture<List<Integer>> all = CompletableFuture.completedFuture(List.of());
     for (CompletableFuture<List<Integer>> answer : answers) {

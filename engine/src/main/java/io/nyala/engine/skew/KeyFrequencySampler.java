@@ -37,7 +37,7 @@ public final class KeyFrequencySampler {
   public long sample(long[] rowHashes, int rowCount) {
     long previousEstimate = estimatedRows;
     for (; nextPosition < rowCount; nextPosition += SAMPLE_STRIDE) {
-      int slot = slotFor(rowHashes[nextPosition]);
+      int slot = findOrReplaceCandidate(rowHashes[nextPosition]);
       counts[slot]++;
       estimatedRows =
           Math.max(estimatedRows, (counts[slot] - inheritedCounts[slot]) * SAMPLE_STRIDE);
@@ -46,7 +46,7 @@ public final class KeyFrequencySampler {
     return estimatedRows - previousEstimate;
   }
 
-  private int slotFor(long hash) {
+  private int findOrReplaceCandidate(long hash) {
     int rarest = 0;
     for (int slot = 0; slot < CANDIDATE_COUNT; slot++) {
       if (hashes[slot] == hash) {

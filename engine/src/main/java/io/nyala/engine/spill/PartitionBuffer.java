@@ -22,7 +22,7 @@ public final class PartitionBuffer {
   private RowStore rows;
 
   /** The partition number of each row in {@code rows}. */
-  private IntPages partitions = new IntPages();
+  private IntPages partitionNumberByRow = new IntPages();
 
   /**
    * Creates an empty buffer.
@@ -61,9 +61,9 @@ public final class PartitionBuffer {
       DecodedColumn[] columns, int @Nullable [] positions, int[] partitionNumbers, int count) {
     int from = rows.size();
     rows.append(columns, positions, count);
-    partitions.ensureCapacity(from + count);
+    partitionNumberByRow.ensureCapacity(from + count);
     for (int i = 0; i < count; i++) {
-      partitions.set(from + i, partitionNumbers[positions == null ? i : positions[i]]);
+      partitionNumberByRow.set(from + i, partitionNumbers[positions == null ? i : positions[i]]);
     }
   }
 
@@ -72,12 +72,12 @@ public final class PartitionBuffer {
    * batch.
    */
   public long growthBytes(DecodedColumn[] columns, int count) {
-    return rows.growthBytes(columns, count) + partitions.growthBytes(rows.size() + count);
+    return rows.growthBytes(columns, count) + partitionNumberByRow.growthBytes(rows.size() + count);
   }
 
   /** Returns the bytes that the buffer holds. */
   public long bytes() {
-    return rows.size() == 0 ? 0 : rows.heapBytes() + partitions.heapBytes();
+    return rows.size() == 0 ? 0 : rows.heapBytes() + partitionNumberByRow.heapBytes();
   }
 
   /**
@@ -92,7 +92,7 @@ public final class PartitionBuffer {
     int[] numbers = new int[Math.min(rows.size(), PartitionFiles.ROWS_PER_WRITE)];
     for (int from = 0; from < rows.size(); from += numbers.length) {
       int count = Math.min(numbers.length, rows.size() - from);
-      partitions.copyTo(from, numbers, count);
+      partitionNumberByRow.copyTo(from, numbers, count);
       files.write(rows, from, numbers, count, rowFlag);
     }
   }
@@ -100,6 +100,6 @@ public final class PartitionBuffer {
   /** Removes all rows. */
   public void clear() {
     rows = new RowStore(types);
-    partitions = new IntPages();
+    partitionNumberByRow = new IntPages();
   }
 }

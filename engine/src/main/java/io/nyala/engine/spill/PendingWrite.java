@@ -7,9 +7,9 @@ public final class PendingWrite {
   private static final CompletableFuture<Void> COMPLETED_FUTURE =
       CompletableFuture.completedFuture(null);
 
-  private CompletableFuture<Void> write = COMPLETED_FUTURE;
+  private CompletableFuture<Void> writeFuture = COMPLETED_FUTURE;
 
-  /** Completes together with {@code write}, but never exceptionally. */
+  /** Completes together with {@code writeFuture}, but never exceptionally. */
   private CompletableFuture<Void> writeEnded = COMPLETED_FUTURE;
 
   private boolean active;
@@ -18,16 +18,16 @@ public final class PendingWrite {
    * Starts tracking a write, and returns {@link #whenEnded}. The operator must not continue until
    * {@link #pollEnded} returns true.
    */
-  public CompletableFuture<Void> begin(CompletableFuture<Void> startedWrite) {
-    write = startedWrite;
+  public CompletableFuture<Void> startTracking(CompletableFuture<Void> startedWrite) {
+    writeFuture = startedWrite;
     writeEnded = SpillReader.whenSettled(startedWrite);
     active = true;
     return writeEnded;
   }
 
   /**
-   * Returns true from the call of {@link #begin} until {@link #pollEnded} has reported the end of
-   * the write.
+   * Returns true from the call of {@link #startTracking} until {@link #pollEnded} has reported the
+   * end of the write.
    */
   public boolean isActive() {
     return active;
@@ -45,11 +45,11 @@ public final class PendingWrite {
    * @throws io.nyala.spi.error.NyalaException the failure of the write
    */
   public boolean pollEnded() {
-    if (!active || !write.isDone()) {
+    if (!active || !writeFuture.isDone()) {
       return false;
     }
     active = false;
-    SpillReader.resultOf(write);
+    SpillReader.joinOrThrow(writeFuture);
     return true;
   }
 }

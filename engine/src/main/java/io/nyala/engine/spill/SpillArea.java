@@ -57,7 +57,7 @@ public final class SpillArea implements AutoCloseable {
    * {@code work} throws an exception, the future fails with that exception.
    */
   public CompletableFuture<Void> submit(Runnable work) {
-    return CompletableFuture.runAsync(work, CostMeter.propagatingTo(space.threads()));
+    return CompletableFuture.runAsync(work, CostMeter.propagatingTo(space.ioThreads()));
   }
 
   void unregister(SpillFile file) {

@@ -52,7 +52,7 @@ public final class SpillBatches {
     long perRow = Math.max(1, batch.retainedBytes() / batch.size());
     int blockRows = (int) Math.max(1, Math.min(MAX_ROWS, MAX_BYTES / perRow));
     return IntStream.iterate(0, at -> at < batch.size(), at -> at + blockRows)
-        .mapToObj(at -> Selection.range(batch, at, Math.min(blockRows, batch.size() - at)))
+        .mapToObj(at -> Selection.selectRange(batch, at, Math.min(blockRows, batch.size() - at)))
         .iterator();
   }
 }

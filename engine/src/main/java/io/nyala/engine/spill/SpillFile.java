@@ -115,11 +115,11 @@ public final class SpillFile implements AutoCloseable {
       }
       try {
         byte[] ciphertext =
-            cipher(Cipher.ENCRYPT_MODE, blockCount).doFinal(plaintext, 0, 4 + compressed);
+            createCipher(Cipher.ENCRYPT_MODE, blockCount).doFinal(plaintext, 0, 4 + compressed);
         ByteBuffer block = ByteBuffer.allocate(4 + ciphertext.length).putInt(ciphertext.length);
         block.put(ciphertext).flip();
         FileChannel target = openChannel();
-        space.reserve(4L + ciphertext.length);
+        space.reserveDiskSpace(4L + ciphertext.length);
         long at = length;
         // Update the length before the write, so that close() releases the reserved space even if
         // the write fails.
@@ -160,7 +160,7 @@ public final class SpillFile implements AutoCloseable {
     return open;
   }
 
-  private Cipher cipher(int mode, long block) throws GeneralSecurityException {
+  private Cipher createCipher(int mode, long block) throws GeneralSecurityException {
     ByteBuffer nonce = ByteBuffer.allocate(NONCE_BYTES).putInt(fileNumber).putLong(block);
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(mode, encryptionKey, new GCMParameterSpec(GCM_TAG_BITS, nonce.array()));
@@ -202,9 +202,9 @@ public final class SpillFile implements AutoCloseable {
    * @param block the index of the block, starting at 0; decryption needs this index
    * @param position the byte offset of the block in the file
    */
-  public CompletableFuture<@Nullable Block> read(long block, long position) {
+  public CompletableFuture<@Nullable DecodedBlock> read(long block, long position) {
     return CompletableFuture.supplyAsync(
-        () -> readBlocking(block, position), CostMeter.propagatingTo(space.threads()));
+        () -> readBlocking(block, position), CostMeter.propagatingTo(space.ioThreads()));
   }
 
   /**
@@ -214,7 +214,7 @@ public final class SpillFile implements AutoCloseable {
   public Iterator<VectorBatch> batches() {
     return new Iterator<>() {
       private long number;
-      private @Nullable Block next = readBlocking(0, 0);
+      private @Nullable DecodedBlock next = readBlocking(0, 0);
 
       @Override
       public boolean hasNext() {
@@ -223,7 +223,7 @@ public final class SpillFile implements AutoCloseable {
 
       @Override
       public VectorBatch next() {
-        Block block = next;
+        DecodedBlock block = next;
         if (block == null) {
           throw new NoSuchElementException();
         }
@@ -234,10 +234,10 @@ public final class SpillFile implements AutoCloseable {
   }
 
   /** The batch of one block, and the byte offset of the next block in the file. */
-  public record Block(VectorBatch batch, long nextPosition) {}
+  public record DecodedBlock(VectorBatch batch, long nextPosition) {}
 
   /** Like {@link #read}, but reads on the calling thread and waits for the disk. */
-  public @Nullable Block readBlocking(long block, long position) {
+  public @Nullable DecodedBlock readBlocking(long block, long position) {
     cancellation.check();
     byte[] ciphertext;
     synchronized (lock) {
@@ -262,7 +262,7 @@ public final class SpillFile implements AutoCloseable {
             e);
       }
     }
-    return new Block(decode(ciphertext, block), position + 4 + ciphertext.length);
+    return new DecodedBlock(decryptAndDecode(ciphertext, block), position + 4 + ciphertext.length);
   }
 
   private static ByteBuffer readFully(FileChannel source, ByteBuffer buffer, long position)
@@ -275,10 +275,10 @@ public final class SpillFile implements AutoCloseable {
     return buffer.flip();
   }
 
-  private VectorBatch decode(byte[] ciphertext, long block) {
+  private VectorBatch decryptAndDecode(byte[] ciphertext, long block) {
     byte[] plaintext;
     try {
-      plaintext = cipher(Cipher.DECRYPT_MODE, block).doFinal(ciphertext);
+      plaintext = createCipher(Cipher.DECRYPT_MODE, block).doFinal(ciphertext);
     } catch (GeneralSecurityException e) {
       throw new NyalaException(
           ErrorCode.STORAGE_ERROR, "The spill file " + path + " is corrupt. Check the disk.", e);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpillReader {
   private final SpillFile file;
-  private CompletableFuture<SpillFile.@Nullable Block> nextBlock;
+  private CompletableFuture<SpillFile.@Nullable DecodedBlock> nextBlock;
   private CompletableFuture<Void> readable;
   private long blocksRead;
   private boolean finished;
@@ -41,7 +41,7 @@ public final class SpillReader {
     if (finished || !nextBlock.isDone()) {
       return null;
     }
-    SpillFile.Block block = resultOf(nextBlock);
+    SpillFile.DecodedBlock block = joinOrThrow(nextBlock);
     if (block == null) {
       finished = true;
       return null;
@@ -52,7 +52,7 @@ public final class SpillReader {
   }
 
   /** Returns the result of a completed future, or throws its failure as a NyalaException. */
-  static <T extends @Nullable Object> T resultOf(CompletableFuture<T> done) {
+  static <T extends @Nullable Object> T joinOrThrow(CompletableFuture<T> done) {
     try {
       return done.join();
     } catch (CompletionException e) {

@@ -28,7 +28,7 @@ public final class SpillSpace implements AutoCloseable {
 
   private final List<Path> directories;
   private final long quotaBytes;
-  private final ExecutorService threads;
+  private final ExecutorService ioThreads;
   private final SecureRandom randomness = new SecureRandom();
   private final AtomicInteger nextFileNumber = new AtomicInteger();
   private final AtomicInteger openFileCount = new AtomicInteger();
@@ -37,7 +37,7 @@ public final class SpillSpace implements AutoCloseable {
   private SpillSpace(List<Path> directories, long quotaBytes, int threadCount) {
     this.directories = List.copyOf(directories);
     this.quotaBytes = quotaBytes;
-    this.threads =
+    this.ioThreads =
         Executors.newFixedThreadPool(
             threadCount,
             CostMeter.chargingHandovers(DaemonThreads.numberedFactory("spill-io-", 0)));
@@ -57,7 +57,7 @@ public final class SpillSpace implements AutoCloseable {
       try {
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-        deleteLeftovers(directory);
+        deleteLeftoverFiles(directory);
       } catch (IOException | UnsupportedOperationException e) {
         throw new NyalaException(
             ErrorCode.INVALID_CONFIGURATION,
@@ -68,7 +68,7 @@ public final class SpillSpace implements AutoCloseable {
     return new SpillSpace(directories, quota, threadCount);
   }
 
-  private static void deleteLeftovers(Path directory) throws IOException {
+  private static void deleteLeftoverFiles(Path directory) throws IOException {
     int deleted = 0;
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + FILE_SUFFIX)) {
       for (Path file : files) {
@@ -91,8 +91,8 @@ public final class SpillSpace implements AutoCloseable {
     return new SpillArea(this, key);
   }
 
-  ExecutorService threads() {
-    return threads;
+  ExecutorService ioThreads() {
+    return ioThreads;
   }
 
   /** Returns a number that is unique among the files of this process. */
@@ -118,7 +118,7 @@ public final class SpillSpace implements AutoCloseable {
    *
    * @throws NyalaException SPILL_LIMIT if the quota is exceeded
    */
-  void reserve(long bytes) {
+  void reserveDiskSpace(long bytes) {
     if (usedBytes.addAndGet(bytes) > quotaBytes) {
       usedBytes.addAndGet(-bytes);
       throw new NyalaException(
@@ -151,6 +151,6 @@ public final class SpillSpace implements AutoCloseable {
 
   @Override
   public void close() {
-    threads.shutdownNow();
+    ioThreads.shutdownNow();
   }
 }

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * The services that all tasks of a process share.
  *
  * @param expressions creates the evaluators of SQL expressions
- * @param sources opens table files for reading
- * @param sinks opens table files for writing
+ * @param sourceFactory opens table files for reading
+ * @param sinkFactory opens table files for writing
  * @param authorization checks that the plan's scans and writes were authorized
  * @param pageFetcher fetches the output of other tasks
  * @param faults the points at which tests inject failures
- * @param peers the client for calls to other executors
+ * @param peerClient the client for calls to other executors
  * @param spill space for spilled rows; null if queries must not spill
  * @param userFunctionWorkers runs user-defined functions
  */
@@ -32,11 +32,11 @@ public record EngineServices(
     MemoryPool memory,
     WorkerPool workers,
     ProcessorFactory expressions,
-    BatchSourceFactory sources,
-    BatchSinkFactory sinks,
+    BatchSourceFactory sourceFactory,
+    BatchSinkFactory sinkFactory,
     TableAccessAuthorization authorization,
     PageFetcher pageFetcher,
-    PeerExecutorClient peers,
+    PeerExecutorClient peerClient,
     FaultPoints faults,
     @Nullable SpillSpace spill,
     UserFunctionWorkers userFunctionWorkers) {
@@ -56,16 +56,16 @@ public record EngineServices(
     return new EngineServices(
         config.withQueryLimits(
             request.batchRows() == 0 ? config.batchRows() : request.batchRows(),
-            ExchangeBudget.fitToLimit(
+            ExchangeBudget.fitBuffersToMemoryLimit(
                 config.buffers(), queryMemoryLimitBytes(request), request.tasks())),
         memory,
         workers,
-        request.compiledExpressions() ? expressions : new InterpretedExpressions(),
-        sources,
-        sinks,
+        request.allowsCompiledExpressions() ? expressions : new InterpretedExpressions(),
+        sourceFactory,
+        sinkFactory,
         authorization,
         pageFetcher,
-        peers,
+        peerClient,
         faults,
         spill,
         userFunctionWorkers);
@@ -78,11 +78,11 @@ public record EngineServices(
         memory,
         workers,
         expressions,
-        sources,
-        sinks,
+        sourceFactory,
+        sinkFactory,
         authorization,
         pageFetcher,
-        peers,
+        peerClient,
         faults,
         spill,
         userFunctionWorkers);

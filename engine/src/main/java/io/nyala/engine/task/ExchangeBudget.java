@@ -23,7 +23,8 @@ final class ExchangeBudget {
    * @param configured the configured sizes, which are upper bounds
    * @param limitBytes number of bytes that the query may reserve on this executor
    */
-  static BufferLimits fitToLimit(BufferLimits configured, long limitBytes, List<TaskSpec> tasks) {
+  static BufferLimits fitBuffersToMemoryLimit(
+      BufferLimits configured, long limitBytes, List<TaskSpec> tasks) {
     long buffers = 0;
     for (TaskSpec task : tasks) {
       buffers += 1 + countBuffers(task, task.fragment().root());
@@ -46,7 +47,7 @@ final class ExchangeBudget {
       buffers = 1;
       for (int fragment :
           source.mergeKeys().isEmpty() ? List.<Integer>of() : source.sourceFragmentIds()) {
-        buffers += task.producers().getOrDefault(fragment, List.of()).size();
+        buffers += task.producersByFragmentId().getOrDefault(fragment, List.of()).size();
       }
     }
     for (PlanNode input : node.inputs()) {

@@ -45,10 +45,10 @@ final class ExchangePipelinePlanner {
   }
 
   /** Starts a pipeline with an operator that receives rows from other tasks. */
-  PipelineBuilder planSource(ExchangeSource source) {
+  PipelineBuilder planExchangeSource(ExchangeSource source) {
     List<ExchangeLocation> locations = new ArrayList<>();
     for (int fragment : source.sourceFragmentIds()) {
-      List<ExchangeLocation> producers = scope.spec().producers().get(fragment);
+      List<ExchangeLocation> producers = scope.spec().producersByFragmentId().get(fragment);
       if (producers == null) {
         throw new NyalaException(
             ErrorCode.PROTOCOL_ERROR,
@@ -104,7 +104,7 @@ final class ExchangePipelinePlanner {
             scope.services().pageFetcher(),
             locations,
             source.readerIndex().orElse(scope.spec().id().index()),
-            scope.memory().child("exchange " + source.id()),
+            scope.memory().createChild("exchange " + source.id()),
             scope.services().config().buffers().localExchangeBytes(),
             scope.services().config().buffers().fetchBytes());
     scope.closeAtEnd(client);
@@ -113,7 +113,7 @@ final class ExchangePipelinePlanner {
   }
 
   /** Ends a pipeline with an operator that sends rows to the task's consumers. */
-  void planOutput(PipelineBuilder pipeline) {
+  void planTaskOutput(PipelineBuilder pipeline) {
     OutputRouting routing = scope.spec().fragment().outputRouting();
     AtomicInteger openDrivers = new AtomicInteger(pipeline.driverCount());
     FrequentKeyRouter frequentKeyRouter = scope.skewHandler().createRouterFor(scope.spec());
@@ -126,7 +126,7 @@ final class ExchangePipelinePlanner {
                     createRouter(context, routing, buffer, frequentKeyRouter), buffer, openDrivers)
                 : new SharedOutputOperator(
                     context, (SharedOutputBuffer) scope.output(), openDrivers));
-    scope.pipelines().finish(pipeline);
+    scope.pipelines().addFinishedPipeline(pipeline);
   }
 
   private RowRouter createRouter(
@@ -134,7 +134,8 @@ final class ExchangePipelinePlanner {
       OutputRouting routing,
       OutputBuffer buffer,
       @Nullable FrequentKeyRouter frequentKeyRouter) {
-    int[] consumers = scope.spec().bucketConsumers().stream().mapToInt(Integer::intValue).toArray();
+    int[] consumers =
+        scope.spec().consumerIndexByBucket().stream().mapToInt(Integer::intValue).toArray();
     return new RowRouter(
         context,
         routing,
@@ -142,7 +143,7 @@ final class ExchangePipelinePlanner {
         scope.services().config().buffers().outputBytes() / COALESCING_BUFFER_DIVISOR,
         createBucketHashEvaluator(routing),
         consumers,
-        frequentKeyRouter == null ? null : frequentKeyRouter.newSampler());
+        frequentKeyRouter == null ? null : frequentKeyRouter.newSamplingRouter());
   }
 
   private @Nullable ColumnEvaluator createBucketHashEvaluator(OutputRouting routing) {
@@ -193,7 +194,7 @@ final class ExchangePipelinePlanner {
   }
 
   /** Combines the rows of all inputs in one pipeline. */
-  PipelineBuilder union(List<PipelineBuilder> inputs, int planNodeId) {
+  PipelineBuilder unionPipelines(List<PipelineBuilder> inputs, int planNodeId) {
     int drivers = inputs.stream().mapToInt(PipelineBuilder::driverCount).max().orElse(1);
     return connectWithLocalExchange(inputs, planNodeId, drivers, new int[0]);
   }
@@ -202,7 +203,7 @@ final class ExchangePipelinePlanner {
       List<PipelineBuilder> inputs, int planNodeId, int drivers, int[] hashColumns) {
     LocalExchange exchange =
         new LocalExchange(
-            scope.memory().child("local exchange below operator " + planNodeId),
+            scope.memory().createChild("local exchange below operator " + planNodeId),
             scope.services().config().buffers().localExchangeBytes(),
             inputs.stream().mapToInt(PipelineBuilder::driverCount).sum(),
             drivers,
@@ -219,7 +220,7 @@ final class ExchangePipelinePlanner {
                   hashColumns,
                   scope.services().config().buffers().localExchangeBytes()
                       / COALESCING_BUFFER_DIVISOR));
-      scope.pipelines().finish(input);
+      scope.pipelines().addFinishedPipeline(input);
     }
     AtomicInteger next = new AtomicInteger();
     return new PipelineBuilder(drivers)

@@ -6,7 +6,7 @@ import io.nyala.engine.operator.basic.LiteralBatches;
 import io.nyala.engine.operator.basic.UnnestOperator;
 import io.nyala.engine.operator.basic.ValuesOperator;
 import io.nyala.engine.operator.filter.FilterProjectOperator;
-import io.nyala.engine.operator.function.GroupEndsOperator;
+import io.nyala.engine.operator.function.GroupEndMarkerOperator;
 import io.nyala.engine.operator.function.UserFunctionOperator;
 import io.nyala.engine.operator.scan.SplitQueue;
 import io.nyala.engine.operator.scan.TableScanOperator;
@@ -68,11 +68,11 @@ final class FragmentPlanner {
 
   /** Plans the whole fragment, including its output. */
   void plan() {
-    PipelineBuilder root = visit(scope.spec().fragment().root());
-    exchangePlanner.planOutput(root);
+    PipelineBuilder root = planNode(scope.spec().fragment().root());
+    exchangePlanner.planTaskOutput(root);
   }
 
-  private PipelineBuilder visit(PlanNode node) {
+  private PipelineBuilder planNode(PlanNode node) {
     if (node instanceof TableScan scan) {
       return planScan(scan);
     }
@@ -80,7 +80,7 @@ final class FragmentPlanner {
       return planValues(values);
     }
     if (node instanceof ExchangeSource source) {
-      return exchangePlanner.planSource(source);
+      return exchangePlanner.planExchangeSource(source);
     }
     if (node instanceof Filter || node instanceof Project) {
       return planFilterProject(node);
@@ -89,12 +89,12 @@ final class FragmentPlanner {
       return planAggregate(aggregate);
     }
     if (node instanceof Join join) {
-      return joinPlanner.planJoin(join, visit(join.left()), visit(join.right()));
+      return joinPlanner.planJoin(join, planNode(join.left()), planNode(join.right()));
     }
     if (node instanceof Sort sort) {
       List<DataType> types = sort.outputTypes();
       return exchangePlanner
-          .gatherToOneDriver(visit(sort.input()), sort.id())
+          .gatherToOneDriver(planNode(sort.input()), sort.id())
           .add(sort.id(), "Sort", context -> new SortOperator(context, types, sort.keys()));
     }
     if (node instanceof TopN topN) {
@@ -113,13 +113,13 @@ final class FragmentPlanner {
       return planLimit(limit);
     }
     if (node instanceof Unnest unnest) {
-      return visit(unnest.input())
+      return planNode(unnest.input())
           .add(unnest.id(), "Unnest", context -> new UnnestOperator(context, unnest));
     }
     if (node instanceof UnionAll union) {
       List<PipelineBuilder> inputs = new ArrayList<>();
-      union.inputs().forEach(input -> inputs.add(visit(input)));
-      return exchangePlanner.union(inputs, union.id());
+      union.inputs().forEach(input -> inputs.add(planNode(input)));
+      return exchangePlanner.unionPipelines(inputs, union.id());
     }
     if (node instanceof TableWrite write) {
       return planWrite(write);
@@ -151,7 +151,7 @@ final class FragmentPlanner {
 
   private PipelineBuilder planScanOperator(TableScan scan) {
     scope.services().authorization().checkAuthorized(scan, scope.constants());
-    BatchSourceFactory sources = scope.services().sources().actingAs(scan.decision());
+    BatchSourceFactory sources = scope.services().sourceFactory().actingAs(scan.decision());
     SplitQueue splits = scope.getOrCreateSplitQueue(scan.id());
     int drivers = Math.max(1, Math.min(scope.parallelDriverCount(), splits.splitCount()));
     List<RuntimeSplitFilter.Target> targets =
@@ -199,7 +199,7 @@ final class FragmentPlanner {
       predicates.add(0, filter.predicate());
       below = filter.input();
     }
-    Expression filter = and(predicates);
+    Expression filter = combineWithAnd(predicates);
     String name = filter == null ? "Project" : node instanceof Project ? "FilterProject" : "Filter";
     return below instanceof TableScan scan
         ? addFilterProject(
@@ -209,7 +209,7 @@ final class FragmentPlanner {
             filter,
             projections,
             scope.runtimeFilters().rowFilterTargets(scope.spec().id(), scan.id()))
-        : addFilterProject(visit(below), node.id(), name, filter, projections, List.of());
+        : addFilterProject(planNode(below), node.id(), name, filter, projections, List.of());
   }
 
   private PipelineBuilder addFilterProject(
@@ -232,7 +232,7 @@ final class FragmentPlanner {
                 new RuntimeRowFilter(targets)));
   }
 
-  private static @Nullable Expression and(List<Expression> predicates) {
+  private static @Nullable Expression combineWithAnd(List<Expression> predicates) {
     if (predicates.size() < 2) {
       return predicates.isEmpty() ? null : predicates.get(0);
     }
@@ -248,7 +248,7 @@ final class FragmentPlanner {
   }
 
   private PipelineBuilder planAggregate(Aggregate aggregate) {
-    PipelineBuilder input = visit(aggregate.input());
+    PipelineBuilder input = planNode(aggregate.input());
     if (aggregate.step() != AggregateStep.PARTIAL) {
       input =
           aggregate.groupKeys().isEmpty()
@@ -272,7 +272,7 @@ final class FragmentPlanner {
   }
 
   private PipelineBuilder planWindow(Window window) {
-    PipelineBuilder input = visit(window.input());
+    PipelineBuilder input = planNode(window.input());
     return (window.partitionKeys().isEmpty()
             ? exchangePlanner.gatherToOneDriver(input, window.id())
             : exchangePlanner.partitionByHash(input, window.partitionKeys(), window.id()))
@@ -280,22 +280,22 @@ final class FragmentPlanner {
   }
 
   private PipelineBuilder planGroupedRows(GroupedRows rows) {
-    PipelineBuilder input = visit(rows.input());
+    PipelineBuilder input = planNode(rows.input());
     if (rows.keys().isEmpty()) {
       return exchangePlanner
           .gatherToOneDriver(input, rows.id())
-          .add(rows.id(), "GroupEnds", context -> new GroupEndsOperator(context, rows.keys()));
+          .add(rows.id(), "GroupEnds", context -> new GroupEndMarkerOperator(context, rows.keys()));
     }
     List<DataType> types = rows.input().outputTypes();
     List<SortKey> order = rows.keys().stream().map(key -> new SortKey(key, true, true)).toList();
     return exchangePlanner
         .partitionByHash(input, rows.keys(), rows.id())
         .add(rows.id(), "Sort", context -> new SortOperator(context, types, order))
-        .add(rows.id(), "GroupEnds", context -> new GroupEndsOperator(context, rows.keys()));
+        .add(rows.id(), "GroupEnds", context -> new GroupEndMarkerOperator(context, rows.keys()));
   }
 
   private PipelineBuilder planUserFunctions(UserFunctions node) {
-    return visit(node.input())
+    return planNode(node.input())
         .add(
             node.id(),
             "UserFunctions",
@@ -309,7 +309,7 @@ final class FragmentPlanner {
    * disk and the top-N operator cannot.
    */
   private PipelineBuilder planTopN(TopN topN) {
-    PipelineBuilder input = visit(topN.input());
+    PipelineBuilder input = planNode(topN.input());
     List<DataType> types = topN.outputTypes();
     if (topN.count() > TopNOperator.MAX_LIMIT) {
       return exchangePlanner
@@ -332,7 +332,7 @@ final class FragmentPlanner {
   }
 
   private PipelineBuilder planLimit(Limit limit) {
-    PipelineBuilder input = visit(limit.input());
+    PipelineBuilder input = planNode(limit.input());
     long needed = limit.offset() + limit.count();
     if (input.driverCount() > 1 && needed >= 0) {
       input.add(limit.id(), "LocalLimit", context -> new LimitOperator(0, needed));
@@ -348,10 +348,10 @@ final class FragmentPlanner {
    */
   private PipelineBuilder planWrite(TableWrite write) {
     scope.services().authorization().checkAuthorized(write.writeSpec(), scope.constants());
-    BatchSinkFactory configured = scope.services().sinks();
+    BatchSinkFactory configured = scope.services().sinkFactory();
     BatchSinkFactory sinks =
         write.writeSpec().decision().map(configured::actingAs).orElse(configured);
-    PipelineBuilder input = exchangePlanner.gatherToOneDriver(visit(write.input()), write.id());
+    PipelineBuilder input = exchangePlanner.gatherToOneDriver(planNode(write.input()), write.id());
     AtomicLong writers = new AtomicLong();
     return input.add(
         write.id(),

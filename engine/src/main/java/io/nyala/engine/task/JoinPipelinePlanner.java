@@ -37,8 +37,10 @@ final class JoinPipelinePlanner {
             + join.kind();
     JoinBridge bridge =
         new JoinBridge(
-            scope.memory().child(name + " table of operator " + join.id()), probe.driverCount());
-    MemoryContext filterMemory = scope.memory().child("runtime filters of operator " + join.id());
+            scope.memory().createChild(name + " table of operator " + join.id()),
+            probe.driverCount());
+    MemoryContext filterMemory =
+        scope.memory().createChild("runtime filters of operator " + join.id());
     scope.closeAtEnd(filterMemory);
     RuntimeFilterPublisher filters =
         new RuntimeFilterPublisher(
@@ -49,7 +51,7 @@ final class JoinPipelinePlanner {
                 exchangePlanner.createBucketHashEvaluator(List.of(new ColumnReference(0, type))));
     if (ReplicatedBuildRows.supportsJoinKind(join.kind()) && !join.leftKeys().isEmpty()) {
       MemoryContext replicatedRowMemory =
-          scope.memory().child("build rows of frequent keys in operator " + join.id());
+          scope.memory().createChild("build rows of frequent keys in operator " + join.id());
       scope.closeAtEnd(replicatedRowMemory);
       scope
           .skewHandler()
@@ -64,7 +66,7 @@ final class JoinPipelinePlanner {
         join.id(),
         name + " build",
         context -> new JoinBuildOperator(context, bridge, properties, filters));
-    scope.pipelines().finish(buildPipeline);
+    scope.pipelines().addFinishedPipeline(buildPipeline);
     return probe.add(
         join.id(),
         name,

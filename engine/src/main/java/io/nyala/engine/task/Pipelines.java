@@ -14,7 +14,7 @@ import java.util.function.Function;
 final class Pipelines {
   /** A pipeline to which more operators can be added. */
   static final class PipelineBuilder {
-    private final List<OperatorFactory> factories = new ArrayList<>();
+    private final List<OperatorFactory> operatorFactories = new ArrayList<>();
     private final int driverCount;
 
     PipelineBuilder(int driverCount) {
@@ -26,12 +26,12 @@ final class Pipelines {
       return driverCount;
     }
 
-    List<OperatorFactory> factories() {
-      return factories;
+    List<OperatorFactory> operatorFactories() {
+      return operatorFactories;
     }
 
     PipelineBuilder add(int planNodeId, String name, Function<OperatorContext, Operator> create) {
-      factories.add(
+      operatorFactories.add(
           new OperatorFactory() {
             @Override
             public int planNodeId() {
@@ -58,7 +58,7 @@ final class Pipelines {
    * Records a complete pipeline. The caller must already have added the last operator, which is a
    * sink.
    */
-  void finish(PipelineBuilder pipeline) {
+  void addFinishedPipeline(PipelineBuilder pipeline) {
     finishedPipelines.add(pipeline);
   }
 

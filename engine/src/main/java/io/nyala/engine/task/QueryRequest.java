@@ -1,6 +1,6 @@
 package io.nyala.engine.task;
 
-import io.nyala.engine.cost.CostTerms;
+import io.nyala.engine.cost.CostAccountingOptions;
 import io.nyala.engine.plan.TaskSpec;
 import io.nyala.spi.plan.PlanCodec;
 import io.nyala.spi.rpc.RpcAddress;
@@ -19,9 +19,9 @@ import java.util.List;
  * @param memoryLimitBytes bytes that the query may reserve on the executor; 0 for the limit
  *     configured on the executor
  * @param batchRows rows per batch; 0 for the value configured on the executor
- * @param compiledExpressions whether the executor may compile expressions; if false, it interprets
- *     all expressions
- * @param forcedSpill whether operators spill early and often, regardless of the memory limits; used
+ * @param allowsCompiledExpressions whether the executor may compile expressions; if false, it
+ *     interprets all expressions
+ * @param forcesSpill whether operators spill early and often, regardless of the memory limits; used
  *     by tests
  * @param otherExecutors the other executors that run tasks of this query
  * @param broadcastFragments ids of the fragments that send all their rows to each task of the
@@ -32,12 +32,12 @@ public record QueryRequest(
     int attempt,
     long memoryLimitBytes,
     int batchRows,
-    boolean compiledExpressions,
-    boolean forcedSpill,
+    boolean allowsCompiledExpressions,
+    boolean forcesSpill,
     List<RpcAddress> otherExecutors,
     List<Integer> broadcastFragments,
     List<TaskSpec> tasks,
-    CostTerms costTerms) {
+    CostAccountingOptions costTerms) {
   private static final int MAX_BATCH_ROWS = 65_536;
 
   public QueryRequest {
@@ -54,12 +54,12 @@ public record QueryRequest(
 
   private void write(WireWriter out) {
     PlanCodec.writeVersion(out);
-    PlanCodec.writeConstants(out, constants);
+    PlanCodec.writeQueryConstants(out, constants);
     out.writeCount(attempt);
     out.writeSignedLong(memoryLimitBytes);
     out.writeCount(batchRows);
-    out.writeBoolean(compiledExpressions);
-    out.writeBoolean(forcedSpill);
+    out.writeBoolean(allowsCompiledExpressions);
+    out.writeBoolean(forcesSpill);
     out.writeList(otherExecutors, TaskSpec::writeAddress);
     out.writeInts(broadcastFragments);
     out.writeList(tasks, (w, task) -> task.write(w));
@@ -88,19 +88,19 @@ public record QueryRequest(
     PlanCodec.readVersion(in);
     QueryRequest request =
         new QueryRequest(
-            PlanCodec.readConstants(in),
-            in.readSize(),
+            PlanCodec.readQueryConstants(in),
+            in.readNonNegativeInt(),
             in.readSignedLong(),
-            in.readSize(),
+            in.readNonNegativeInt(),
             in.readBoolean(),
             in.readBoolean(),
             in.readList(TaskSpec::readAddress),
             in.readInts(),
             in.readList(TaskSpec::read),
-            CostTerms.read(in));
+            CostAccountingOptions.read(in));
     in.requireEnd();
     if (request.batchRows() > MAX_BATCH_ROWS) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "the batch size of "
               + request.batchRows()
               + " rows exceeds the limit of "

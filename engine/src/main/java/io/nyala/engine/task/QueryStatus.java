@@ -14,13 +14,13 @@ import java.util.Optional;
  * The status of a query's tasks on one executor.
  *
  * @param version increases each time a task ends, so that a caller can wait for a newer status
- * @param ended whether all tasks have ended, successfully or not
+ * @param haveAllTasksEnded whether all tasks have ended, successfully or not
  * @param failure the error of a failed task; empty if no task has failed
  * @param cost the resources that the query has used on the executor so far
  */
 public record QueryStatus(
     long version,
-    boolean ended,
+    boolean haveAllTasksEnded,
     Optional<NyalaException> failure,
     List<TaskProfile> tasks,
     Cost cost) {
@@ -36,7 +36,7 @@ public record QueryStatus(
 
   void write(WireWriter out) {
     out.writeSignedLong(version);
-    out.writeBoolean(ended);
+    out.writeBoolean(haveAllTasksEnded);
     out.writeOptional(
         failure,
         (w, error) -> {
@@ -71,7 +71,8 @@ public record QueryStatus(
     try {
       return new NyalaException(ErrorCode.valueOf(code), message).withOrigin(origin);
     } catch (IllegalArgumentException e) {
-      throw WireReader.malformed("a query status contains the unknown error code " + code);
+      throw WireReader.malformedMessageError(
+          "a query status contains the unknown error code " + code);
     }
   }
 }

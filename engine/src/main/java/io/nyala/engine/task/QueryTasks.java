@@ -48,7 +48,7 @@ final class QueryTasks {
    */
   record QueryAttemptId(String queryId, int attempt) {
     static QueryAttemptId read(WireReader in) {
-      return new QueryAttemptId(in.readString(), in.readSize());
+      return new QueryAttemptId(in.readString(), in.readNonNegativeInt());
     }
 
     static QueryAttemptId of(TaskId task) {
@@ -108,21 +108,21 @@ final class QueryTasks {
                     + sessionLimitAdvice
                     + EngineConfig.QUERY_MEMORY.name()
                     + " on the executors.");
-    memory.measureWith(queryCost.memory());
+    memory.measureUsageOverTime(queryCost.memoryOverTime());
     spillArea = services.spill() == null ? null : services.spill().createArea();
     try {
-      PoolShare pool = services.config().pools().shareOf(request.constants());
+      PoolShare pool = services.config().pools().poolOfQuery(request.constants());
       services.workers().announceQuery(pool);
       QueryWorkerTime queryTime = new QueryWorkerTime(pool);
       MemoryRevocationPolicy revocation =
           new MemoryRevocationPolicy(
-              memory, request.forcedSpill(), () -> tasks.values().forEach(Task::wake));
+              memory, request.forcesSpill(), () -> tasks.values().forEach(Task::wakeDrivers));
       Executor urgentWork =
           work -> services.workers().executeUrgently(() -> queryCost.meter().runWithoutIo(work));
       keyExchange =
           new JoinKeyExchange(
               request.otherExecutors().size(),
-              memory.child("join keys exchanged between executors"),
+              memory.createChild("join keys exchanged between executors"),
               urgentWork,
               message ->
                   callOtherExecutors(services, request, TaskProtocol.SEND_JOIN_KEYS, message));
@@ -140,9 +140,10 @@ final class QueryTasks {
               : RuntimeFilterPlan.NONE;
       for (TaskSpec spec : request.tasks()) {
         if (tasks.containsKey(spec.id())) {
-          throw WireReader.malformed("the query request lists task " + spec.id() + " twice");
+          throw WireReader.malformedMessageError(
+              "the query request lists task " + spec.id() + " twice");
         }
-        MemoryPool account = memory.child("task " + spec.id());
+        MemoryPool account = memory.createChild("task " + spec.id());
         tasks.put(
             spec.id(),
             new Task(
@@ -160,17 +161,17 @@ final class QueryTasks {
       request.tasks().forEach(this::markConsumerAsLocal);
       request.tasks().forEach(spec -> countResultBytes(spec, queryTime));
     } catch (RuntimeException e) {
-      cancellation.cancel(releasedError(attemptId));
+      cancellation.cancel(queryReleasedError(attemptId));
       tasks.values().forEach(Task::applyCancellation);
       var unused =
           CompletableFuture.allOf(
-                  tasks.values().stream().map(Task::ended).toArray(CompletableFuture[]::new))
+                  tasks.values().stream().map(Task::whenEnded).toArray(CompletableFuture[]::new))
               .thenRun(this::freeMemoryAndSpillFiles);
       throw e;
     }
     List<CompletableFuture<Void>> ends = new ArrayList<>();
     for (Task task : tasks.values()) {
-      ends.add(task.ended().thenRun(this::signalChange));
+      ends.add(task.whenEnded().thenRun(this::signalChange));
     }
     allEnded = CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
   }
@@ -181,7 +182,7 @@ final class QueryTasks {
    * rows to the consumer without serializing the rows.
    */
   private void markConsumerAsLocal(TaskSpec consumer) {
-    for (List<ExchangeLocation> producers : consumer.producers().values()) {
+    for (List<ExchangeLocation> producers : consumer.producersByFragmentId().values()) {
       for (ExchangeLocation producer : producers) {
         Task localProducer = tasks.get(producer.task());
         if (localProducer != null && localProducer.output() instanceof OutputBuffer buffer) {
@@ -217,7 +218,7 @@ final class QueryTasks {
     message.accept(out);
     ByteBuffer bytes = out.toByteBuffer();
     return request.otherExecutors().stream()
-        .map(other -> services.peers().call(other, method, bytes.duplicate()))
+        .map(other -> services.peerClient().call(other, method, bytes.duplicate()))
         .toList();
   }
 
@@ -234,7 +235,7 @@ final class QueryTasks {
     return keyExchange;
   }
 
-  static NyalaException releasedError(QueryAttemptId attemptId) {
+  static NyalaException queryReleasedError(QueryAttemptId attemptId) {
     return new NyalaException(
         ErrorCode.CANCELED, "Query " + attemptId + " has ended and its resources were released");
   }
@@ -266,7 +267,7 @@ final class QueryTasks {
   Task task(TaskId id) {
     Task task = tasks.get(id);
     if (task == null) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "the request names task " + id + ", which does not exist on this executor");
     }
     return task;
@@ -318,17 +319,17 @@ final class QueryTasks {
     List<TaskProfile> profiles = new ArrayList<>();
     for (Task task : tasks.values()) {
       failure = failure == null ? task.failure() : failure;
-      profiles.add(profile(task));
+      profiles.add(createTaskProfile(task));
     }
     return new QueryStatus(
         currentVersion,
         allEnded.isDone(),
         Optional.ofNullable(failure),
         profiles,
-        queryCost.report());
+        queryCost.reportTotal());
   }
 
-  private TaskProfile profile(Task task) {
+  private TaskProfile createTaskProfile(Task task) {
     long end = task.endNanoTime().orElseGet(System::nanoTime);
     return new TaskProfile(
         task.id().fragment(),

@@ -13,15 +13,15 @@ import java.nio.ByteBuffer;
  * @param status status of the tasks
  * @param pages the first pages (serialized batches of rows) of the result; these pages cannot be
  *     fetched from the executor again
- * @param released whether the executor has already freed all resources of the query, because this
- *     response contains the whole result
+ * @param isQueryReleased whether the executor has already freed all resources of the query, because
+ *     this response contains the whole result
  */
-public record RunResponse(QueryStatus status, FetchedPages pages, boolean released) {
+public record RunResponse(QueryStatus status, FetchedPages pages, boolean isQueryReleased) {
   public ByteBuffer encode() {
     WireWriter out = new WireWriter(4096);
     status.write(out);
     pages.write(out);
-    out.writeBoolean(released);
+    out.writeBoolean(isQueryReleased);
     return out.toByteBuffer();
   }
 

@@ -19,19 +19,19 @@ public final class SpillDiskFailure {
    * Appends the task's id to the message of a spill write error. Returns the error unchanged if it
    * is of another kind or already names a task.
    */
-  static NyalaException withOrigin(NyalaException error, TaskSpec task) {
+  static NyalaException withTaskId(NyalaException error, TaskSpec task) {
     String message = String.valueOf(error.getMessage());
-    return isSpillError(error) && !message.contains(TASK_LABEL_PREFIX)
+    return isSpillWriteError(error) && !message.contains(TASK_LABEL_PREFIX)
         ? new NyalaException(error.code(), message + taskLabel(task), error)
         : error;
   }
 
   /** Returns whether the error reports that the given task could not write to its spill disk. */
-  public static boolean happenedIn(NyalaException error, TaskSpec task) {
-    return isSpillError(error) && String.valueOf(error.getMessage()).endsWith(taskLabel(task));
+  public static boolean isSpillWriteErrorOf(NyalaException error, TaskSpec task) {
+    return isSpillWriteError(error) && String.valueOf(error.getMessage()).endsWith(taskLabel(task));
   }
 
-  private static boolean isSpillError(NyalaException error) {
+  private static boolean isSpillWriteError(NyalaException error) {
     return error.code() == ErrorCode.STORAGE_ERROR
         && String.valueOf(error.getMessage()).startsWith(SpillFile.WRITE_ERROR_PREFIX);
   }

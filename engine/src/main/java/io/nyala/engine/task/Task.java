@@ -48,7 +48,7 @@ public final class Task {
    * The name of a fault injection point: a place in the code where a test can inject a failure.
    * Each task reaches this point when it starts.
    */
-  public static final String START_FAULT = "task.start";
+  public static final String START_FAULT_POINT = "task.start";
 
   private final TaskScope scope;
   private final MemoryRevocationPolicy revocationPolicy;
@@ -58,7 +58,7 @@ public final class Task {
   private final List<DriverRunner> runners = new ArrayList<>();
   private final AtomicInteger runningDriverCount = new AtomicInteger();
   private final AtomicReference<TaskState> state = new AtomicReference<>(TaskState.CREATED);
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final CompletableFuture<Void> whenEnded = new CompletableFuture<>();
   private volatile @Nullable NyalaException failure;
 
   /**
@@ -110,7 +110,7 @@ public final class Task {
     EngineServices services = scope.services();
     for (PipelineBuilder pipeline : scope.pipelines().finishedPipelines()) {
       List<OperatorStatistics> pipelineStatistics = new ArrayList<>();
-      for (OperatorFactory factory : pipeline.factories()) {
+      for (OperatorFactory factory : pipeline.operatorFactories()) {
         pipelineStatistics.add(new OperatorStatistics(factory.planNodeId(), factory.name()));
       }
       statistics.addAll(pipelineStatistics);
@@ -131,10 +131,10 @@ public final class Task {
   private Driver createDriver(
       PipelineBuilder pipeline, List<OperatorStatistics> pipelineStatistics, int number) {
     List<DriverOperator> operators = new ArrayList<>();
-    for (int i = 0; i < pipeline.factories().size(); i++) {
-      OperatorFactory factory = pipeline.factories().get(i);
+    for (int i = 0; i < pipeline.operatorFactories().size(); i++) {
+      OperatorFactory factory = pipeline.operatorFactories().get(i);
       MemoryPool account =
-          scope.memory().child("operator " + factory.name() + " #" + factory.planNodeId());
+          scope.memory().createChild("operator " + factory.name() + " #" + factory.planNodeId());
       OperatorContext context =
           new OperatorContext(
               scope.constants(),
@@ -169,7 +169,7 @@ public final class Task {
 
   private void runStartActions() {
     try {
-      scope.services().faults().reach(START_FAULT, scope.cancellation());
+      scope.services().faults().reach(START_FAULT_POINT, scope.cancellation());
       scope.startActions().forEach(Runnable::run);
     } catch (RuntimeException e) {
       fail(e);
@@ -178,7 +178,7 @@ public final class Task {
   }
 
   /** Wakes the drivers, so that they check whether to free memory. */
-  void wake() {
+  void wakeDrivers() {
     if (state.get() == TaskState.RUNNING) {
       runners.forEach(DriverRunner::wake);
     }
@@ -220,14 +220,14 @@ public final class Task {
         failure = failure == null ? cancelled : failure;
         state.set(TaskState.FAILED);
       }
-      ended.complete(null);
+      whenEnded.complete(null);
     }
   }
 
   private void fail(Throwable error) {
     NyalaException reason;
     if (error instanceof NyalaException known) {
-      reason = SpillDiskFailure.withOrigin(known, scope.spec());
+      reason = SpillDiskFailure.withTaskId(known, scope.spec());
     } else {
       LOG.error("Task {} failed unexpectedly", scope.spec().id(), RedactedFailure.of(error));
       reason =
@@ -277,8 +277,8 @@ public final class Task {
    * Returns a future that completes when all drivers of the task have ended. The future never
    * fails.
    */
-  public CompletableFuture<Void> ended() {
-    return ended;
+  public CompletableFuture<Void> whenEnded() {
+    return whenEnded;
   }
 
   public @Nullable NyalaException failure() {
@@ -298,7 +298,7 @@ public final class Task {
   }
 
   public int splitsTotal() {
-    return scope.splitsTotal();
+    return scope.countAllSplits();
   }
 
   /** Returns the value of {@link System#nanoTime} at the task's end; empty while the task runs. */

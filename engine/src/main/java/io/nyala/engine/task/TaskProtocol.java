@@ -171,7 +171,7 @@ public final class TaskProtocol {
       @Override
       public CompletableFuture<FetchedPages> fetch(
           ExchangeLocation location, int partition, long token, long maxBytes) {
-        WireWriter out = taskRequest(location.task(), partition);
+        WireWriter out = newTaskPartitionRequest(location.task(), partition);
         out.writeSignedLong(token);
         out.writeSignedLong(maxBytes);
         NetworkSpeed speed =
@@ -193,7 +193,7 @@ public final class TaskProtocol {
                 .call(
                     RpcChannel.DATA,
                     ABANDON,
-                    taskRequest(location.task(), partition).toByteBuffer());
+                    newTaskPartitionRequest(location.task(), partition).toByteBuffer());
       }
     };
   }
@@ -236,7 +236,7 @@ public final class TaskProtocol {
     return new AssignedSplit(split.split(), split.locality(), true);
   }
 
-  private static WireWriter taskRequest(TaskId task, int partition) {
+  private static WireWriter newTaskPartitionRequest(TaskId task, int partition) {
     WireWriter out = new WireWriter();
     task.write(out);
     out.writeCount(partition);

@@ -54,16 +54,16 @@ final class TaskScope {
     this.services = services;
     this.memory = memory;
     this.cancellation = cancellation;
-    MemoryContext outputMemory = memory.child("output of task " + spec.id());
+    MemoryContext outputMemory = memory.createChild("output of task " + spec.id());
     long outputBytes = services.config().buffers().outputBytes();
     this.output =
         spec.fragment().outputRouting().kind() == OutputRouting.Kind.SHARED
             ? new SharedOutputBuffer(
-                outputMemory, outputBytes, spec.outputPartitions(), spill, cancellation)
+                outputMemory, outputBytes, spec.outputPartitionCount(), spill, cancellation)
             : new OutputBuffer(
                 outputMemory,
                 outputBytes,
-                spec.outputPartitions(),
+                spec.outputPartitionCount(),
                 services.config().exchangeCompression());
   }
 
@@ -120,11 +120,11 @@ final class TaskScope {
         id ->
             new SplitQueue(
                 spec.splits().getOrDefault(id, List.of()),
-                spec.workStealing().lenders().getOrDefault(id, List.of()).stream()
+                spec.workStealing().lendersByScanId().getOrDefault(id, List.of()).stream()
                     .map(
                         lender ->
                             TaskProtocol.createSplitStealingClient(
-                                services.peers(), lender, id, spec))
+                                services.peerClient(), lender, id, spec))
                     .toList()));
   }
 
@@ -140,7 +140,7 @@ final class TaskScope {
     return splitQueuesByScanId.values().stream().mapToInt(SplitQueue::finishedSplitCount).sum();
   }
 
-  int splitsTotal() {
+  int countAllSplits() {
     return splitQueuesByScanId.values().stream().mapToInt(SplitQueue::splitCount).sum();
   }
 

@@ -109,7 +109,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
         case TaskProtocol.CREATE -> create(request);
         case TaskProtocol.RUN -> run(new WireReader(request));
         case TaskProtocol.PING -> CostMeter.NONE.call(this::ping);
-        case TaskProtocol.USAGE -> answerAsOverhead(() -> usage().encode());
+        case TaskProtocol.USAGE -> answerAsOverhead(() -> currentResourceUsage().encode());
         case TaskProtocol.ANNOUNCE -> handleQueryAnnouncement(new WireReader(request));
         case TaskProtocol.TAKE_COSTS -> answerAsOverhead(() -> executorCosts.takeReport().encode());
         case TaskProtocol.START -> start(QueryTasks.QueryAttemptId.read(new WireReader(request)));
@@ -122,7 +122,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
         case TaskProtocol.SEND_JOIN_KEYS -> receiveJoinKeys(new WireReader(request));
         case TaskProtocol.REPLICATE_SKEWED_KEY -> handleSkewedKey(new WireReader(request));
         case TaskProtocol.STEAL_SPLIT -> handleStealSplit(new WireReader(request));
-        default -> throw WireReader.malformed("unknown method " + method);
+        default -> throw WireReader.malformedMessageError("unknown method " + method);
       };
     } catch (NyalaException e) {
       return CompletableFuture.failedFuture(e);
@@ -171,7 +171,9 @@ public final class TaskService implements RpcHandler, AutoCloseable {
   }
 
   private CompletableFuture<ByteBuffer> handleQueryAnnouncement(WireReader in) {
-    services.workers().announceQuery(PoolShare.weighted(in.readString(), in.readSize()));
+    services
+        .workers()
+        .announceQuery(PoolShare.withoutLimits(in.readString(), in.readNonNegativeInt()));
     return TaskProtocol.emptyAnswer();
   }
 
@@ -196,7 +198,8 @@ public final class TaskService implements RpcHandler, AutoCloseable {
 
   private QueryTasks createTasks(QueryRequest request) {
     CancellationToken cancellation = new CancellationToken();
-    QueryCost cost = executorCosts.open(request.constants(), request.costTerms(), cancellation);
+    QueryCost cost =
+        executorCosts.startMeasuring(request.constants(), request.costTerms(), cancellation);
     QueryTasks query;
     try {
       query = cost.meter().call(() -> new QueryTasks(request, services, cancellation, cost));
@@ -205,9 +208,9 @@ public final class TaskService implements RpcHandler, AutoCloseable {
       throw e;
     }
     if (queries.putIfAbsent(query.attemptId(), query) != null) {
-      query.cancel(QueryTasks.releasedError(query.attemptId()));
+      query.cancel(QueryTasks.queryReleasedError(query.attemptId()));
       var unused = query.release();
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "query " + query.attemptId() + " has already been created on this executor");
     }
     return query;
@@ -226,7 +229,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     long maxResultBytes = in.readSignedLong();
     QueryRequest request = QueryRequest.read(in);
     if (request.tasks().isEmpty()) {
-      throw WireReader.malformed("a RUN request contains no tasks");
+      throw WireReader.malformedMessageError("a RUN request contains no tasks");
     }
     QueryTasks query = create(request);
     Task resultTask = query.task(request.tasks().get(request.tasks().size() - 1).id());
@@ -252,7 +255,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
       return CompletableFuture.completedFuture(
           new RunResponse(status, new FetchedPages(List.of(), false), false));
     }
-    FetchedPages pages = takePages(resultTask, maxBytes);
+    FetchedPages pages = takeResultPages(resultTask, maxBytes);
     if (!pages.finished()) {
       logQueryStart(query);
       return CompletableFuture.completedFuture(new RunResponse(status, pages, false));
@@ -265,7 +268,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
    * Returns the output pages of a task that has ended. Stops when their total size reaches {@code
    * maxBytes}. Does not wait.
    */
-  private static FetchedPages takePages(Task task, long maxBytes) {
+  private static FetchedPages takeResultPages(Task task, long maxBytes) {
     List<Page> pages = new ArrayList<>();
     long bytes = 0;
     while (bytes < maxBytes) {
@@ -322,7 +325,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
 
   private static CompletableFuture<ByteBuffer> cancelAndRelease(QueryTasks query) {
     QueryTasks.QueryAttemptId key = query.attemptId();
-    query.cancel(QueryTasks.releasedError(key));
+    query.cancel(QueryTasks.queryReleasedError(key));
     return query
         .release()
         .thenApply(
@@ -334,7 +337,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
 
   private CompletableFuture<ByteBuffer> fetch(WireReader in) {
     TaskId id = TaskId.read(in);
-    int partition = in.readSize();
+    int partition = in.readNonNegativeInt();
     long token = in.readSignedLong();
     long maxBytes = in.readSignedLong();
     long bytesPerSecond = in.readSignedLong();
@@ -357,7 +360,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
   /** Records that a consumer will fetch no more pages from one output partition of a task. */
   private CompletableFuture<ByteBuffer> abandon(WireReader in) {
     TaskId id = TaskId.read(in);
-    int partition = in.readSize();
+    int partition = in.readNonNegativeInt();
     QueryTasks query = queries.get(QueryTasks.QueryAttemptId.of(id));
     if (query != null) {
       Task task = query.task(id);
@@ -395,7 +398,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     return requireQuery(QueryTasks.QueryAttemptId.of(id))
         .task(id)
         .splits(scan)
-        .map(splits -> splits.lend(host, rack))
+        .map(splits -> splits.lendSplit(host, rack))
         .orElse(CompletableFuture.completedFuture(Optional.empty()))
         .thenApply(
             split -> {
@@ -407,7 +410,8 @@ public final class TaskService implements RpcHandler, AutoCloseable {
 
   private static void checkPartition(Task task, int partition) {
     if (partition >= task.output().partitionCount()) {
-      throw WireReader.malformed("task " + task.id() + " has no output partition " + partition);
+      throw WireReader.malformedMessageError(
+          "task " + task.id() + " has no output partition " + partition);
     }
   }
 
@@ -435,7 +439,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     }
   }
 
-  private ExecutorUsage usage() {
+  private ExecutorUsage currentResourceUsage() {
     SpillSpace spill = services.spill();
     return ExecutorUsage.ofThisProcess(
         queryCount(),

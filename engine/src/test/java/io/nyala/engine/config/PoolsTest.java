@@ -12,12 +12,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PoolsTest {
   @Test
   void theFirstNameThatFitsIsTheQuerysPool() {
-    assertThat(Pools.parse("etl=1, analysts=4,alice=9").shareOf(Contexts.CONSTANTS))
-        .isEqualTo(PoolShare.weighted("analysts", 4));
-    assertThat(Pools.parse("alice=9,analysts=4").shareOf(Contexts.CONSTANTS))
-        .isEqualTo(PoolShare.weighted("alice", 9));
-    assertThat(Pools.parse("etl=3").shareOf(Contexts.CONSTANTS))
-        .isEqualTo(PoolShare.weighted("user alice", 1));
+    assertThat(Pools.parse("etl=1, analysts=4,alice=9").poolOfQuery(Contexts.CONSTANTS))
+        .isEqualTo(PoolShare.withoutLimits("analysts", 4));
+    assertThat(Pools.parse("alice=9,analysts=4").poolOfQuery(Contexts.CONSTANTS))
+        .isEqualTo(PoolShare.withoutLimits("alice", 9));
+    assertThat(Pools.parse("etl=3").poolOfQuery(Contexts.CONSTANTS))
+        .isEqualTo(PoolShare.withoutLimits("user alice", 1));
   }
 
   @ParameterizedTest

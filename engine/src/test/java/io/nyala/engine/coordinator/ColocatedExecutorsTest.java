@@ -45,7 +45,7 @@ final class ColocatedExecutorsTest {
       ColocatedExecutors colocated = new ColocatedExecutors(address -> clientFor(address, cluster));
       List<ExecutorNode> executors = List.of(executorAt("127.0.0.1"), executorAt("198.51.100.7"));
       executors.forEach(executor -> colocated.isLocalAsync(executor.host()).join());
-      colocated.announce(executors, PoolShare.weighted("dashboards", 4));
+      colocated.announce(executors, PoolShare.withoutLimits("dashboards", 4));
       assertThat(answersByHost).containsOnlyKeys("127.0.0.1");
       assertThat(answersByHost.get("127.0.0.1").join().remaining()).isZero();
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.nyala.engine.config.EngineConfig;
-import io.nyala.engine.cost.CostTerms;
+import io.nyala.engine.cost.CostAccountingOptions;
 import io.nyala.engine.operator.filter.InterpretedExpressions;
 import io.nyala.engine.scheduler.QuerySchedule;
 import io.nyala.engine.scheduler.ScheduledTask;
@@ -333,7 +333,7 @@ final class ExecutorLossTest {
             List.of(),
             List.of(),
             schedule.tasks().stream().map(ScheduledTask::spec).toList(),
-            new CostTerms(false, 1));
+            new CostAccountingOptions(false, 1));
     cluster
         .call(0, TaskProtocol.CREATE, request.encode())
         .get(TestCluster.LIMIT_SECONDS, TimeUnit.SECONDS);

@@ -23,7 +23,7 @@ class ExchangeClientTest {
 
   private final MemoryPool pool = MemoryPool.root("test", 1L << 30, "");
   private final OutputBuffer buffer =
-      new OutputBuffer(pool.child("buffer"), 1L << 29, 1, PageCompression.AUTO);
+      new OutputBuffer(pool.createChild("buffer"), 1L << 29, 1, PageCompression.AUTO);
 
   /** A producer in the same process answers before the call has returned. */
   private final PageFetcher atOnce =
@@ -70,7 +70,7 @@ class ExchangeClientTest {
   @Test
   void takesManySmallAnswersThatAreThereAtOnce() {
     try (ExchangeClient client =
-        new ExchangeClient(atOnce, locations, 0, pool.child("client"), 1L << 29, 1)) {
+        new ExchangeClient(atOnce, locations, 0, pool.createChild("client"), 1L << 29, 1)) {
       client.start();
       requirePages(client, 0, PAGES);
       assertThat(client.isFinished()).isTrue();
@@ -79,7 +79,7 @@ class ExchangeClientTest {
 
   @Test
   void aConsumerInTheSameProcessGetsBatchesAsTheyAre() {
-    MemoryPool own = pool.child("own");
+    MemoryPool own = pool.createChild("own");
     OutputBuffer both = new OutputBuffer(own, 1L << 20, 2, PageCompression.AUTO);
     both.markConsumerLocal(1);
     VectorBatch batch = number(7);
@@ -100,10 +100,11 @@ class ExchangeClientTest {
   @Test
   void aResultIsNotFetchedAheadWhileThoseOfOthersFillTheMemory() {
     MemoryPool results = MemoryPool.root("results", 1L << 16, "");
-    MemoryPool others = results.child("others");
+    MemoryPool others = results.createChild("others");
     others.reserve(60_000);
     try (ExchangeClient client =
-        ExchangeClient.forQueryResult(atOnce, locations, results.child("client"), 1L << 14, 1)) {
+        ExchangeClient.forQueryResult(
+            atOnce, locations, results.createChild("client"), 1L << 14, 1)) {
       client.start();
       requirePages(client, 0, PAGES / 2);
       assertThat(results.reservedBytes()).isLessThan(60_100);
@@ -118,10 +119,11 @@ class ExchangeClientTest {
   @Test
   void aResultWaitsForRoomThatOthersGiveBack() {
     MemoryPool results = MemoryPool.root("results", 1L << 16, "");
-    MemoryPool others = results.child("others");
+    MemoryPool others = results.createChild("others");
     others.reserve(1L << 16);
     try (ExchangeClient client =
-        ExchangeClient.forQueryResult(atOnce, locations, results.child("client"), 1L << 14, 1)) {
+        ExchangeClient.forQueryResult(
+            atOnce, locations, results.createChild("client"), 1L << 14, 1)) {
       client.start();
       assertThat(client.poll()).isNull();
       CompletableFuture<Void> news = client.whenReadable();

@@ -20,7 +20,7 @@ final class OutputBufferTest {
 
   private final MemoryPool pool = MemoryPool.root("test", 1 << 24, "");
   private final OutputBuffer buffer =
-      new OutputBuffer(pool.child("buffer"), LIMIT, 2, PageCompression.NONE);
+      new OutputBuffer(pool.createChild("buffer"), LIMIT, 2, PageCompression.NONE);
 
   @AfterEach
   void nothingIsLeft() {

@@ -96,7 +96,7 @@ final class RowCoalescerTest {
   @Test
   void nothingIsHeldBackWhereMemoryIsNeeded() {
     RowCoalescer rows = rows(RECEIVERS, 1 << 20);
-    pool.child("others").reserve((1 << 20) - 10 * BATCH); // leaves room for one batch
+    pool.createChild("others").reserve((1 << 20) - 10 * BATCH); // leaves room for one batch
     addInTurn(rows, 60);
     rows.flush();
     requireAllInOrder(60 * BATCH);

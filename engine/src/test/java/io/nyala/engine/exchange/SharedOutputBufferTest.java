@@ -33,7 +33,8 @@ class SharedOutputBufferTest {
   }
 
   private SharedOutputBuffer pages(long limit) {
-    return new SharedOutputBuffer(pool.child("pages"), limit, 2, area, new CancellationToken());
+    return new SharedOutputBuffer(
+        pool.createChild("pages"), limit, 2, area, new CancellationToken());
   }
 
   private static void add(SharedOutputBuffer pages, int from, int to) {

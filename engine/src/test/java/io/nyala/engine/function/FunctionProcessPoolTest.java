@@ -130,7 +130,7 @@ class FunctionProcessPoolTest {
       OptionalInt condition,
       CancellationToken cancellation) {
     Signature signature =
-        workers.signature(
+        workers.resolveSignature(
             function, UserFunctionKind.SCALAR, arguments, user, "q-" + user, cancellation);
     return workers.open(
         new UserFunctionCall(
@@ -247,7 +247,7 @@ class FunctionProcessPoolTest {
     UserFunction sum = function(HIVE + "GenericUDAFSum");
     CancellationToken cancellation = new CancellationToken();
     Signature signature =
-        pool.signature(
+        pool.resolveSignature(
             sum, UserFunctionKind.FRAME_AGGREGATE, arguments, "alice", "q-alice", cancellation);
     try (Evaluation evaluation =
         pool.open(
@@ -297,12 +297,16 @@ class FunctionProcessPoolTest {
     UserFunction function = function("Numbers");
     List<Expression> arguments = List.of(new ColumnReference(0, DataType.BIGINT));
     Signature signature =
-        pool.signature(
+        pool.resolveSignature(
             function, UserFunctionKind.TABLE, arguments, "alice", "q-alice", cancellation);
     assertThat(signature.columnNames()).containsExactly("number");
     return pool.open(
         new UserFunctionCall(
-            function, UserFunctionKind.TABLE, arguments, OptionalInt.empty(), signature.type()),
+            function,
+            UserFunctionKind.TABLE,
+            arguments,
+            OptionalInt.empty(),
+            signature.resultColumnType()),
         "alice",
         "q-alice",
         ZoneOffset.UTC,

@@ -55,7 +55,7 @@ final class PackedGroupTableTest {
             .isEqualTo(expected.computeIfAbsent(key, k -> expected.size()));
       }
       int[] found = new int[flat.size()];
-      table.find(keys, flat.size(), found);
+      table.findGroups(keys, flat.size(), found);
       assertThat(found).isEqualTo(groups);
     }
     assertThat(table.size()).isEqualTo(expected.size());
@@ -133,12 +133,12 @@ final class PackedGroupTableTest {
             row(7L, null));
     DecodedColumn[] asked = keys(RowLists.batches(types, others, 10).get(0));
     int[] groups = new int[others.size()];
-    table.find(asked, groups.length, groups);
+    table.findGroups(asked, groups.length, groups);
     assertThat(groups).containsOnly(-1);
     assertThat(table.keysOfGroupRange(0, 0)).hasSize(2);
     table.findOrAddGroups(
         keys(RowLists.batches(types, List.of(row(8L, "b"), row(7L, "a")), 10).get(0)), 2, groups);
-    table.find(asked, groups.length, groups);
+    table.findGroups(asked, groups.length, groups);
     assertThat(groups).containsExactly(1, -1, -1, -1, -1, -1);
   }
 }

@@ -40,13 +40,13 @@ final class UserFunctionOperatorTest {
     }
 
     @Override
-    public Documentation documentation(
+    public Documentation loadDocumentation(
         UserFunction function, String user, String queryId, CancellationToken cancellation) {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public Signature signature(
+    public Signature resolveSignature(
         UserFunction function,
         UserFunctionKind kind,
         List<Expression> arguments,

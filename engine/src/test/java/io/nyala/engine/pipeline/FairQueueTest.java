@@ -24,7 +24,7 @@ final class FairQueueTest {
 
   /** Works one slice for whoever is next, which goes on if it is a long one. */
   private String work(long nanos) {
-    queue.next(pool -> true).run();
+    queue.pollNextWork(pool -> true).run();
     String query = turn;
     QueryWorkerTime share = shares.get(query);
     queue.charge(share, nanos);
@@ -37,8 +37,8 @@ final class FairQueueTest {
 
   @Test
   void poolsGetTimeByTheirWeightsHoweverManyQueriesTheyHave() {
-    PoolShare etl = PoolShare.weighted("etl", 1);
-    PoolShare analysts = PoolShare.weighted("analysts", 3);
+    PoolShare etl = PoolShare.withoutLimits("etl", 1);
+    PoolShare analysts = PoolShare.withoutLimits("analysts", 3);
     for (int i = 0; i < 10; i++) {
       add("long etl " + i, etl);
     }
@@ -51,7 +51,7 @@ final class FairQueueTest {
 
   @Test
   void aNewQueryIsNextAndLongOnesAreNotForgotten() {
-    PoolShare pool = PoolShare.weighted("all", 1);
+    PoolShare pool = PoolShare.withoutLimits("all", 1);
     add("long", pool);
     for (int i = 0; i < 2 * SLICES_OF_A_MINUTE; i++) {
       work(SLICE);
@@ -71,8 +71,8 @@ final class FairQueueTest {
 
   @Test
   void whoWasIdleHasNoClaimToThePast() {
-    PoolShare early = PoolShare.weighted("early", 1);
-    PoolShare late = PoolShare.weighted("late", 1);
+    PoolShare early = PoolShare.withoutLimits("early", 1);
+    PoolShare late = PoolShare.withoutLimits("late", 1);
     add("short", late);
     work(SLICE);
     add("long early", early);
@@ -89,23 +89,23 @@ final class FairQueueTest {
 
   @Test
   void whoArrivesDoesNotWaitForWhatAPoolHadThatWasPreferred() {
-    PoolShare greedy = PoolShare.weighted("greedy", 1);
-    add("long", PoolShare.weighted("modest", 1));
+    PoolShare greedy = PoolShare.withoutLimits("greedy", 1);
+    add("long", PoolShare.withoutLimits("modest", 1));
     for (int i = 0; i < 10; i++) {
       work(SLICE);
     }
     queue.charge(new QueryWorkerTime(greedy), 500 * SLICE); // one call that took long
     add("short greedy", greedy);
-    queue.nextShortQueryWork(pool -> true).run();
+    queue.pollShortQueryWork(pool -> true).run();
     assertThat(turn).isEqualTo("short greedy");
-    add("short", PoolShare.weighted("new", 1));
+    add("short", PoolShare.withoutLimits("new", 1));
     assertThat(work(SLICE)).isEqualTo("short");
   }
 
   @Test
   void poolsWithoutWorkAreForgotten() {
     for (int i = 0; i < 100_000; i++) {
-      add("short " + i % 100, PoolShare.weighted("user " + i, 1));
+      add("short " + i % 100, PoolShare.withoutLimits("user " + i, 1));
       work(SLICE);
     }
     assertThat(queue.poolCount()).isLessThan(200);

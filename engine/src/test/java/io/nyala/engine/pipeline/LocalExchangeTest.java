@@ -15,7 +15,8 @@ class LocalExchangeTest {
   void batchesForAClosedSourceDoNotBlockTheSinks() {
     MemoryPool memory = MemoryPool.root("query", 1 << 20);
     VectorBatch batch = RowLists.batches(List.of(DataType.BIGINT), List.of(List.of(7L)), 1).get(0);
-    try (LocalExchange exchange = new LocalExchange(memory.child("exchange"), 1, 1, 2, true)) {
+    try (LocalExchange exchange =
+        new LocalExchange(memory.createChild("exchange"), 1, 1, 2, true)) {
       exchange.onSourceClosed(0);
 
       exchange.add(0, batch);

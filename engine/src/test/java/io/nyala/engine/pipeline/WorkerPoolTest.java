@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class WorkerPoolTest {
   private static final long LIMIT_SECONDS = 60;
-  private static final PoolShare POOL = PoolShare.weighted("all", 1);
+  private static final PoolShare POOL = PoolShare.withoutLimits("all", 1);
 
   private static void await(CountDownLatch latch) {
     try {

@@ -3,7 +3,7 @@ package io.nyala.engine.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.nyala.engine.pipeline.WorkerSchedule.Slice;
+import io.nyala.engine.pipeline.WorkerSchedule.TimeSlice;
 import io.nyala.spi.workload.PoolShare;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,11 +16,11 @@ final class WorkerScheduleTest {
   private static final long MILLISECOND = 1_000_000;
   private static final int SLICE_MILLIS = 20;
   private static final int ENDLESS = Integer.MAX_VALUE;
-  private static final PoolShare NOISY = PoolShare.weighted("noisy", 1);
-  private static final PoolShare VICTIM = PoolShare.weighted("victim", 1);
+  private static final PoolShare NOISY = PoolShare.withoutLimits("noisy", 1);
+  private static final PoolShare VICTIM = PoolShare.withoutLimits("victim", 1);
 
   private final Map<String, Integer> millisByPool = new HashMap<>();
-  private final Map<Slice, SimulatedDriver> running = new HashMap<>();
+  private final Map<TimeSlice, SimulatedDriver> running = new HashMap<>();
   private final List<SimulatedDriver> justTaken = new ArrayList<>();
   private int nowMillis;
   private int threads;
@@ -62,7 +62,7 @@ final class WorkerScheduleTest {
     for (int i = 0; i < millis; i++) {
       schedule.refresh();
       while (running.size() < threads) {
-        Slice slice = schedule.next();
+        TimeSlice slice = schedule.startNextSlice();
         if (slice == null) {
           break;
         }
@@ -74,12 +74,12 @@ final class WorkerScheduleTest {
     }
   }
 
-  private boolean workAndMaybeStop(Slice slice, SimulatedDriver driver) {
+  private boolean workAndMaybeStop(TimeSlice slice, SimulatedDriver driver) {
     String pool = driver.time.pool().name();
     millisByPool.merge(pool, 1, Integer::sum);
     driver.remainingMillis--;
     driver.sliceMillis++;
-    boolean mustYield = schedule.excessHeavySlices() > 0 && schedule.mustYield(pool);
+    boolean mustYield = schedule.excessHeavySliceCount() > 0 && schedule.mustYield(pool);
     if (driver.remainingMillis > 0 && driver.sliceMillis < SLICE_MILLIS && !mustYield) {
       return false;
     }
@@ -87,7 +87,7 @@ final class WorkerScheduleTest {
     if (driver.remainingMillis > 0) {
       driver.submit();
     }
-    schedule.end(slice);
+    schedule.endSlice(slice);
     return true;
   }
 
@@ -146,7 +146,7 @@ final class WorkerScheduleTest {
   @Test
   void busyPoolsShareAllThreadsByTheirWeights() {
     startEndlessDrivers(NOISY, 12);
-    startEndlessDrivers(PoolShare.weighted("reports", 3), 2);
+    startEndlessDrivers(PoolShare.withoutLimits("reports", 3), 2);
     simulate(100_000);
     assertThat(fractionOfThreads("reports")).isCloseTo(0.75, within(0.02));
     assertThat(fractionOfThreads("noisy")).isCloseTo(0.25, within(0.02));
@@ -183,7 +183,7 @@ final class WorkerScheduleTest {
     startEndlessDrivers(NOISY, 4);
     startEndlessDrivers(VICTIM, 4);
     simulate(1000);
-    startEndlessDrivers(PoolShare.weighted("victim", 4), 1);
+    startEndlessDrivers(PoolShare.withoutLimits("victim", 4), 1);
     simulate(100_000);
     assertThat(fractionOfThreads("victim")).isCloseTo(0.8, within(0.02));
     assertThat(fractionOfThreads("noisy")).isCloseTo(0.2, within(0.02));

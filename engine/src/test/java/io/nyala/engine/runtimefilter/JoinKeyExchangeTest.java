@@ -249,10 +249,10 @@ class JoinKeyExchangeTest {
     JoinKeyCombiner keys = new JoinKeyCombiner(DataType.BIGINT, 3, memory);
     keys.add(0, part(9, 1));
     keys.add(0, part(9, 2)); // told twice
-    assertThat(keys.slot().ready(false)).isNotDone();
+    assertThat(keys.runtimeFilterSlot().whenCompleted(false)).isNotDone();
     keys.add(2, null);
-    assertThat(keys.slot().ready(false)).isDone();
-    assertThat(keys.slot().filter()).isNull();
+    assertThat(keys.runtimeFilterSlot().whenCompleted(false)).isDone();
+    assertThat(keys.runtimeFilterSlot().filter()).isNull();
     assertThat(memory.reservedBytes()).isZero();
   }
 
@@ -263,7 +263,7 @@ class JoinKeyExchangeTest {
     keys.add(0, part(9, 1));
     memory.close();
     keys.add(1, part(9, 2));
-    assertThat(keys.slot().ready(false)).isDone();
-    assertThat(keys.slot().filter()).isNull();
+    assertThat(keys.runtimeFilterSlot().whenCompleted(false)).isDone();
+    assertThat(keys.runtimeFilterSlot().filter()).isNull();
   }
 }

@@ -61,9 +61,9 @@ class RuntimeFilterPushdownTest {
     RuntimeFilterSlot slot = new RuntimeFilterSlot(type);
     RuntimeFilterPushdown conditions =
         new RuntimeFilterPushdown(List.of(new RuntimeRowFilter.Target(0, slot, false)));
-    assertThat(conditions.addTo(scan)).isSameAs(scan); // nothing is known yet
+    assertThat(conditions.addConditionsTo(scan)).isSameAs(scan); // nothing is known yet
     slot.complete(filter);
-    List<Expression> pushed = conditions.addTo(scan).pushedConditions();
+    List<Expression> pushed = conditions.addConditionsTo(scan).pushedConditions();
     assertThat(pushed.get(0)).isEqualTo(own);
     return pushed.subList(1, pushed.size());
   }

@@ -16,9 +16,9 @@ class FrequentKeyRouterTest {
   /** As many keys as consumers would keep step with each other. */
   @Test
   void eachOfSeveralKeysGoesToAllConsumers() {
-    FrequentKeyRouter.Sampler sampler =
+    FrequentKeyRouter.SamplingRouter sampler =
         new FrequentKeyRouter(2, hash -> CompletableFuture.completedFuture(List.of(0, 1)))
-            .newSampler();
+            .newSamplingRouter();
     long[] hashes = new long[ROWS];
     for (int i = 0; i < ROWS; i++) {
       hashes[i] = i % 2 == 0 ? 1 : -1;
@@ -39,14 +39,14 @@ class FrequentKeyRouterTest {
   @Test
   void rowsInOrderOfTheirKeysAreNotAskedForWithoutEnd() {
     AtomicInteger asked = new AtomicInteger();
-    FrequentKeyRouter.Sampler sampler =
+    FrequentKeyRouter.SamplingRouter sampler =
         new FrequentKeyRouter(
                 2,
                 hash -> {
                   asked.incrementAndGet();
                   return CompletableFuture.completedFuture(List.of());
                 })
-            .newSampler();
+            .newSamplingRouter();
     long[] hashes = new long[ROWS];
     for (int key = 1; key <= 500; key++) {
       Arrays.fill(hashes, key);

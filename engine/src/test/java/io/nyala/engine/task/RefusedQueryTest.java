@@ -3,7 +3,7 @@ package io.nyala.engine.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nyala.engine.cost.CostTerms;
+import io.nyala.engine.cost.CostAccountingOptions;
 import io.nyala.engine.operator.filter.InterpretedExpressions;
 import io.nyala.engine.plan.TaskSpec;
 import io.nyala.engine.scheduler.QuerySchedule;
@@ -64,7 +64,7 @@ final class RefusedQueryTest {
             List.of(),
             List.of(),
             tasks,
-            new CostTerms(false, 1));
+            new CostAccountingOptions(false, 1));
     return cluster.call(0, TaskProtocol.RUN, request.encodeForRun(1 << 20));
   }
 

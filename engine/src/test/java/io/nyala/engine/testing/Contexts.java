@@ -41,7 +41,7 @@ public final class Contexts {
     return new OperatorContext(
         CONSTANTS,
         "query-1.0.0.0",
-        memory.child("operator under test"),
+        memory.createChild("operator under test"),
         cancellation,
         FaultPoints.NONE,
         new OperatorStatistics(1, "test"),

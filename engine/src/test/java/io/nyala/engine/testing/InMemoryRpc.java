@@ -66,7 +66,7 @@ public final class InMemoryRpc implements RpcClientFactory, AutoCloseable {
   }
 
   @Override
-  public RpcClient client(RpcAddress address) {
+  public RpcClient createClient(RpcAddress address) {
     return new RpcClient() {
       @Override
       public CompletableFuture<ByteBuffer> call(

@@ -45,7 +45,7 @@ public final class JoinRunner {
     List<DataType> types = join.right().outputTypes();
     return context -> {
       MemoryPool memory = context.memory();
-      JoinBridge bridge = new JoinBridge(memory.child("table"), 1);
+      JoinBridge bridge = new JoinBridge(memory.createChild("table"), 1);
       JoinProperties shape = JoinProperties.of(join);
       try (Operator build =
           new JoinBuildOperator(context, bridge, shape, RuntimeFilterPublisher.NONE)) {
@@ -156,7 +156,7 @@ public final class JoinRunner {
       CancellationToken token) {
     int probes = 2;
     MemoryRevocationPolicy revocation = new MemoryRevocationPolicy(memory, forced, () -> {});
-    JoinBridge bridge = new JoinBridge(memory.child("table"), probes);
+    JoinBridge bridge = new JoinBridge(memory.createChild("table"), probes);
     JoinProperties shape = JoinProperties.of(join);
     InterpretedExpressions expressions = new InterpretedExpressions();
     List<Running> drivers = new ArrayList<>();

@@ -72,6 +72,6 @@ public final class RowLists {
     if (column.isNull(position)) {
       return null;
     }
-    return Literals.value(column.base(), column.basePosition(position), type);
+    return Literals.readValue(column.base(), column.basePosition(position), type);
   }
 }

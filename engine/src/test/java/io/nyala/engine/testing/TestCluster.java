@@ -208,7 +208,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     @Override
-    public Registration listen(Consumer<List<ExecutorNode>> listener) {
+    public Registration addListener(Consumer<List<ExecutorNode>> listener) {
       listeners.add(listener);
       return () -> listeners.remove(listener);
     }

@@ -34,7 +34,7 @@ public final class TestSandbox implements BeforeAllCallback {
    * HDFS and the metastore are tested by the quickstart in {@code LifecycleTest}.
    */
   private static final SandboxOptions OPTIONS =
-      SandboxOptions.allServices()
+      SandboxOptions.ofDefaultServices()
           .withSeparateNameNodeProcesses()
           .withUnencryptedHadoopCalls()
           .withExecutorSettings("1g", Map.of("nyala.engine.interpreted.rows", "0"));
@@ -65,7 +65,7 @@ public final class TestSandbox implements BeforeAllCallback {
 
   /** The scale of what is loaded: another than {@link #SCALE} in a sandbox attached to. */
   public static double scale() throws IOException {
-    return sandbox.loadedScale().map(Double::parseDouble).orElse(SCALE);
+    return sandbox.loadedScaleFactor().map(Double::parseDouble).orElse(SCALE);
   }
 
   /** The launcher of the distribution under test. */

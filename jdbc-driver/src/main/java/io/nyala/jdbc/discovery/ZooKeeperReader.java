@@ -22,12 +22,12 @@ import java.util.List;
  */
 final class ZooKeeperReader {
   // Request types and error codes, from ZooDefs.OpCode and KeeperException.Code.
-  private static final int GET_DATA = 4;
-  private static final int GET_CHILDREN = 8;
-  private static final int CLOSE_SESSION = -11;
-  private static final int NO_NODE = -101;
-  private static final int NO_AUTH = -102;
-  private static final int SASL_REQUIRED = -124;
+  private static final int GET_DATA_REQUEST = 4;
+  private static final int GET_CHILDREN_REQUEST = 8;
+  private static final int CLOSE_SESSION_REQUEST = -11;
+  private static final int NO_NODE_ERROR = -101;
+  private static final int NO_AUTH_ERROR = -102;
+  private static final int SASL_REQUIRED_ERROR = -124;
 
   private static final String NOT_ZOOKEEPER_MESSAGE =
       "the answer does not follow ZooKeeper's protocol. Check that the URL names the client port of"
@@ -64,8 +64,8 @@ final class ZooKeeperReader {
       socket.setSoTimeout(timeoutMillis);
       ZooKeeperReader reader = new ZooKeeperReader(socket);
       reader.openSession();
-      List<String> contents = reader.childContents(path);
-      reader.send(reader.newRequest(CLOSE_SESSION, 0));
+      List<String> contents = reader.readChildContents(path);
+      reader.send(reader.newRequest(CLOSE_SESSION_REQUEST, 0));
       // Wait for the reply; otherwise ZooKeeper would log a lost connection.
       reader.receive();
       return contents;
@@ -86,12 +86,12 @@ final class ZooKeeperReader {
     receive();
   }
 
-  private List<String> childContents(String path) throws IOException {
+  private List<String> readChildContents(String path) throws IOException {
     List<String> contents = new ArrayList<>();
-    ByteBuffer children = read(GET_CHILDREN, path);
+    ByteBuffer children = sendReadRequest(GET_CHILDREN_REQUEST, path);
     int count = children == null ? 0 : children.getInt();
     for (int i = 0; i < count; i++) {
-      ByteBuffer child = read(GET_DATA, path + "/" + readString(children));
+      ByteBuffer child = sendReadRequest(GET_DATA_REQUEST, path + "/" + readString(children));
       // The child is gone if its coordinator has stopped since the children were listed.
       if (child != null) {
         contents.add(readString(child));
@@ -104,7 +104,7 @@ final class ZooKeeperReader {
    * Sends a request of the given type for a node, and returns the body of the reply; null if the
    * node does not exist.
    */
-  private ByteBuffer read(int type, String path) throws IOException {
+  private ByteBuffer sendReadRequest(int type, String path) throws IOException {
     byte[] pathBytes = path.getBytes(UTF_8);
     send(
         newRequest(type, Integer.BYTES + pathBytes.length + 1)
@@ -117,16 +117,16 @@ final class ZooKeeperReader {
     }
     reply.getLong(); // skip the id of the last transaction
     int error = reply.getInt();
-    if (error == NO_AUTH || error == SASL_REQUIRED) {
+    if (error == NO_AUTH_ERROR || error == SASL_REQUIRED_ERROR) {
       throw new IOException(
           "ZooKeeper does not let clients without a login read "
               + path
               + ". List the coordinators in the URL instead");
     }
-    if (error != 0 && error != NO_NODE) {
+    if (error != 0 && error != NO_NODE_ERROR) {
       throw new IOException("ZooKeeper answered with the error code " + error + " for " + path);
     }
-    return error == NO_NODE ? null : reply;
+    return error == NO_NODE_ERROR ? null : reply;
   }
 
   private ByteBuffer newRequest(int type, int bodyBytes) {

@@ -28,11 +28,11 @@ final class BufferedTransport extends TTransport {
   private final TTransport delegate;
 
   /** Temporary space for a number whose bytes are only partly in the read buffer. */
-  private final byte[] splitNumberBytes = new byte[8];
+  private final byte[] numberScratchBytes = new byte[8];
 
   private byte[] writeBuffer = new byte[1024];
   private int writeLength;
-  private boolean holdingFlushes;
+  private boolean areFlushesDeferred;
   private final byte[] readBuffer = new byte[READ_BUFFER_BYTES];
   private int readPosition;
   private int readLimit;
@@ -42,15 +42,15 @@ final class BufferedTransport extends TTransport {
   }
 
   /**
-   * Makes {@link #flush} do nothing until {@link #releaseAndFlush} is called, so that several calls
-   * are sent in one write.
+   * Makes {@link #flush} do nothing until {@link #stopDeferringAndFlush} is called, so that several
+   * calls are sent in one write.
    */
-  void holdFlushes() {
-    holdingFlushes = true;
+  void deferFlushes() {
+    areFlushesDeferred = true;
   }
 
-  void releaseAndFlush() throws TTransportException {
-    holdingFlushes = false;
+  void stopDeferringAndFlush() throws TTransportException {
+    areFlushesDeferred = false;
     flush();
   }
 
@@ -66,7 +66,7 @@ final class BufferedTransport extends TTransport {
 
   @Override
   public void flush() throws TTransportException {
-    if (!holdingFlushes) {
+    if (!areFlushesDeferred) {
       int length = writeLength;
       writeLength = 0;
       delegate.write(writeBuffer, 0, length);
@@ -101,8 +101,8 @@ final class BufferedTransport extends TTransport {
    */
   long readNumber(int width) throws TTransportException {
     if (readLimit - readPosition < width) {
-      readAll(splitNumberBytes, 0, width);
-      return decodeNumber(splitNumberBytes, 0, width);
+      readAll(numberScratchBytes, 0, width);
+      return decodeNumber(numberScratchBytes, 0, width);
     }
     int position = readPosition;
     readPosition += width;

@@ -38,7 +38,7 @@ final class ColumnReader {
   private byte[] textBytes = new byte[0];
 
   /** The end offset of each string or binary value in {@link #textBytes}. */
-  private int[] textEnds = new int[0];
+  private int[] textEndOffsets = new int[0];
 
   private int rowCount;
 
@@ -57,7 +57,7 @@ final class ColumnReader {
    * Reads the values and the NULL bitmap of a member of the TColumn union. Returns false, without
    * reading, if the field is not a known member.
    */
-  boolean read(TProtocol in, TField member) throws TException {
+  boolean readUnionMember(TProtocol in, TField member) throws TException {
     if (member.type != TType.STRUCT
         || member.id < BOOLEAN_FIELD_ID
         || member.id > BINARY_FIELD_ID) {
@@ -150,7 +150,7 @@ final class ColumnReader {
       offsets[i] = end;
     }
     textBytes = data;
-    textEnds = offsets;
+    textEndOffsets = offsets;
   }
 
   ColumnData toColumnData() {
@@ -164,7 +164,7 @@ final class ColumnReader {
       return new ColumnData.Doubles(nullBitmap, numbers);
     }
     return unionFieldId == BINARY_FIELD_ID
-        ? new ColumnData.Bytes(nullBitmap, textBytes, textEnds)
-        : new ColumnData.Texts(nullBitmap, textBytes, textEnds);
+        ? new ColumnData.Bytes(nullBitmap, textBytes, textEndOffsets)
+        : new ColumnData.Texts(nullBitmap, textBytes, textEndOffsets);
   }
 }

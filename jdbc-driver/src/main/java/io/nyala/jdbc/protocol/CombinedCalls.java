@@ -49,7 +49,7 @@ final class CombinedCalls {
   private final TCLIService.Client executeClient;
   private final TCLIService.Client statusClient;
   private final TCLIService.Client columnsClient;
-  private final RowsClient rowsClient;
+  private final FetchResultsClient rowsClient;
   private final TCLIService.Client closeClient;
 
   CombinedCalls(BufferedTransport transport, TProtocol protocol) {
@@ -57,7 +57,7 @@ final class CombinedCalls {
     this.executeClient = new TCLIService.Client(protocol);
     this.statusClient = new TCLIService.Client(protocol);
     this.columnsClient = new TCLIService.Client(protocol);
-    this.rowsClient = new RowsClient(transport, protocol);
+    this.rowsClient = new FetchResultsClient(transport, protocol);
     this.closeClient = new TCLIService.Client(protocol);
   }
 
@@ -66,18 +66,18 @@ final class CombinedCalls {
    * statement. An error in another answer only means that the driver must repeat that call with the
    * real operation handle.
    */
-  static final class Answers {
+  static final class CombinedAnswers {
     final TExecuteStatementResp execute;
     final TGetOperationStatusResp status;
     final TGetResultSetMetadataResp columns;
-    final RowsReply rows;
+    final FetchResultsReply rows;
     final TStatus close;
 
-    private Answers(
+    private CombinedAnswers(
         TExecuteStatementResp execute,
         TGetOperationStatusResp status,
         TGetResultSetMetadataResp columns,
-        RowsReply rows,
+        FetchResultsReply rows,
         TStatus close) {
       this.execute = execute;
       this.status = status;
@@ -87,16 +87,16 @@ final class CombinedCalls {
     }
   }
 
-  Answers run(TExecuteStatementReq request, int maxRows) throws TException {
-    transport.holdFlushes();
+  CombinedAnswers sendAndReceiveAll(TExecuteStatementReq request, int maxRows) throws TException {
+    transport.deferFlushes();
     executeClient.send_ExecuteStatement(request);
     statusClient.send_GetOperationStatus(new TGetOperationStatusReq(LAST_OPERATION_HANDLE));
     columnsClient.send_GetResultSetMetadata(new TGetResultSetMetadataReq(LAST_OPERATION_HANDLE));
     rowsClient.send(
         new TFetchResultsReq(LAST_OPERATION_HANDLE, TFetchOrientation.FETCH_NEXT, maxRows));
     closeClient.send_CloseOperation(new TCloseOperationReq(LAST_OPERATION_HANDLE));
-    transport.releaseAndFlush();
-    return new Answers(
+    transport.stopDeferringAndFlush();
+    return new CombinedAnswers(
         executeClient.recv_ExecuteStatement(),
         statusClient.recv_GetOperationStatus(),
         columnsClient.recv_GetResultSetMetadata(),

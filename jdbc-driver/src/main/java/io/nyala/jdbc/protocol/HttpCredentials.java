@@ -56,7 +56,7 @@ final class HttpCredentials {
    * Creates the authentication headers for one request. The headers are not cached: a Kerberos
    * token can be used only once, and the file with the web token (JWT) may change.
    */
-  Map<String, String> headers() throws TTransportException {
+  Map<String, String> createAuthenticationHeaders() throws TTransportException {
     if (authenticationMethod.equals("kerberos")) {
       return authorizationHeader(
           "Negotiate " + Base64.getEncoder().encodeToString(createKerberosToken()));

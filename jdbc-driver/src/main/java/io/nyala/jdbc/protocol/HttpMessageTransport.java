@@ -143,9 +143,9 @@ final class HttpMessageTransport extends TEndpointTransport implements MessageTr
     byte[] message = requestBody.toByteArray();
     requestBody.reset();
     try {
-      if (!cookies.containsKey(AUTH_COOKIE) || !send(message, Map.of())) {
+      if (!cookies.containsKey(AUTH_COOKIE) || !postAndAwaitResponse(message, Map.of())) {
         cookies.remove(AUTH_COOKIE);
-        if (!send(message, credentials.headers())) {
+        if (!postAndAwaitResponse(message, credentials.createAuthenticationHeaders())) {
           throw new LoginRefusedException(credentials.loginRefusedMessage());
         }
       }
@@ -158,7 +158,7 @@ final class HttpMessageTransport extends TEndpointTransport implements MessageTr
   }
 
   /** Calls {@link #post}, on a background thread if {@code sendsInBackground} is set. */
-  private boolean send(byte[] message, Map<String, String> headers)
+  private boolean postAndAwaitResponse(byte[] message, Map<String, String> headers)
       throws IOException, TTransportException {
     if (!sendsInBackground) {
       return post(message, headers);
@@ -296,7 +296,7 @@ final class HttpMessageTransport extends TEndpointTransport implements MessageTr
   }
 
   @Override
-  public TTransport transport() {
+  public TTransport thriftTransport() {
     return this;
   }
 
@@ -305,7 +305,7 @@ final class HttpMessageTransport extends TEndpointTransport implements MessageTr
    * same server.
    */
   @Override
-  public void followRouteOf(MessageTransport other) {
+  public void routeToSameServerAs(MessageTransport other) {
     cookies.putAll(((HttpMessageTransport) other).cookies);
   }
 

@@ -38,7 +38,8 @@ final class KerberosCredentials {
     }
     try {
       LoginContext context =
-          new LoginContext("nyala-jdbc", new Subject(), null, configuration(moduleOptions));
+          new LoginContext(
+              "nyala-jdbc", new Subject(), null, createJaasConfiguration(moduleOptions));
       context.login();
       return context.getSubject();
     } catch (LoginException e) {
@@ -54,7 +55,7 @@ final class KerberosCredentials {
     }
   }
 
-  private static Configuration configuration(Map<String, String> options) {
+  private static Configuration createJaasConfiguration(Map<String, String> options) {
     AppConfigurationEntry entry =
         new AppConfigurationEntry(LOGIN_MODULE, LoginModuleControlFlag.REQUIRED, options);
     return new Configuration() {

@@ -35,8 +35,8 @@ final class LivenessWatch {
   private long lastSignOfLifeNanos;
 
   /**
-   * Whether a run of {@link #check} is scheduled. The check stays scheduled when a call ends, so
-   * that many short calls can share one check.
+   * Whether a run of {@link #probeIfCallIsWaiting} is scheduled. The check stays scheduled when a
+   * call ends, so that many short calls can share one check.
    */
   private boolean isCheckScheduled;
 
@@ -60,7 +60,7 @@ final class LivenessWatch {
     lastSignOfLifeNanos = System.nanoTime();
     if (timeoutMillis > 0 && !isCheckScheduled) {
       isCheckScheduled = true;
-      DriverThreads.schedule(this::check, intervalNanos);
+      DriverThreads.schedule(this::probeIfCallIsWaiting, intervalNanos);
     }
   }
 
@@ -72,7 +72,7 @@ final class LivenessWatch {
     return hasAborted;
   }
 
-  private void check() {
+  private void probeIfCallIsWaiting() {
     long probedCall;
     synchronized (this) {
       long remainingNanos = lastSignOfLifeNanos + intervalNanos - System.nanoTime();
@@ -81,7 +81,7 @@ final class LivenessWatch {
         return;
       }
       if (remainingNanos > 0) {
-        DriverThreads.schedule(this::check, remainingNanos);
+        DriverThreads.schedule(this::probeIfCallIsWaiting, remainingNanos);
         return;
       }
       probedCall = callNumber;
@@ -95,7 +95,7 @@ final class LivenessWatch {
     synchronized (this) {
       if (isAlive || !isCallWaiting || callNumber != probedCall) {
         lastSignOfLifeNanos = System.nanoTime();
-        DriverThreads.schedule(this::check, intervalNanos);
+        DriverThreads.schedule(this::probeIfCallIsWaiting, intervalNanos);
         return;
       }
       hasAborted = true;

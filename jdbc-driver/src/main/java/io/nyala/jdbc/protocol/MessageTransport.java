@@ -24,13 +24,13 @@ interface MessageTransport {
         : SocketMessageTransport.open(options);
   }
 
-  TTransport transport();
+  TTransport thriftTransport();
 
   /**
    * Makes a load balancer route this connection to the same server as {@code other}. Does nothing
    * by default.
    */
-  default void followRouteOf(MessageTransport other) {}
+  default void routeToSameServerAs(MessageTransport other) {}
 
   /** Sets how long to wait for an answer, in milliseconds; 0 waits forever. */
   void setTimeout(int millis) throws SocketException;

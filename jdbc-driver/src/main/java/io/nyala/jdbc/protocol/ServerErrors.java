@@ -13,7 +13,7 @@ final class ServerErrors {
    * The SQLSTATE with which a coordinator says that the call had no effect, and that the client
    * should send the call to another coordinator.
    */
-  private static final String TRY_OTHER_COORDINATOR = "08S02";
+  private static final String TRY_OTHER_COORDINATOR_SQLSTATE = "08S02";
 
   /** Thrown if the server does not know the handle of the session or of the operation. */
   private static final class UnknownHandleException extends SQLException {
@@ -41,7 +41,7 @@ final class ServerErrors {
   }
 
   static boolean asksForOtherCoordinator(SQLException error) {
-    return TRY_OTHER_COORDINATOR.equals(error.getSQLState());
+    return TRY_OTHER_COORDINATOR_SQLSTATE.equals(error.getSQLState());
   }
 
   /**

@@ -15,7 +15,7 @@ import org.apache.thrift.protocol.TMessage;
  */
 final class ServerLink {
   /** The options of the connection, with the address of this link's server. */
-  final ConnectionOptions server;
+  final ConnectionOptions serverOptions;
 
   final MessageTransport transport;
   final TCLIService.Iface client;
@@ -27,19 +27,20 @@ final class ServerLink {
   final CombinedCalls combinedCalls;
 
   /** Sends the FetchResults calls that return rows. */
-  final RowsClient rowsClient;
+  final FetchResultsClient rowsClient;
 
   private final LivenessWatch livenessWatch;
 
-  private ServerLink(ConnectionOptions server, MessageTransport transport, int livenessMillis) {
-    BufferedTransport bufferedTransport = new BufferedTransport(transport.transport());
+  private ServerLink(
+      ConnectionOptions serverOptions, MessageTransport transport, int livenessMillis) {
+    BufferedTransport bufferedTransport = new BufferedTransport(transport.thriftTransport());
     TBinaryProtocol protocol = new UnnumberedProtocol(bufferedTransport);
-    this.server = server;
+    this.serverOptions = serverOptions;
     this.transport = transport;
     this.client = new TCLIService.Client(protocol);
     this.combinedCalls = new CombinedCalls(bufferedTransport, protocol);
-    this.rowsClient = new RowsClient(bufferedTransport, protocol);
-    this.livenessWatch = new LivenessWatch(server, livenessMillis, transport::abort);
+    this.rowsClient = new FetchResultsClient(bufferedTransport, protocol);
+    this.livenessWatch = new LivenessWatch(serverOptions, livenessMillis, transport::abort);
   }
 
   /**
@@ -54,7 +55,7 @@ final class ServerLink {
   }
 
   /** Makes a call, and ends it with an exception if the server's process stops responding. */
-  <T> T runWatched(SessionChannel.Call<T> call) throws TException, SQLException {
+  <T> T runWithLivenessWatch(SessionChannel.Call<T> call) throws TException, SQLException {
     livenessWatch.beginCall();
     try {
       return call.run(this);
@@ -68,7 +69,7 @@ final class ServerLink {
    * failed.
    */
   String describeFailure(Exception failure) {
-    return server.address()
+    return serverOptions.address()
         + ": "
         + (livenessWatch.hasAborted() ? "the server stopped responding" : failure.getMessage());
   }

@@ -93,7 +93,7 @@ final class ServerSearch {
    *
    * @param shouldStopWaiting whether to give up after a round in which no server has answered
    */
-  ServerLink connect(BooleanSupplier shouldStopWaiting) {
+  ServerLink connectToNextServer(BooleanSupplier shouldStopWaiting) {
     while (!remainingServersOfRound.isEmpty() || beginRound(shouldStopWaiting)) {
       ConnectionOptions server = remainingServersOfRound.remove();
       if (excludedAddresses.contains(server.address())) {
@@ -126,7 +126,7 @@ final class ServerSearch {
   private boolean beginRound(BooleanSupplier shouldStopWaiting) {
     if (hasFirstRoundBegun) {
       if ((shouldStopWaiting.getAsBoolean() && !wasAnyServerReached)
-          || areAllExcluded()
+          || areAllServersExcluded()
           || !pauseBeforeNextRound()) {
         return false;
       }
@@ -150,7 +150,7 @@ final class ServerSearch {
    * Returns whether every server has permanently refused the login or the session, so that a
    * further round is useless.
    */
-  boolean areAllExcluded() {
+  boolean areAllServersExcluded() {
     return servers.stream().allMatch(server -> excludedAddresses.contains(server.address()));
   }
 

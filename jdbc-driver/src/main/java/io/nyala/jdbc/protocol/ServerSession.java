@@ -94,7 +94,7 @@ public interface ServerSession extends AutoCloseable {
       throws SQLException;
 
   /** Returns whether the server accepts uploads for LOAD DATA LOCAL. */
-  boolean takesFiles();
+  boolean acceptsFileUploads();
 
   /**
    * Starts a LOAD DATA LOCAL, which then waits for {@link #sendFiles}. The parameters are those of

@@ -31,7 +31,7 @@ final class SessionChannel {
   }
 
   /** Whether a call may be sent again if its reply was lost. */
-  enum Repeat {
+  enum RepeatPolicy {
     /** The call may be sent again: it changes nothing, or the server recognizes the repeat. */
     SAFE,
     /**
@@ -71,7 +71,7 @@ final class SessionChannel {
   private ConnectionOptions lastServer; // guarded by callLock
 
   /** The link that calls are sent over; null between the loss of a link and the next login. */
-  private volatile ServerLink link;
+  private volatile ServerLink currentLink;
 
   private volatile int timeoutMillis;
   private volatile boolean closed;
@@ -79,13 +79,13 @@ final class SessionChannel {
   SessionChannel(
       ConnectionOptions options,
       List<ConnectionOptions> servers,
-      ServerLink link,
+      ServerLink currentLink,
       boolean canFailOver)
       throws SQLException {
     this.options = options;
     this.servers = servers;
-    this.link = link;
-    this.lastServer = link.server;
+    this.currentLink = currentLink;
+    this.lastServer = currentLink.serverOptions;
     this.canFailOver = canFailOver;
     this.failoverMillis = options.failoverTimeoutMillis();
     this.timeoutMillis = options.socketTimeoutMillis();
@@ -99,7 +99,7 @@ final class SessionChannel {
     return !closed;
   }
 
-  <T> T call(Repeat repeat, Call<T> call) throws SQLException {
+  <T> T call(RepeatPolicy repeat, Call<T> call) throws SQLException {
     return call(repeat, () -> false, call);
   }
 
@@ -110,7 +110,8 @@ final class SessionChannel {
    *     is available, for example after a cancel. In that case each coordinator is tried only once.
    *     If none answers, the call fails but the session stays open
    */
-  <T> T call(Repeat repeat, BooleanSupplier shouldStopWaiting, Call<T> call) throws SQLException {
+  <T> T call(RepeatPolicy repeat, BooleanSupplier shouldStopWaiting, Call<T> call)
+      throws SQLException {
     callLock.lock();
     try {
       return canFailOver ? callWithFailover(repeat, shouldStopWaiting, call) : callOnce(call);
@@ -121,7 +122,7 @@ final class SessionChannel {
 
   private <T> T callOnce(Call<T> call) throws SQLException {
     try {
-      return call.run(link);
+      return call.run(currentLink);
     } catch (TException | RuntimeException e) {
       // After a failed or partly read reply, the position in the stream is unknown.
       abort();
@@ -129,18 +130,18 @@ final class SessionChannel {
     }
   }
 
-  private <T> T callWithFailover(Repeat repeat, BooleanSupplier shouldStopWaiting, Call<T> call)
-      throws SQLException {
+  private <T> T callWithFailover(
+      RepeatPolicy repeat, BooleanSupplier shouldStopWaiting, Call<T> call) throws SQLException {
     ServerSearch search = null;
     boolean wasReplyLost = false;
     while (true) {
-      ServerLink current = link;
+      ServerLink current = currentLink;
       if (current == null) {
         search = search == null ? newSearch("the connection was lost earlier") : search;
         current = reconnect(search, shouldStopWaiting, wasReplyLost);
       }
       try {
-        T result = current.runWatched(call);
+        T result = current.runWithLivenessWatch(call);
         isLinkConfirmed = true;
         return result;
       } catch (SQLException e) {
@@ -148,14 +149,14 @@ final class SessionChannel {
         // next server may support the takeover, so the search continues.
         boolean isSessionUnknown = !isLinkConfirmed && ServerErrors.isUnknownHandle(e);
         if (!ServerErrors.asksForOtherCoordinator(e) && !isSessionUnknown) {
-          throw wasReplyLost && ServerErrors.isOverload(e) ? refusedRepeatError(e) : e;
+          throw wasReplyLost && ServerErrors.isOverload(e) ? overloadAfterLostReplyError(e) : e;
         }
         search = search == null ? newSearch(e.getMessage()) : search;
-        search.recordErrorReply(current.server, e);
+        search.recordErrorReply(current.serverOptions, e);
         // If the session is unknown, it has probably expired. The search then does not wait for
         // unreachable servers.
         shouldStopWaiting = isSessionUnknown ? () -> true : shouldStopWaiting;
-        if (search.areAllExcluded()) {
+        if (search.areAllServersExcluded()) {
           throw wasReplyLost ? failoverError(search, true) : e;
         }
       } catch (TException | RuntimeException e) {
@@ -163,14 +164,14 @@ final class SessionChannel {
           abort();
           throw connectionError(e);
         }
-        if (repeat == Repeat.NEVER) {
+        if (repeat == RepeatPolicy.NEVER) {
           discardLink(current);
           throw new ReplyLostException(
               "The connection to the server is lost: " + current.describeFailure(e), e);
         }
         wasReplyLost = true;
         search = search == null ? newSearch("") : search;
-        search.recordFailure(current.server, current.describeFailure(e));
+        search.recordFailure(current.serverOptions, current.describeFailure(e));
       }
       discardLink(current);
     }
@@ -186,7 +187,9 @@ final class SessionChannel {
       ServerSearch search, BooleanSupplier shouldStopWaiting, boolean wasReplyLost)
       throws SQLException {
     ServerLink opened =
-        closed ? null : search.connect(() -> closed || shouldStopWaiting.getAsBoolean());
+        closed
+            ? null
+            : search.connectToNextServer(() -> closed || shouldStopWaiting.getAsBoolean());
     servers = search.servers();
     if (opened == null) {
       if (closed) {
@@ -198,8 +201,8 @@ final class SessionChannel {
       throw failoverError(search, wasReplyLost);
     }
     isLinkConfirmed = false;
-    lastServer = opened.server;
-    link = opened;
+    lastServer = opened.serverOptions;
+    currentLink = opened;
     try {
       opened.transport.setTimeout(timeoutMillis);
     } catch (SocketException e) {
@@ -212,7 +215,7 @@ final class SessionChannel {
   }
 
   private void discardLink(ServerLink failed) {
-    link = null;
+    currentLink = null;
     failed.abort();
   }
 
@@ -251,7 +254,7 @@ final class SessionChannel {
    * overloaded coordinator. The coordinator's own error would suggest that the statement had no
    * effect, although the first attempt may have run.
    */
-  private static SQLException refusedRepeatError(SQLException refusal) {
+  private static SQLException overloadAfterLostReplyError(SQLException refusal) {
     return new SQLException(
         "The reply to a call was lost, and the next coordinator is too busy to say whether the call"
             + " took effect. If it was a statement that changes data, check whether it took"
@@ -288,7 +291,7 @@ final class SessionChannel {
       return;
     }
     try {
-      call(Repeat.SAFE, () -> true, call);
+      call(RepeatPolicy.SAFE, () -> true, call);
     } finally {
       callLock.unlock();
     }
@@ -296,16 +299,16 @@ final class SessionChannel {
 
   /** Makes a call over a second connection, as {@link #callUrgently} describes. */
   void callOnSecondConnection(Call<?> call) throws SQLException {
-    ServerLink main = link;
+    ServerLink main = currentLink;
     if (main == null) {
       return;
     }
     ServerLink secondLink = null;
     try {
-      ServerSearch.requireResponsive(main.server);
-      secondLink = ServerLink.open(main.server);
-      secondLink.transport.followRouteOf(main.transport);
-      secondLink.runWatched(call);
+      ServerSearch.requireResponsive(main.serverOptions);
+      secondLink = ServerLink.open(main.serverOptions);
+      secondLink.transport.routeToSameServerAs(main.transport);
+      secondLink.runWithLivenessWatch(call);
     } catch (SQLException e) {
       if (!canFailOver
           || !(ServerErrors.isUnreachable(e) || ServerErrors.asksForOtherCoordinator(e))) {
@@ -339,12 +342,12 @@ final class SessionChannel {
    *
    * @param limitMillis how long to wait for the reply; 0 keeps the usual timeout
    */
-  boolean succeeds(int limitMillis, Call<?> call) {
+  boolean runHealthCheck(int limitMillis, Call<?> call) {
     callLock.lock();
     try {
       int usualMillis = timeoutMillis;
       setTimeout(limitMillis > 0 ? limitMillis : usualMillis);
-      call(Repeat.SAFE, () -> true, call);
+      call(RepeatPolicy.SAFE, () -> true, call);
       setTimeout(usualMillis);
       return true;
     } catch (SQLException e) {
@@ -358,7 +361,7 @@ final class SessionChannel {
   /** Sets how long each call waits for its reply; 0 waits forever. */
   void setTimeout(int millis) throws SQLException {
     timeoutMillis = millis;
-    ServerLink current = link;
+    ServerLink current = currentLink;
     try {
       if (current != null) {
         current.transport.setTimeout(millis);
@@ -373,7 +376,7 @@ final class SessionChannel {
   /** Closes the connection at once, and ends a failover that is in progress. */
   void abort() {
     closed = true;
-    ServerLink current = link;
+    ServerLink current = currentLink;
     if (current != null) {
       current.abort();
     }

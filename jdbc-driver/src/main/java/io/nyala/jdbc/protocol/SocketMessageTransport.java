@@ -219,7 +219,7 @@ final class SocketMessageTransport implements MessageTransport {
   }
 
   @Override
-  public TTransport transport() {
+  public TTransport thriftTransport() {
     return transport;
   }
 

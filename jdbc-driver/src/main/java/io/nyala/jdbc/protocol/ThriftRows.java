@@ -90,7 +90,7 @@ final class ThriftRows {
     }
   }
 
-  static FetchedPage toPage(RowsReply reply, List<ColumnInfo> columns) throws SQLException {
+  static FetchedPage toPage(FetchResultsReply reply, List<ColumnInfo> columns) throws SQLException {
     List<ColumnData> data = reply.columns();
     if (data.isEmpty()) {
       return new FetchedPage(0, List.of());

@@ -3,7 +3,7 @@ package io.nyala.jdbc.protocol;
 import static io.nyala.jdbc.protocol.ServerErrors.requireSuccess;
 
 import io.nyala.jdbc.protocol.SessionChannel.Call;
-import io.nyala.jdbc.protocol.SessionChannel.Repeat;
+import io.nyala.jdbc.protocol.SessionChannel.RepeatPolicy;
 import io.nyala.jdbc.protocol.SessionChannel.ReplyLostException;
 import io.nyala.jdbc.upload.FileUpload;
 import java.nio.ByteBuffer;
@@ -81,7 +81,7 @@ public final class ThriftSession implements ServerSession {
      * The server connection over which the cancel request was sent. Accessed only inside a call on
      * the session's channel.
      */
-    private ServerLink cancelledLink;
+    private ServerLink linkOfCancelRequest;
 
     /** The error of a fetch whose reply was lost; null if there is none. */
     private volatile SQLException lostRowsError;
@@ -91,7 +91,7 @@ public final class ThriftSession implements ServerSession {
      * rows that the driver has received, and checksums of the columns and rows. Another coordinator
      * can continue the result from this token. Null if the result cannot be continued.
      */
-    private volatile String position;
+    private volatile String positionToken;
 
     ThriftOperation(TOperationHandle thriftHandle) {
       this.thriftHandle = thriftHandle;
@@ -135,14 +135,14 @@ public final class ThriftSession implements ServerSession {
   /** The settings that the server returned when the session was opened. */
   private final Map<String, String> serverConfiguration;
 
-  private ThriftSession(SessionOpening opening) {
+  private ThriftSession(OpenedSession opening) {
     this.channel = opening.channel;
     this.sessionHandle = opening.handle;
-    this.serverConfiguration = opening.configuration;
+    this.serverConfiguration = opening.serverConfiguration;
   }
 
   public static ThriftSession open(ConnectionOptions options) throws SQLException {
-    return new ThriftSession(SessionOpening.open(options));
+    return new ThriftSession(OpenedSession.open(options));
   }
 
   /**
@@ -150,15 +150,18 @@ public final class ThriftSession implements ServerSession {
    * the operation was cancelled. For a cancelled operation, this method therefore first repeats the
    * cancel request on each new server connection (link).
    */
-  private <T> T call(Operation operation, Repeat repeat, Call<T> call) throws SQLException {
+  private <T> T callForOperation(Operation operation, RepeatPolicy repeat, Call<T> call)
+      throws SQLException {
     ThriftOperation target = (ThriftOperation) operation;
     return channel.call(
         repeat,
         () -> target.isCancelRequested,
         link -> {
-          if (target.isCancelRequested && channel.canFailOver() && target.cancelledLink != link) {
+          if (target.isCancelRequested
+              && channel.canFailOver()
+              && target.linkOfCancelRequest != link) {
             sendCancel(link, target.thriftHandle);
-            target.cancelledLink = link;
+            target.linkOfCancelRequest = link;
           }
           return call.run(link);
         });
@@ -171,18 +174,18 @@ public final class ThriftSession implements ServerSession {
   @Override
   public StartedStatement execute(String sql, int timeoutSeconds, int firstRows, Object executionId)
       throws SQLException {
-    TExecuteStatementReq request = executeRequest(sql, timeoutSeconds);
+    TExecuteStatementReq request = createExecuteRequest(sql, timeoutSeconds);
     boolean wantsRows =
         firstRows > 0 && serverConfiguration.containsKey(CombinedCalls.CAPABILITY_KEY);
     return callCancellably(
         executionId,
         link ->
             wantsRows && link.transport.supportsPipelining()
-                ? toStartedStatement(link.combinedCalls.run(request, firstRows))
-                : start(link, request));
+                ? toStartedStatement(link.combinedCalls.sendAndReceiveAll(request, firstRows))
+                : sendExecuteRequest(link, request));
   }
 
-  private TExecuteStatementReq executeRequest(String sql, int timeoutSeconds) {
+  private TExecuteStatementReq createExecuteRequest(String sql, int timeoutSeconds) {
     TExecuteStatementReq request = new TExecuteStatementReq(sessionHandle, sql);
     request.setRunAsync(true);
     request.setQueryTimeout(timeoutSeconds);
@@ -192,7 +195,7 @@ public final class ThriftSession implements ServerSession {
     return request;
   }
 
-  private static StartedStatement start(ServerLink link, TExecuteStatementReq request)
+  private static StartedStatement sendExecuteRequest(ServerLink link, TExecuteStatementReq request)
       throws TException, SQLException {
     TExecuteStatementResp response = link.client.ExecuteStatement(request);
     requireSuccess(response.getStatus());
@@ -201,16 +204,16 @@ public final class ThriftSession implements ServerSession {
 
   /** Returns whether the server accepts file uploads for LOAD DATA LOCAL. */
   @Override
-  public boolean takesFiles() {
+  public boolean acceptsFileUploads() {
     return serverConfiguration.containsKey(FileUpload.ANNOUNCEMENT_KEY);
   }
 
   @Override
   public StartedStatement executeWithFiles(String sql, int timeoutSeconds, Object executionId)
       throws SQLException {
-    TExecuteStatementReq request = executeRequest(sql, timeoutSeconds);
+    TExecuteStatementReq request = createExecuteRequest(sql, timeoutSeconds);
     request.putToConfOverlay(FileUpload.ANNOUNCEMENT_KEY, "true");
-    return callCancellably(executionId, link -> start(link, request));
+    return callCancellably(executionId, link -> sendExecuteRequest(link, request));
   }
 
   @Override
@@ -233,7 +236,7 @@ public final class ThriftSession implements ServerSession {
     TUploadDataReq request = new TUploadDataReq(sessionHandle, bytes);
     request.setPath(path);
     return channel.call(
-        Repeat.NEVER,
+        RepeatPolicy.NEVER,
         link -> {
           TStatus status = link.client.UploadData(request).getStatus();
           requireSuccess(status);
@@ -248,7 +251,7 @@ public final class ThriftSession implements ServerSession {
   private StartedStatement callCancellably(Object executionId, Call<StartedStatement> call)
       throws SQLException {
     return channel.call(
-        Repeat.SAFE,
+        RepeatPolicy.SAFE,
         () -> cancelledExecutionId == executionId,
         link -> {
           setPendingExecutionId(executionId);
@@ -266,7 +269,7 @@ public final class ThriftSession implements ServerSession {
     }
   }
 
-  private static StartedStatement toStartedStatement(CombinedCalls.Answers answers)
+  private static StartedStatement toStartedStatement(CombinedCalls.CombinedAnswers answers)
       throws SQLException {
     requireSuccess(answers.execute.getStatus());
     ThriftOperation operation = new ThriftOperation(answers.execute.getOperationHandle());
@@ -284,8 +287,8 @@ public final class ThriftSession implements ServerSession {
     }
     List<ColumnInfo> columns = toColumnInfos(answers.columns);
     boolean hasFirstPage = answers.rows.getStatus().getStatusCode() == TStatusCode.SUCCESS_STATUS;
-    operation.position =
-        RowsClient.positionIn(
+    operation.positionToken =
+        FetchResultsClient.positionTokenOf(
             hasFirstPage ? answers.rows.getStatus() : answers.columns.getStatus());
     return new StartedStatement(
         operation,
@@ -300,7 +303,7 @@ public final class ThriftSession implements ServerSession {
       MetadataCall metadataCall, List<String> arguments, List<String> tableTypes)
       throws SQLException {
     return channel.call(
-        Repeat.SAFE,
+        RepeatPolicy.SAFE,
         link -> {
           ThriftMetadataCalls.StartedMetadataCall started =
               new ThriftMetadataCalls(link.client, sessionHandle)
@@ -314,8 +317,10 @@ public final class ThriftSession implements ServerSession {
   public Status status(Operation operation) throws SQLException {
     ThriftOperation target = (ThriftOperation) operation;
     TGetOperationStatusReq request = new TGetOperationStatusReq(target.thriftHandle);
-    return call(
-        operation, Repeat.SAFE, link -> status(target, link.client.GetOperationStatus(request)));
+    return callForOperation(
+        operation,
+        RepeatPolicy.SAFE,
+        link -> status(target, link.client.GetOperationStatus(request)));
   }
 
   private static Status status(ThriftOperation operation, TGetOperationStatusResp response)
@@ -365,13 +370,13 @@ public final class ThriftSession implements ServerSession {
   public List<ColumnInfo> columns(Operation operation) throws SQLException {
     TGetResultSetMetadataReq request = new TGetResultSetMetadataReq(thriftHandleOf(operation));
     ThriftOperation target = (ThriftOperation) operation;
-    return call(
+    return callForOperation(
         operation,
-        Repeat.SAFE,
+        RepeatPolicy.SAFE,
         link -> {
           TGetResultSetMetadataResp response = link.client.GetResultSetMetadata(request);
-          if (target.position == null) {
-            target.position = RowsClient.positionIn(response.getStatus());
+          if (target.positionToken == null) {
+            target.positionToken = FetchResultsClient.positionTokenOf(response.getStatus());
           }
           return toColumnInfos(response);
         });
@@ -399,12 +404,13 @@ public final class ThriftSession implements ServerSession {
       throw target.lostRowsError;
     }
     try {
-      String position = target.position;
-      Repeat repeat = position == null ? Repeat.NEVER : Repeat.SAFE;
-      RowsReply reply = call(operation, repeat, link -> fetch(link, request, position));
+      String position = target.positionToken;
+      RepeatPolicy repeat = position == null ? RepeatPolicy.NEVER : RepeatPolicy.SAFE;
+      FetchResultsReply reply =
+          callForOperation(operation, repeat, link -> fetch(link, request, position));
       target.recordWarnings(reply.getStatus());
       FetchedPage page = ThriftRows.toPage(reply, columns);
-      target.position = RowsClient.positionIn(reply.getStatus());
+      target.positionToken = FetchResultsClient.positionTokenOf(reply.getStatus());
       return page;
     } catch (ReplyLostException e) {
       // Later fetches must fail too, because they would skip the rows of the lost reply.
@@ -413,9 +419,9 @@ public final class ThriftSession implements ServerSession {
     }
   }
 
-  private static RowsReply fetch(ServerLink link, TFetchResultsReq request, String position)
+  private static FetchResultsReply fetch(ServerLink link, TFetchResultsReq request, String position)
       throws TException, SQLException {
-    RowsReply reply = link.rowsClient.fetch(request, position);
+    FetchResultsReply reply = link.rowsClient.fetch(request, position);
     requireSuccess(reply.getStatus());
     return reply;
   }
@@ -425,9 +431,9 @@ public final class ThriftSession implements ServerSession {
     TFetchResultsReq request =
         new TFetchResultsReq(thriftHandleOf(operation), TFetchOrientation.FETCH_NEXT, maxLines);
     request.setFetchType(LOG_FETCH_TYPE);
-    return call(
+    return callForOperation(
         operation,
-        Repeat.SAFE,
+        RepeatPolicy.SAFE,
         link -> {
           TFetchResultsResp response = link.client.FetchResults(request);
           requireSuccess(response.getStatus());
@@ -438,7 +444,8 @@ public final class ThriftSession implements ServerSession {
   @Override
   public String queryId(Operation operation) throws SQLException {
     TGetQueryIdReq request = new TGetQueryIdReq(thriftHandleOf(operation));
-    return call(operation, Repeat.SAFE, link -> link.client.GetQueryId(request).getQueryId());
+    return callForOperation(
+        operation, RepeatPolicy.SAFE, link -> link.client.GetQueryId(request).getQueryId());
   }
 
   /**
@@ -487,7 +494,7 @@ public final class ThriftSession implements ServerSession {
     TCloseOperationReq request = new TCloseOperationReq(target.thriftHandle);
     target.recordWarnings(
         channel.call(
-            Repeat.SAFE,
+            RepeatPolicy.SAFE,
             () -> target.isCancelRequested,
             link -> requireCloseSucceeded(link.client.CloseOperation(request).getStatus())));
   }
@@ -507,7 +514,7 @@ public final class ThriftSession implements ServerSession {
   @Override
   public String[] serverInfo() throws SQLException {
     return channel.call(
-        Repeat.SAFE,
+        RepeatPolicy.SAFE,
         link ->
             new String[] {
               fetchInfo(link, TGetInfoType.CLI_DBMS_NAME),
@@ -525,7 +532,8 @@ public final class ThriftSession implements ServerSession {
   @Override
   public boolean isAlive(int timeoutMillis) {
     return channel.isOpen()
-        && channel.succeeds(timeoutMillis, link -> fetchInfo(link, TGetInfoType.CLI_DBMS_NAME));
+        && channel.runHealthCheck(
+            timeoutMillis, link -> fetchInfo(link, TGetInfoType.CLI_DBMS_NAME));
   }
 
   @Override
@@ -545,7 +553,7 @@ public final class ThriftSession implements ServerSession {
     }
     TCloseSessionReq request = new TCloseSessionReq(sessionHandle);
     try {
-      channel.call(Repeat.SAFE, () -> true, link -> link.client.CloseSession(request));
+      channel.call(RepeatPolicy.SAFE, () -> true, link -> link.client.CloseSession(request));
     } catch (SQLException e) {
       // With failover, the error is ignored and the driver does not wait for another coordinator,
       // because a session that is left open expires by itself.

@@ -71,13 +71,13 @@ public final class AllowedFiles {
    *
    * @throws SQLException if the path is not allowed, or matches no file
    */
-  List<Path> find(String path) throws SQLException {
+  List<Path> findFiles(String path) throws SQLException {
     if (!allowsAll && directories.isEmpty()) {
       throw notAllowedError(path);
     }
     try {
       List<Path> files = new ArrayList<>();
-      for (Path match : expand(path)) {
+      for (Path match : expandPattern(path)) {
         if (Files.isDirectory(match)) {
           files.addAll(listMatchingEntries(match, "*", path));
         } else {
@@ -108,7 +108,7 @@ public final class AllowedFiles {
   }
 
   /** Returns the existing files and directories that match a path. */
-  private List<Path> expand(String path) throws IOException, SQLException {
+  private List<Path> expandPattern(String path) throws IOException, SQLException {
     String local = path.replaceFirst("(?i)^file:(//(localhost)?(?=/))?", "");
     if (local.isEmpty() || local.matches("(?s)[A-Za-z][A-Za-z0-9+.-]+://.*")) {
       throw invalidPathError(
@@ -186,8 +186,8 @@ public final class AllowedFiles {
   }
 
   /**
-   * Returns the real path of a file that {@link #find} returned. Checks the allowed directories
-   * again, because a symbolic link may have changed in the meantime.
+   * Returns the real path of a file that {@link #findFiles} returned. Checks the allowed
+   * directories again, because a symbolic link may have changed in the meantime.
    */
   Path resolveLinks(Path file) throws IOException, SQLException {
     Path real = file.toRealPath();

@@ -72,7 +72,7 @@ public final class FileUpload {
 
   /** Creates an upload of the local files that match the path in a LOAD DATA LOCAL statement. */
   public static FileUpload ofPath(String path, AllowedFiles allowedFiles) throws SQLException {
-    List<Path> files = allowedFiles.find(path);
+    List<Path> files = allowedFiles.findFiles(path);
     long bytes = files.stream().mapToLong(file -> file.toFile().length()).sum();
     return new FileUpload(allowedFiles, files, null, null, bytes);
   }

@@ -102,10 +102,10 @@ public final class Planner {
    *     filter or mask applies
    * @throws io.nyala.spi.error.NyalaException in the same cases as {@link #analyze}
    */
-  public String textWithFiltersAndMasks(Statement statement, String text, PlannerContext context) {
+  public String inlineRowFiltersAndMasks(Statement statement, String text, PlannerContext context) {
     return DeepStackExecutor.call(
         "nyala-plan-" + context.constants().queryId(),
-        () -> analyzer.textWithFiltersAndMasks(statement, text, context));
+        () -> analyzer.inlineRowFiltersAndMasks(statement, text, context));
   }
 
   /**
@@ -116,16 +116,16 @@ public final class Planner {
    * @throws io.nyala.spi.error.NyalaException SAME_OUTPUT if two INSERTs write the same table or
    *     partition
    */
-  public List<Analysis> analyzeInserts(
+  public List<Analysis> analyzeMultiInsert(
       List<Statement.Write> inserts, List<PlannerContext> contexts) {
     return DeepStackExecutor.call(
         "nyala-plan-" + contexts.get(0).constants().queryId(),
-        () -> analyzer.analyzeInserts(inserts, contexts));
+        () -> analyzer.analyzeMultiInsert(inserts, contexts));
   }
 
   /** Returns the distributed plan of an analysed query. */
   public PlannedQuery plan(Analysis analysis, PlannerContext context, OptimizerSettings settings) {
-    List<String> labels = analysis.output().stream().map(OutputColumn::label).toList();
+    List<String> labels = analysis.outputColumns().stream().map(OutputColumn::label).toList();
     return PhysicalPlanner.plan(
         analysis.root(),
         labels,
@@ -133,7 +133,7 @@ public final class Planner {
             context.catalog(),
             context.constants(),
             settings,
-            analysis.candidateViews(),
+            analysis.candidateMaterializedViews(),
             context.maxMaterializedViewStaleness()));
   }
 

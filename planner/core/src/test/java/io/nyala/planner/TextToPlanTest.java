@@ -22,11 +22,11 @@ class TextToPlanTest {
     Analysis analysis = fixture.analyze(user, text);
     PlannerContext context = fixture.context(user);
     PlannedQuery planned =
-        fixture.planner().plan(analysis, context, OptimizerSettings.forExecutors(2));
+        fixture.planner().plan(analysis, context, OptimizerSettings.defaultsForExecutors(2));
     assertThat(planned.columns())
         .extracting(column -> column.label() + " " + column.type())
         .isEqualTo(
-            analysis.output().stream()
+            analysis.outputColumns().stream()
                 .map(column -> column.label() + " " + column.type())
                 .toList());
     return planned;
@@ -70,7 +70,8 @@ class TextToPlanTest {
         "select count(*) from t",
         "select count(*) from flights where month = 2",
         "select distinct b from t order by b limit 3",
-        "select b, count(distinct a), sum(distinct c), avg(c) from t group by b having max(a) > 1 order by 2 desc",
+        "select b, count(distinct a), sum(distinct c), avg(c) from t group by b having max(a) > 1"
+            + " order by 2 desc",
         "select b from t group by b, a",
         "select stddev_pop(a), var_samp(c) from t",
         "select a, (select max(x) from u where u.a = t.a) from t",
@@ -95,9 +96,12 @@ class TextToPlanTest {
         "select a from t except select a from u except select 1",
         "values (1, 'a'), (2, null)",
         "values (1 + 1, 'a'), (2, 'b')",
-        "with q as (select a, count(*) n from t group by a) select q.a from q join q r on q.n = r.n",
-        "select case a when 1 then 'x' else b end, if(a > 1, 1, 2), coalesce(b, 'z'), a between 1 and 2 from t",
-        "select d + interval '1' month, year(d), a <=> 1, not a = 1, a is not null, b like 'x%' from t",
+        "with q as (select a, count(*) n from t group by a) select q.a from q join q r on q.n ="
+            + " r.n",
+        "select case a when 1 then 'x' else b end, if(a > 1, 1, 2), coalesce(b, 'z'), a between 1"
+            + " and 2 from t",
+        "select d + interval '1' month, year(d), a <=> 1, not a = 1, a is not null, b like 'x%'"
+            + " from t",
         "select a from t where a in (1, 2, 3) and c in (1, 2.5) and d >= '2020-01-01'",
         "select o, c from v where o = 'DFW'",
         "select a, c * 2 from t order by c desc, b nulls first limit 5 offset 2",

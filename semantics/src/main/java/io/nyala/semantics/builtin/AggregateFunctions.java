@@ -80,7 +80,7 @@ final class AggregateFunctions {
 
   /** Returns the signature of collect_list and collect_set. */
   private static Signature collectSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     DataType type =
         argumentTypes.get(0).kind() == TypeKind.VOID ? DataType.STRING : argumentTypes.get(0);
     DataType array = new DataType.ArrayType(type);
@@ -88,7 +88,7 @@ final class AggregateFunctions {
   }
 
   private static Signature histogramSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     if (!argumentTypes.get(0).isNumeric() || !argumentTypes.get(1).isInteger()) {
       throw Arguments.wrongTypesError(name, argumentTypes, name + "(number, int)");
     }
@@ -170,7 +170,7 @@ final class AggregateFunctions {
   }
 
   private static Signature bivariateSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     for (DataType type : argumentTypes) {
       if (!type.isNumeric()) {
         throw Arguments.wrongTypesError(name, argumentTypes, name + "(number, number)");
@@ -185,7 +185,7 @@ final class AggregateFunctions {
 
   private static Signature percentileSignature(
       String name, List<DataType> argumentTypes, boolean integersOnly) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     DataType type = argumentTypes.get(0);
     DataType fractionType = argumentTypes.get(1);
     boolean isAcceptedType = integersOnly ? type.isInteger() : type.isNumeric();
@@ -203,7 +203,7 @@ final class AggregateFunctions {
 
   private static Signature approximatePercentileSignature(
       String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 3);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 3);
     DataType fractionType = argumentTypes.get(1);
     boolean isBinCountValid = argumentTypes.size() == 2 || argumentTypes.get(2).isInteger();
     if (!argumentTypes.get(0).isNumeric()
@@ -222,7 +222,7 @@ final class AggregateFunctions {
   }
 
   private static Signature approximateDistinctSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     if (argumentTypes.get(0).kind() == TypeKind.UNSUPPORTED) {
       throw Arguments.wrongTypesError(name, argumentTypes, name + "(primitive type)");
     }
@@ -234,7 +234,7 @@ final class AggregateFunctions {
   }
 
   private static Signature sumSignature(String name, List<DataType> argumentTypes) {
-    DataType argument = numericArgumentType(name, argumentTypes);
+    DataType argument = requireNumericArgumentType(name, argumentTypes);
     DataType result =
         argument.isInteger()
             ? DataType.BIGINT
@@ -244,11 +244,11 @@ final class AggregateFunctions {
   }
 
   private static Signature averageSignature(String name, List<DataType> argumentTypes) {
-    DataType argument = numericArgumentType(name, argumentTypes);
+    DataType argument = requireNumericArgumentType(name, argumentTypes);
     if (argument instanceof DecimalType decimal) {
       return new Signature(
           List.of(decimal),
-          DecimalTypes.average(decimal),
+          DecimalTypes.averageType(decimal),
           List.of(DecimalTypes.sum(decimal), DataType.BIGINT));
     }
     return new Signature(
@@ -256,7 +256,7 @@ final class AggregateFunctions {
   }
 
   private static Signature minOrMaxSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     DataType type = argumentTypes.get(0);
     if (type.kind() == TypeKind.UNSUPPORTED) {
       throw Arguments.wrongTypesError(name, argumentTypes, name + "(comparable type)");
@@ -278,7 +278,7 @@ final class AggregateFunctions {
   }
 
   private static Signature varianceSignature(String name, List<DataType> argumentTypes) {
-    numericArgumentType(name, argumentTypes);
+    requireNumericArgumentType(name, argumentTypes);
     return new Signature(
         List.of(DataType.DOUBLE),
         DataType.DOUBLE,
@@ -289,8 +289,8 @@ final class AggregateFunctions {
    * Checks that there is exactly one argument, and returns its numeric type. Returns DOUBLE for a
    * string or an untyped NULL, and rejects other non-numeric types.
    */
-  private static DataType numericArgumentType(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+  private static DataType requireNumericArgumentType(String name, List<DataType> argumentTypes) {
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     DataType type = argumentTypes.get(0);
     if (type.isCharacter() || type.kind() == TypeKind.VOID) {
       return DataType.DOUBLE;

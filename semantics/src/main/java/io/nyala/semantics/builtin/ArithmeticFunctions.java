@@ -14,7 +14,7 @@ final class ArithmeticFunctions {
         .scalar("+", "a + b - the sum; can also add an interval or a number of days to a date")
         .leakproof()
         .signatureRuleWithConstants(
-            ArithmeticRules.withLiteralsAsDecimals(ArithmeticRules::plusSignature))
+            ArithmeticRules.withIntegerLiteralsAsDecimals(ArithmeticRules::plusSignature))
         .kernelRule(ArithmeticRules::plusKernel);
     table
         .scalar(
@@ -23,27 +23,27 @@ final class ArithmeticFunctions {
                 + " another date from a date")
         .leakproof()
         .signatureRuleWithConstants(
-            ArithmeticRules.withLiteralsAsDecimals(ArithmeticRules::minusSignature))
+            ArithmeticRules.withIntegerLiteralsAsDecimals(ArithmeticRules::minusSignature))
         .kernelRule(ArithmeticRules::minusKernel);
     table
         .scalar("*", "a * b - the product")
         .leakproof()
         .signatureRuleWithConstants(
-            ArithmeticRules.withLiteralsAsDecimals(ArithmeticRules::timesSignature))
+            ArithmeticRules.withIntegerLiteralsAsDecimals(ArithmeticRules::timesSignature))
         .kernelRule(ArithmeticRules::timesKernel);
     table
         .scalar("/", "a / b - the quotient (a double if a and b are integers); NULL if b is 0")
         .example("3 / 2", "1.5")
         .leakproof()
         .signatureRuleWithConstants(
-            ArithmeticRules.withLiteralsAsDecimals(ArithmeticRules::divideSignature))
+            ArithmeticRules.withIntegerLiteralsAsDecimals(ArithmeticRules::divideSignature))
         .kernelRule(ArithmeticRules::divideKernel);
     table
         .scalar("%", "a % b - the remainder with the sign of a; NULL if b is 0")
         .alias("mod")
         .leakproof()
         .signatureRuleWithConstants(
-            ArithmeticRules.withLiteralsAsDecimals(ArithmeticRules::moduloSignature))
+            ArithmeticRules.withIntegerLiteralsAsDecimals(ArithmeticRules::moduloSignature))
         .kernelRule(ArithmeticRules::moduloKernel);
     table
         .scalar("div", "a div b - the integer part of the quotient of two integers; NULL if b is 0")
@@ -55,7 +55,7 @@ final class ArithmeticFunctions {
         .scalar("pmod", "pmod(a, b) - the remainder with the sign of b; NULL if b is 0")
         .leakproof()
         .signatureRuleWithConstants(
-            ArithmeticRules.withLiteralsAsDecimals(ArithmeticRules::positiveModuloSignature))
+            ArithmeticRules.withIntegerLiteralsAsDecimals(ArithmeticRules::positiveModuloSignature))
         .kernelRule(ArithmeticRules::positiveModuloKernel);
     table
         .scalar("negative", "negative(a) - the value of a with the opposite sign")

@@ -37,7 +37,7 @@ final class ArithmeticRules {
    * as a decimal with just enough digits. For a {@code price} of type decimal(10,2), {@code price *
    * 2} is decimal(12,2), as if 2 were decimal(1,0).
    */
-  static SignatureRuleWithConstants withLiteralsAsDecimals(SignatureRule rule) {
+  static SignatureRuleWithConstants withIntegerLiteralsAsDecimals(SignatureRule rule) {
     return (name, argumentTypes, constants) -> {
       List<DataType> narrowedTypes = new ArrayList<>(argumentTypes);
       for (int i = 0; i < 2 && argumentTypes.size() == 2; i++) {
@@ -53,7 +53,7 @@ final class ArithmeticRules {
   }
 
   static Signature plusSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     DataType a = argumentTypes.get(0);
     DataType b = argumentTypes.get(1);
     if (isTemporal(a) || isTemporal(b)) {
@@ -67,7 +67,7 @@ final class ArithmeticRules {
   }
 
   static Signature minusSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     DataType a = argumentTypes.get(0);
     DataType b = argumentTypes.get(1);
     if (isTemporal(a) || isTemporal(b)) {
@@ -81,7 +81,7 @@ final class ArithmeticRules {
   }
 
   static Signature timesSignature(String name, List<DataType> argumentTypes) {
-    return numericSignature(name, argumentTypes, DecimalTypes::times);
+    return numericSignature(name, argumentTypes, DecimalTypes::multiplicationType);
   }
 
   static Signature divideSignature(String name, List<DataType> argumentTypes) {
@@ -92,7 +92,7 @@ final class ArithmeticRules {
   }
 
   static Signature moduloSignature(String name, List<DataType> argumentTypes) {
-    return numericSignature(name, argumentTypes, DecimalTypes::modulo);
+    return numericSignature(name, argumentTypes, DecimalTypes::moduloType);
   }
 
   static Signature positiveModuloSignature(String name, List<DataType> argumentTypes) {
@@ -100,7 +100,7 @@ final class ArithmeticRules {
   }
 
   static Signature integerDivideSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     for (DataType type : argumentTypes) {
       if (!type.isInteger() && type.kind() != TypeKind.VOID) {
         throw Arguments.wrongTypesError(name, argumentTypes, name + "(bigint, bigint)");
@@ -114,7 +114,7 @@ final class ArithmeticRules {
    * string. A unary minus, in contrast, converts a string to a number.
    */
   static Signature unaryPlusSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     DataType type = argumentTypes.get(0);
     return type.isCharacter()
         ? Signature.scalar(List.of(type), type)
@@ -122,7 +122,7 @@ final class ArithmeticRules {
   }
 
   static Signature unaryMinusSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     DataType type = argumentTypes.get(0);
     if (type.isCharacter() || type.kind() == TypeKind.VOID) {
       type = DataType.DOUBLE;
@@ -138,7 +138,7 @@ final class ArithmeticRules {
 
   static Signature bitwiseSignature(String name, List<DataType> argumentTypes) {
     int count = name.equals("~") ? 1 : 2;
-    Arguments.checkCount(name, argumentTypes, count, count);
+    Arguments.checkArgumentCount(name, argumentTypes, count, count);
     DataType result = DataType.TINYINT;
     for (DataType type : argumentTypes) {
       if (!type.isInteger() && type.kind() != TypeKind.VOID) {
@@ -162,7 +162,7 @@ final class ArithmeticRules {
 
   private static Signature numericSignature(
       String name, List<DataType> argumentTypes, BinaryOperator<DecimalType> decimalResultType) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     DataType a = numericOperandType(name, argumentTypes, 0);
     DataType b = numericOperandType(name, argumentTypes, 1);
     DataType common = TypeCoercion.commonNumericType(a, b);
@@ -280,7 +280,7 @@ final class ArithmeticRules {
       case TIMESTAMP -> Kernel.find(DateArithmeticKernels.class, "negate", parameters, result);
       case DOUBLE -> Kernel.find(NumberKernels.class, "negate", parameters, result);
       default ->
-          Kernel.find(NumberKernels.class, "negate", parameters, result, integerBits(result));
+          Kernel.find(NumberKernels.class, "negate", parameters, result, integerBitWidth(result));
     };
   }
 
@@ -290,7 +290,7 @@ final class ArithmeticRules {
 
   static KernelRule shiftKernelRule(String method) {
     return (parameters, result) ->
-        Kernel.find(NumberKernels.class, method, parameters, result, integerBits(result));
+        Kernel.find(NumberKernels.class, method, parameters, result, integerBitWidth(result));
   }
 
   private static Kernel numericKernel(String method, List<DataType> parameters, DataType result) {
@@ -303,14 +303,14 @@ final class ArithmeticRules {
     if (result.physical() == PhysicalKind.DOUBLE) {
       return Kernel.find(NumberKernels.class, method, parameters, result);
     }
-    return Kernel.find(NumberKernels.class, method, parameters, result, integerBits(result));
+    return Kernel.find(NumberKernels.class, method, parameters, result, integerBitWidth(result));
   }
 
   /**
    * Returns the number of bits of an integer type. Integer arithmetic wraps around if a result does
    * not fit into this number of bits.
    */
-  static int integerBits(DataType type) {
+  static int integerBitWidth(DataType type) {
     return switch (type.kind()) {
       case TINYINT -> 8;
       case SMALLINT -> 16;

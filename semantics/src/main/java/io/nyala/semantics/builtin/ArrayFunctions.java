@@ -78,8 +78,8 @@ final class ArrayFunctions {
                 + " and NULL if n or m is negative.")
         .signatureRule(
             (name, argumentTypes) -> {
-              Arguments.checkCount(name, argumentTypes, 3, 3);
-              ArrayType array = arrayArgumentType(name, argumentTypes, 0);
+              Arguments.checkArgumentCount(name, argumentTypes, 3, 3);
+              ArrayType array = requireArrayArgumentType(name, argumentTypes, 0);
               if (!argumentTypes.get(1).isInteger() || !argumentTypes.get(2).isInteger()) {
                 throw Arguments.wrongTypesError(name, argumentTypes, name + "(array<T>, int, int)");
               }
@@ -139,8 +139,8 @@ final class ArrayFunctions {
         .note("NULL elements are left out unless null_text is given to replace them.")
         .signatureRule(
             (name, argumentTypes) -> {
-              Arguments.checkCount(name, argumentTypes, 2, 3);
-              arrayArgumentType(name, argumentTypes, 0);
+              Arguments.checkArgumentCount(name, argumentTypes, 2, 3);
+              requireArrayArgumentType(name, argumentTypes, 0);
               List<DataType> parameters = new ArrayList<>(List.of(new ArrayType(STRING)));
               argumentTypes
                   .subList(1, argumentTypes.size())
@@ -201,7 +201,7 @@ final class ArrayFunctions {
   }
 
   private static Signature stringsToArraySignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, Integer.MAX_VALUE);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, Integer.MAX_VALUE);
     for (DataType type : argumentTypes) {
       if (!type.isCharacter() && type.kind() != TypeKind.VOID) {
         throw Arguments.wrongTypesError(name, argumentTypes, name + "(string, string, …)");
@@ -212,7 +212,7 @@ final class ArrayFunctions {
   }
 
   /** Returns the type of the argument at the given position, which must be an array. */
-  private static ArrayType arrayArgumentType(
+  private static ArrayType requireArrayArgumentType(
       String name, List<DataType> argumentTypes, int position) {
     if (argumentTypes.get(position) instanceof ArrayType array) {
       return array;
@@ -226,13 +226,14 @@ final class ArrayFunctions {
   }
 
   private static Signature arrayToArraySignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
-    return Signature.scalar(argumentTypes, arrayArgumentType(name, argumentTypes, 0));
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
+    return Signature.scalar(argumentTypes, requireArrayArgumentType(name, argumentTypes, 0));
   }
 
   private static Signature arrayToElementSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
-    return Signature.scalar(argumentTypes, arrayArgumentType(name, argumentTypes, 0).element());
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
+    return Signature.scalar(
+        argumentTypes, requireArrayArgumentType(name, argumentTypes, 0).element());
   }
 
   /**
@@ -243,8 +244,8 @@ final class ArrayFunctions {
    */
   private static Signature arrayAndElementSignature(
       String name, List<DataType> argumentTypes, @Nullable DataType result) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
-    ArrayType array = arrayArgumentType(name, argumentTypes, 0);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
+    ArrayType array = requireArrayArgumentType(name, argumentTypes, 0);
     DataType value = argumentTypes.get(1);
     if (value.kind() == TypeKind.VOID
         || value.isCharacter() != array.element().isCharacter()
@@ -262,9 +263,9 @@ final class ArrayFunctions {
   }
 
   private static Signature twoArraysSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
-    ArrayType left = arrayArgumentType(name, argumentTypes, 0);
-    ArrayType right = arrayArgumentType(name, argumentTypes, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
+    ArrayType left = requireArrayArgumentType(name, argumentTypes, 0);
+    ArrayType right = requireArrayArgumentType(name, argumentTypes, 1);
     boolean sameCategory = left.element().isCharacter() == right.element().isCharacter();
     DataType common =
         TypeCoercion.commonType(left, right)
@@ -284,8 +285,8 @@ final class ArrayFunctions {
 
   private static Signature sortBySignature(
       String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
-    Arguments.checkCount(name, argumentTypes, 2, Integer.MAX_VALUE);
-    ArrayType array = arrayArgumentType(name, argumentTypes, 0);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, Integer.MAX_VALUE);
+    ArrayType array = requireArrayArgumentType(name, argumentTypes, 0);
     if (!(array.element() instanceof StructType struct)) {
       throw NestedFunctions.typeMismatchError(
           "The first argument of SORT_ARRAY_BY must be an array of structs");
@@ -311,7 +312,7 @@ final class ArrayFunctions {
    */
   private static Signature mapToArraySignature(
       String name, List<DataType> argumentTypes, int childIndex) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     if (!(argumentTypes.get(0) instanceof MapType map)) {
       throw NestedFunctions.typeMismatchError(
           "\"map\" is expected at function "

@@ -5,7 +5,7 @@ import io.nyala.semantics.function.FunctionTable;
 
 /** Holds the registry of the built-in SQL functions, which are available in every session. */
 public final class BuiltInFunctions {
-  private static final FunctionRegistry REGISTRY = create();
+  private static final FunctionRegistry REGISTRY = createRegistry();
 
   private BuiltInFunctions() {}
 
@@ -14,7 +14,7 @@ public final class BuiltInFunctions {
     return REGISTRY;
   }
 
-  private static FunctionRegistry create() {
+  private static FunctionRegistry createRegistry() {
     FunctionTable table = new FunctionTable();
     ArithmeticFunctions.addTo(table);
     ComparisonFunctions.addTo(table);

@@ -165,7 +165,7 @@ final class ComparisonFunctions {
   }
 
   private static Signature comparisonSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     if (!EqualityKernels.supportsOperator(name)) {
       rejectNestedTypes(name, argumentTypes);
     }
@@ -207,7 +207,7 @@ final class ComparisonFunctions {
   }
 
   private static Signature betweenSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 3, 3);
+    Arguments.checkArgumentCount(name, argumentTypes, 3, 3);
     rejectNestedTypes(name, argumentTypes);
     Optional<DataType> low =
         TypeCoercion.comparisonType(argumentTypes.get(0), argumentTypes.get(1));
@@ -279,7 +279,7 @@ final class ComparisonFunctions {
 
   private static Signature ifSignature(
       String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
-    Arguments.checkCount(name, argumentTypes, 3, 3);
+    Arguments.checkArgumentCount(name, argumentTypes, 3, 3);
     DataType condition = argumentTypes.get(0);
     if (condition.kind() != TypeKind.BOOLEAN && condition.kind() != TypeKind.VOID) {
       throw new io.nyala.spi.error.NyalaException(
@@ -296,7 +296,7 @@ final class ComparisonFunctions {
 
   private static Signature coalesceSignature(
       String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
-    Arguments.checkCount(name, argumentTypes, 1, Integer.MAX_VALUE);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, Integer.MAX_VALUE);
     DataType common =
         TypeCoercion.commonBranchType(argumentTypes, constants)
             .orElseThrow(
@@ -305,7 +305,7 @@ final class ComparisonFunctions {
   }
 
   private static Signature nullIfSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     DataType first = argumentTypes.get(0);
     DataType second = argumentTypes.get(1);
     boolean mixesTextAndNumber =
@@ -339,13 +339,13 @@ final class ComparisonFunctions {
   }
 
   private static Signature nullTestSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     return Signature.scalar(argumentTypes, DataType.BOOLEAN);
   }
 
   private static Signature logicalSignature(String name, List<DataType> argumentTypes) {
     boolean unary = name.equals("not") || name.equals("!");
-    Arguments.checkCount(name, argumentTypes, unary ? 1 : 2, unary ? 1 : Integer.MAX_VALUE);
+    Arguments.checkArgumentCount(name, argumentTypes, unary ? 1 : 2, unary ? 1 : Integer.MAX_VALUE);
     for (DataType type : argumentTypes) {
       if (!TypeCoercion.isCastable(type, DataType.BOOLEAN)) {
         throw Arguments.wrongTypesError(name, argumentTypes, name + " with boolean operands");

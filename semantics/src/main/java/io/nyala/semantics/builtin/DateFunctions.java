@@ -13,10 +13,10 @@ import static io.nyala.spi.type.DataType.TIMESTAMPLOCALTZ;
 
 import io.nyala.semantics.cast.InstantKernels;
 import io.nyala.semantics.function.Arguments;
+import io.nyala.semantics.function.CallRewrite;
 import io.nyala.semantics.function.FunctionProperties;
 import io.nyala.semantics.function.FunctionTable;
 import io.nyala.semantics.function.Kernel;
-import io.nyala.semantics.function.Rewrite;
 import io.nyala.semantics.function.Signature;
 import io.nyala.semantics.function.SignatureRule;
 import io.nyala.semantics.kernel.MathKernels;
@@ -43,7 +43,7 @@ final class DateFunctions {
   static void addTo(FunctionTable table) {
     addDatePartFunctions(table);
     addArithmeticFunctions(table);
-    addConversions(table);
+    addConversionFunctions(table);
   }
 
   private static void addDatePartFunctions(FunctionTable table) {
@@ -97,8 +97,9 @@ final class DateFunctions {
   /**
    * Returns the signature rule for a function whose first argument is a date or a string. A string
    * argument is normally converted to a date by an implicit CAST. This rule avoids the CAST by
-   * keeping the parameter type STRING. {@link #wrapStringInToDate} later converts the string with
-   * the function to_date, which reads the date at the start of the string and ignores the rest.
+   * keeping the parameter type STRING. {@link #convertStringWithToDate} later converts the string
+   * with the function to_date, which reads the date at the start of the string and ignores the
+   * rest.
    */
   private static SignatureRule dateOrStringSignatureRule(
       DataType result, DataType... otherParameters) {
@@ -118,7 +119,7 @@ final class DateFunctions {
     return Signature.scalar(parameters, signature.returnType());
   }
 
-  private static Expression wrapStringInToDate(Expression value) {
+  private static Expression convertStringWithToDate(Expression value) {
     return value.type().isCharacter()
         ? new Expression.Call("to_date", DATE, List.of(value))
         : value;
@@ -127,10 +128,10 @@ final class DateFunctions {
   /**
    * Returns a rewrite that wraps the call's first argument in to_date if that argument is a string.
    */
-  private static Rewrite rewriteFirstArgumentToDate(String name) {
+  private static CallRewrite rewriteFirstArgumentToDate(String name) {
     return (type, arguments) -> {
       List<Expression> convertedArguments = new ArrayList<>(arguments);
-      convertedArguments.set(0, wrapStringInToDate(arguments.get(0)));
+      convertedArguments.set(0, convertStringWithToDate(arguments.get(0)));
       return new Expression.Call(name, type, convertedArguments);
     };
   }
@@ -231,11 +232,11 @@ final class DateFunctions {
         .kernel(DateKernels.class, "monthsBetween");
   }
 
-  private static void addConversions(FunctionTable table) {
+  private static void addConversionFunctions(FunctionTable table) {
     table
         .scalar("to_date", "to_date(timestamp) - the date")
         .signatureRule(dateOrStringSignatureRule(DATE))
-        .rewrite((type, arguments) -> wrapStringInToDate(arguments.get(0)))
+        .rewrite((type, arguments) -> convertStringWithToDate(arguments.get(0)))
         .kernel(DateKernels.class, "toDate");
     table
         .scalar(
@@ -319,7 +320,7 @@ final class DateFunctions {
 
   private static Signature truncSignature(
       String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
-    Arguments.checkCount(name, argumentTypes, 1, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 2);
     boolean isDate = argumentTypes.size() == 2 && argumentTypes.get(1).isCharacter();
     if (isDate) {
       return dateOrStringSignatureRule(STRING, STRING).resolve(name, argumentTypes);
@@ -348,7 +349,7 @@ final class DateFunctions {
     if (result.kind() == TypeKind.FLOAT) {
       return Kernel.find(MathKernels.class, "trunc", parameters, result);
     }
-    return MathFunctions.roundingKernelRule("trunc").kernel(parameters, result);
+    return MathFunctions.roundingKernelRule("trunc").chooseKernel(parameters, result);
   }
 
   /**
@@ -358,7 +359,7 @@ final class DateFunctions {
    */
   private static Signature castFormatSignature(
       String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
-    Arguments.checkCount(name, argumentTypes, 3, 3);
+    Arguments.checkArgumentCount(name, argumentTypes, 3, 3);
     DataType value = argumentTypes.get(1);
     DataType target =
         switch (String.valueOf(constants.get(0))) {

@@ -44,7 +44,7 @@ final class DocumentFunctions {
         .example("get_json_object('{\"a\":[1,2]}', '$.a[1]')", "'2'")
         .overload(STRING, STRING, STRING)
         .kernel(DocumentKernels.class, "getJsonObject");
-    addXPath(table);
+    addXPathFunctions(table);
     table
         .scalar(
             "parse_url",
@@ -94,7 +94,7 @@ final class DocumentFunctions {
         .kernel(CipherKernels.class, "decrypt");
   }
 
-  private static void addXPath(FunctionTable table) {
+  private static void addXPathFunctions(FunctionTable table) {
     table
         .scalar(
             "xpath_string", "xpath_string(xml, xpath) - the text of the first node that matches")
@@ -137,11 +137,11 @@ final class DocumentFunctions {
                     "xpathInteger",
                     parameters,
                     result,
-                    ArithmeticRules.integerBits(result)));
+                    ArithmeticRules.integerBitWidth(result)));
   }
 
   private static Signature encodeSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     if (!isStringOrVoid(argumentTypes.get(0)) || !isStringOrVoid(argumentTypes.get(1))) {
       throw Arguments.wrongTypesError(name, argumentTypes, name + "(string, string)");
     }
@@ -149,7 +149,7 @@ final class DocumentFunctions {
   }
 
   private static Signature decodeSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     TypeKind bytes = argumentTypes.get(0).kind();
     if (bytes != TypeKind.BINARY && bytes != TypeKind.VOID
         || !isStringOrVoid(argumentTypes.get(1))) {
@@ -168,7 +168,7 @@ final class DocumentFunctions {
    */
   private static Signature cipherSignature(
       String name, List<DataType> argumentTypes, boolean acceptsStringData) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     for (int i = 0; i < 2; i++) {
       DataType type = argumentTypes.get(i);
       boolean isBinaryOrNull = type.kind() == TypeKind.BINARY || type.kind() == TypeKind.VOID;

@@ -50,7 +50,7 @@ final class FormatFunctions {
   }
 
   private static Signature formatNumberSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     DataType number = argumentTypes.get(0);
     DataType format = argumentTypes.get(1);
     boolean isNumber = number.isNumeric() || number.kind() == TypeKind.VOID;
@@ -68,7 +68,7 @@ final class FormatFunctions {
   }
 
   private static Signature printfSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, Integer.MAX_VALUE);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, Integer.MAX_VALUE);
     for (DataType type : argumentTypes) {
       if (type.kind() != TypeKind.VOID && !TypeCoercion.isCastable(type, STRING)) {
         throw Arguments.wrongTypesError(name, argumentTypes, "printf(string, primitive, …)");

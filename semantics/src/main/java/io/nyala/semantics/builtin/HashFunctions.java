@@ -39,7 +39,7 @@ final class HashFunctions {
         .leakproof()
         .signatureRule(
             (n, argumentTypes) -> {
-              Arguments.checkCount(n, argumentTypes, 1, Integer.MAX_VALUE);
+              Arguments.checkArgumentCount(n, argumentTypes, 1, Integer.MAX_VALUE);
               return Signature.scalar(argumentTypes, INT);
             })
         .rewrite((type, arguments) -> combineArgumentHashes(name, arguments))

@@ -40,7 +40,8 @@ final class IcebergFunctions {
     table
         .scalar(
             "iceberg_truncate",
-            "iceberg_truncate(value, n) - the first n characters or bytes, or a number rounded down to a multiple of n")
+            "iceberg_truncate(value, n) - the first n characters or bytes, or a number rounded"
+                + " down to a multiple of n")
         .note(
             "For a decimal, n is in units of the last decimal place. For example, if the"
                 + " scale is 2, n = 50 rounds down to a multiple of 0.50.")
@@ -77,7 +78,7 @@ final class IcebergFunctions {
    */
   private static DataType resolveFirstParameterType(
       String name, List<DataType> argumentTypes, boolean acceptsDatesAndTimestamps) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     DataType type = argumentTypes.get(0);
     DataType parameter =
         switch (type.kind()) {

@@ -104,7 +104,7 @@ final class MaskFunctions {
             "mask_hash", "mask_hash(value) - the SHA-256 digest of a text, NULL for other types")
         .signatureRule(
             (name, argumentTypes) -> {
-              Arguments.checkCount(name, argumentTypes, 1, 1);
+              Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
               boolean isText = argumentTypes.get(0).isCharacter();
               return Signature.scalar(argumentTypes, isText ? STRING : argumentTypes.get(0));
             })
@@ -155,7 +155,7 @@ final class MaskFunctions {
 
   private static Signature maskSignature(
       String name, List<DataType> argumentTypes, boolean hasCountArgument) {
-    Arguments.checkCount(name, argumentTypes, 1, hasCountArgument ? 7 : 9);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, hasCountArgument ? 7 : 9);
     List<DataType> parameters = new ArrayList<>();
     parameters.add(argumentTypes.get(0));
     for (int i = 1; i < argumentTypes.size(); i++) {
@@ -190,7 +190,7 @@ final class MaskFunctions {
       int index = firstReplacementIndex + i;
       allArguments.add(
           index < arguments.size()
-              ? replacementCharacter(arguments.get(index), i == 4)
+              ? replacementAsString(arguments.get(index), i == 4)
               : DEFAULT_REPLACEMENTS.get(i));
     }
     if (type.kind() == TypeKind.DATE && hasCountArgument) {
@@ -222,7 +222,7 @@ final class MaskFunctions {
    *   <li>Otherwise the number is a character code: 88 becomes "X".
    * </ul>
    */
-  private static Expression replacementCharacter(Expression argument, boolean masksIntegers) {
+  private static Expression replacementAsString(Expression argument, boolean masksIntegers) {
     if (argument.type().isCharacter()) {
       return argument;
     }
@@ -238,7 +238,7 @@ final class MaskFunctions {
     if (argument instanceof Expression.Cast cast
         && cast.input() instanceof Expression.Literal literal
         && literal.value() instanceof Long code) {
-      return replacementCharacter(new Expression.Literal(INT, code), masksIntegers);
+      return replacementAsString(new Expression.Literal(INT, code), masksIntegers);
     }
     return new Expression.Special(
         Form.CASE,
@@ -259,7 +259,7 @@ final class MaskFunctions {
       }
       if (result.isInteger()) {
         return Kernel.find(
-            MaskKernels.class, method, parameters, result, ArithmeticRules.integerBits(result));
+            MaskKernels.class, method, parameters, result, ArithmeticRules.integerBitWidth(result));
       }
       return Kernel.find(MaskKernels.class, method, parameters, result);
     };

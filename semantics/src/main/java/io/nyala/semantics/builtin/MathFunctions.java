@@ -146,7 +146,7 @@ final class MathFunctions {
    * Returns the numeric type of the first argument. Returns DOUBLE for a string or an untyped NULL,
    * and rejects other non-numeric types.
    */
-  private static DataType numericArgumentType(String name, List<DataType> argumentTypes) {
+  private static DataType requireNumericArgumentType(String name, List<DataType> argumentTypes) {
     DataType type = argumentTypes.get(0);
     if (type.isCharacter() || type.kind() == TypeKind.VOID) {
       return DOUBLE;
@@ -166,8 +166,8 @@ final class MathFunctions {
   }
 
   private static Signature absSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
-    DataType type = numericArgumentType(name, argumentTypes);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
+    DataType type = requireNumericArgumentType(name, argumentTypes);
     DataType result =
         switch (type.kind()) {
           case TINYINT, SMALLINT -> INT;
@@ -183,23 +183,27 @@ final class MathFunctions {
       case DOUBLE -> Kernel.find(MathKernels.class, "abs", parameters, result);
       default ->
           Kernel.find(
-              MathKernels.class, "abs", parameters, result, ArithmeticRules.integerBits(result));
+              MathKernels.class,
+              "abs",
+              parameters,
+              result,
+              ArithmeticRules.integerBitWidth(result));
     };
   }
 
   private static Signature signSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
-    DataType type = numericArgumentType(name, argumentTypes);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
+    DataType type = requireNumericArgumentType(name, argumentTypes);
     return type.kind() == TypeKind.DECIMAL
         ? Signature.scalar(List.of(type), INT)
         : Signature.scalar(List.of(DOUBLE), DOUBLE);
   }
 
   private static Signature floorOrCeilSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
-    DataType type = numericArgumentType(name, argumentTypes);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
+    DataType type = requireNumericArgumentType(name, argumentTypes);
     if (type instanceof DecimalType decimal) {
-      return Signature.scalar(List.of(type), DecimalTypes.floorOrCeil(decimal));
+      return Signature.scalar(List.of(type), DecimalTypes.floorOrCeilType(decimal));
     }
     return Signature.scalar(List.of(type.isInteger() ? BIGINT : DOUBLE), BIGINT);
   }
@@ -225,8 +229,8 @@ final class MathFunctions {
    */
   static SignatureRuleWithConstants roundingSignatureRule(RoundedTypeRule decimalResultType) {
     return (name, argumentTypes, constants) -> {
-      Arguments.checkCount(name, argumentTypes, 1, 2);
-      DataType type = numericArgumentType(name, argumentTypes);
+      Arguments.checkArgumentCount(name, argumentTypes, 1, 2);
+      DataType type = requireNumericArgumentType(name, argumentTypes);
       boolean hasDigits = argumentTypes.size() == 2;
       if (hasDigits
           && !argumentTypes.get(1).isInteger()
@@ -284,7 +288,7 @@ final class MathFunctions {
                   method + "Integer",
                   parameters,
                   result,
-                  ArithmeticRules.integerBits(result));
+                  ArithmeticRules.integerBitWidth(result));
         };
   }
 }

@@ -32,13 +32,13 @@ final class MiscFunctions {
   private MiscFunctions() {}
 
   static void addTo(FunctionTable table) {
-    addConversions(table);
+    addConversionFunctions(table);
     addTimestampFunctions(table);
     table
         .scalar("typeof", "typeof(x) - the name of the type of x")
         .signatureRule(
             (name, argumentTypes) -> {
-              Arguments.checkCount(name, argumentTypes, 1, 1);
+              Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
               return Signature.scalar(argumentTypes, STRING);
             })
         .rewrite(
@@ -75,7 +75,7 @@ final class MiscFunctions {
         .kernel(PatternKernels.class, "likeAny");
   }
 
-  private static void addConversions(FunctionTable table) {
+  private static void addConversionFunctions(FunctionTable table) {
     declareConversion(table, "boolean", BOOLEAN).alias("udftoboolean");
     declareConversion(table, "tinyint", DataType.TINYINT).alias("udftobyte");
     declareConversion(table, "smallint", DataType.SMALLINT).alias("udftoshort");
@@ -97,7 +97,7 @@ final class MiscFunctions {
         .scalar(name, name + "(x) - CAST(x AS " + target.hiveName().toUpperCase(Locale.ROOT) + ")")
         .signatureRule(
             (n, argumentTypes) -> {
-              Arguments.checkCount(n, argumentTypes, 1, 1);
+              Arguments.checkArgumentCount(n, argumentTypes, 1, 1);
               if (!TypeCoercion.isCastable(argumentTypes.get(0), target)) {
                 throw Arguments.wrongTypesError(
                     n, argumentTypes, n + "(number)  " + n + "(string)");
@@ -156,7 +156,7 @@ final class MiscFunctions {
                 + " before 1582-10-15")
         .signatureRule(
             (name, argumentTypes) -> {
-              Arguments.checkCount(name, argumentTypes, 1, 1);
+              Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
               TypeKind kind = argumentTypes.get(0).kind();
               if (kind != TypeKind.DATE && kind != TypeKind.TIMESTAMP) {
                 throw Arguments.wrongTypesError(
@@ -172,7 +172,7 @@ final class MiscFunctions {
    * timestamp or NULL. Other types, such as strings, are rejected and not converted.
    */
   private static Signature singleTimestampSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     TypeKind kind = argumentTypes.get(0).kind();
     if (kind == TypeKind.TIMESTAMPLOCALTZ) {
       // A TIMESTAMP WITH LOCAL TIME ZONE is stored in UTC and is not converted to the session's
@@ -186,7 +186,7 @@ final class MiscFunctions {
   }
 
   private static Signature assertionSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     if (!TypeCoercion.isCastable(argumentTypes.get(0), BOOLEAN)) {
       throw Arguments.wrongTypesError(name, argumentTypes, name + "(boolean)");
     }
@@ -194,7 +194,7 @@ final class MiscFunctions {
   }
 
   private static Signature likeAllOrAnySignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, Integer.MAX_VALUE);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, Integer.MAX_VALUE);
     for (DataType type : argumentTypes) {
       if (!type.isCharacter() && type.kind() != TypeKind.VOID) {
         throw Arguments.wrongTypesError(name, argumentTypes, name + "(string, string, …)");

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Declares functions that create and access ARRAY, MAP and STRUCT values. */
 final class NestedFunctions {
   /** The operator that reads a field of a struct, as in {@code address.city}. */
-  static final String FIELD_OPERATOR = ".";
+  static final String FIELD_ACCESS_OPERATOR = ".";
 
   private NestedFunctions() {}
 
@@ -60,11 +60,11 @@ final class NestedFunctions {
         .columnKernel(ConstructorKernels::namedStruct);
     table
         .scalar(
-            FIELD_OPERATOR,
+            FIELD_ACCESS_OPERATOR,
             "s . f - field f of the struct s; if s is an array of structs, an array with"
                 + " field f of each struct")
         .leakproof()
-        .signatureRuleWithConstants(NestedFunctions::fieldSignature)
+        .signatureRuleWithConstants(NestedFunctions::fieldAccessSignature)
         .columnKernel(AccessKernels::field);
     table
         .scalar(
@@ -72,7 +72,7 @@ final class NestedFunctions {
             "index(a, n) - the array element at index n (from 0), or the map value for key n")
         .leakproof()
         .note("Equivalent to a[n]. The result is NULL if the element or key does not exist.")
-        .signatureRule(NestedFunctions::indexSignature)
+        .signatureRule(NestedFunctions::subscriptSignature)
         .columnKernel(AccessKernels::index);
     table
         .scalar("replicate_rows", "replicate_rows(n, a, …) - n copies of the row (n, a, …)")
@@ -148,7 +148,7 @@ final class NestedFunctions {
   }
 
   private static Signature structSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, Integer.MAX_VALUE);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, Integer.MAX_VALUE);
     List<StructType.Field> fields = new ArrayList<>();
     for (DataType type : argumentTypes) {
       fields.add(new StructType.Field("col" + (fields.size() + 1), type));
@@ -187,9 +187,9 @@ final class NestedFunctions {
     }
   }
 
-  private static Signature fieldSignature(
+  private static Signature fieldAccessSignature(
       String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     DataType type = argumentTypes.get(0);
     DataType element = type instanceof ArrayType array ? array.element() : type;
     if (!(element instanceof StructType struct)) {
@@ -216,8 +216,8 @@ final class NestedFunctions {
   }
 
   /** Returns the signature of the subscript operator {@code a[n]} on an array or a map. */
-  private static Signature indexSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 2);
+  private static Signature subscriptSignature(String name, List<DataType> argumentTypes) {
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 2);
     DataType key = argumentTypes.get(1);
     if (argumentTypes.get(0) instanceof ArrayType array) {
       if (!key.isInteger() && key.kind() != TypeKind.VOID) {
@@ -247,7 +247,7 @@ final class NestedFunctions {
   }
 
   private static Signature sizeSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     DataType type = argumentTypes.get(0);
     boolean isArrayOrMap = type instanceof ArrayType || type instanceof MapType;
     if (!isArrayOrMap && type.kind() != TypeKind.VOID) {

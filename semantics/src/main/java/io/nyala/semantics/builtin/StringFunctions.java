@@ -234,7 +234,7 @@ final class StringFunctions {
             "field",
             "field(a, b, c, …) - the position of a in the list b, c, …; 0 if it is not there")
         .note("Values of different types are never equal.")
-        .signatureRule(StringFunctions::fieldSignature)
+        .signatureRule(StringFunctions::fieldFunctionSignature)
         .rewrite(StringFunctions::rewriteFieldToCase);
     table
         .scalar(
@@ -407,7 +407,7 @@ final class StringFunctions {
   }
 
   private static Signature substrSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, 3);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, 3);
     DataType result = argumentTypes.get(0).kind() == TypeKind.BINARY ? BINARY : STRING;
     List<DataType> parameters = new ArrayList<>(List.of(result, BIGINT));
     if (argumentTypes.size() == 3) {
@@ -428,7 +428,7 @@ final class StringFunctions {
   }
 
   private static Signature caseConversionSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     DataType type = argumentTypes.get(0);
     if (type.isCharacter()) {
       return Signature.scalar(argumentTypes, type);
@@ -437,7 +437,7 @@ final class StringFunctions {
   }
 
   private static Signature lengthSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     DataType type = argumentTypes.get(0);
     if (type.kind() == TypeKind.BINARY) {
       return Signature.scalar(argumentTypes, INT);
@@ -454,7 +454,7 @@ final class StringFunctions {
   }
 
   private static Signature hexSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 1, 1);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 1);
     DataType type = argumentTypes.get(0);
     DataType parameter =
         type.isInteger() ? BIGINT : type.kind() == TypeKind.BINARY ? BINARY : STRING;
@@ -468,8 +468,8 @@ final class StringFunctions {
    * Returns the signature of the SQL function field, which finds the position of its first argument
    * among the other arguments.
    */
-  private static Signature fieldSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, Integer.MAX_VALUE);
+  private static Signature fieldFunctionSignature(String name, List<DataType> argumentTypes) {
+    Arguments.checkArgumentCount(name, argumentTypes, 2, Integer.MAX_VALUE);
     DataType first = argumentTypes.get(0);
     DataType common = first;
     for (DataType type : argumentTypes) {
@@ -503,7 +503,7 @@ final class StringFunctions {
   }
 
   private static Signature eltSignature(String name, List<DataType> argumentTypes) {
-    Arguments.checkCount(name, argumentTypes, 2, Integer.MAX_VALUE);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, Integer.MAX_VALUE);
     SignatureRule texts = StringFunctions::allStringsSignature;
     texts.resolve(name, argumentTypes.subList(1, argumentTypes.size()));
     List<DataType> parameters = new ArrayList<>(Collections.nCopies(argumentTypes.size(), STRING));

@@ -41,7 +41,7 @@ final class UnionFunctions {
 
   private static Signature createUnionSignature(
       String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
-    Arguments.checkCount(name, argumentTypes, 2, Integer.MAX_VALUE);
+    Arguments.checkArgumentCount(name, argumentTypes, 2, Integer.MAX_VALUE);
     if (!argumentTypes.get(0).isInteger()) {
       throw Arguments.wrongTypesError(name, argumentTypes, name + "(int, a, b, …)");
     }
@@ -54,7 +54,7 @@ final class UnionFunctions {
 
   private static Signature extractUnionSignature(
       String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
-    Arguments.checkCount(name, argumentTypes, 1, 2);
+    Arguments.checkArgumentCount(name, argumentTypes, 1, 2);
     DataType type = argumentTypes.get(0);
     if (argumentTypes.size() == 1) {
       if (!containsUnion(type)) {

@@ -333,7 +333,7 @@ public final class CastKernels {
   }
 
   public static long toDate(TimestampHolder value) {
-    return CivilCalendar.epochDayOfSecond(value.seconds);
+    return CivilCalendar.epochSecondToEpochDay(value.seconds);
   }
 
   public static long toDate(ByteRange text, TimestampText timestampParser, NullFlag nullFlag) {

@@ -38,7 +38,7 @@ public final class CastRules {
    *
    * @throws NyalaException ARGUMENT_TYPE if the types cannot be converted
    */
-  public static @Nullable Kernel kernel(DataType from, DataType to) {
+  public static @Nullable Kernel findKernel(DataType from, DataType to) {
     if (!TypeCoercion.isCastable(from, to)) {
       throw new NyalaException(
           ErrorCode.ARGUMENT_TYPE,
@@ -76,11 +76,11 @@ public final class CastRules {
   }
 
   /** Returns whether the result of a cast depends on the session's time zone. */
-  public static boolean dependsOnZone(DataType from, DataType to) {
+  public static boolean dependsOnTimeZone(DataType from, DataType to) {
     List<DataType> sourceChildren = from.children();
     List<DataType> targetChildren = to.children();
     for (int i = 0; i < sourceChildren.size() && i < targetChildren.size(); i++) {
-      if (dependsOnZone(sourceChildren.get(i), targetChildren.get(i))) {
+      if (dependsOnTimeZone(sourceChildren.get(i), targetChildren.get(i))) {
         return true;
       }
     }

@@ -54,7 +54,7 @@ public final class InstantKernels {
 
   public static long toDate(
       TimestampHolder instant, EvaluationContext context, TimeZoneConverter zoneConverter) {
-    return CivilCalendar.epochDayOfSecond(
+    return CivilCalendar.epochSecondToEpochDay(
         zoneConverter.setZone(context.zone()).toLocal(instant.seconds));
   }
 

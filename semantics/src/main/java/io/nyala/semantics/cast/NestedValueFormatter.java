@@ -79,7 +79,7 @@ public final class NestedValueFormatter {
         view.read(position, bytesScratch);
         out.append(bytesScratch);
       }
-      case STRING, VARCHAR, CHAR -> appendQuoted(type, view, position, out);
+      case STRING, VARCHAR, CHAR -> appendQuotedString(type, view, position, out);
       case ARRAY, MAP -> appendArrayOrMap(type, view, position, out);
       case STRUCT -> appendStruct((StructType) type, view, position, out);
       case UNION -> appendUnion(type, view, position, out);
@@ -140,7 +140,7 @@ public final class NestedValueFormatter {
     out.append((byte) '}');
   }
 
-  private void appendQuoted(DataType type, VectorView view, int position, BytesBuilder out) {
+  private void appendQuotedString(DataType type, VectorView view, int position, BytesBuilder out) {
     view.read(position, bytesScratch);
     out.append((byte) '"');
     int characters = 0;

@@ -46,7 +46,7 @@ final class ColumnKernelEvaluator implements ExpressionEvaluator {
 
   @Override
   public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
-    return selectTrue(project(batch, rows, count), rows, count, selectedRows);
+    return selectTrueRows(project(batch, rows, count), rows, count, selectedRows);
   }
 
   /**
@@ -54,7 +54,7 @@ final class ColumnKernelEvaluator implements ExpressionEvaluator {
    * number of these rows. Position i of the BOOLEAN vector {@code result} holds the result for
    * {@code rows[i]}.
    */
-  static int selectTrue(Vector result, int[] rows, int count, int[] selectedRows) {
+  static int selectTrueRows(Vector result, int[] rows, int count, int[] selectedRows) {
     VectorView view = VectorView.of(result);
     int found = 0;
     for (int i = 0; i < count; i++) {

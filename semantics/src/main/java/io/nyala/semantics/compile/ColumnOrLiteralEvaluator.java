@@ -35,6 +35,7 @@ record ColumnOrLiteralEvaluator(Expression expression) implements ExpressionEval
 
   @Override
   public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
-    return ColumnKernelEvaluator.selectTrue(project(batch, rows, count), rows, count, selectedRows);
+    return ColumnKernelEvaluator.selectTrueRows(
+        project(batch, rows, count), rows, count, selectedRows);
   }
 }

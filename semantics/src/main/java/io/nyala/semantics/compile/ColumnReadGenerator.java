@@ -50,7 +50,7 @@ record ColumnReadGenerator(
     return "c" + columnIndex + "_" + accessorName(declaration);
   }
 
-  private String localName(String declaration) {
+  private String localVariableName(String declaration) {
     return "l" + columnIndex + "_" + accessorName(declaration);
   }
 
@@ -91,7 +91,7 @@ record ColumnReadGenerator(
           .append("private final ")
           .append(javaType.getCanonicalName())
           .append(' ')
-          .append(holderName());
+          .append(holderFieldName());
       fields.append(" = new ").append(javaType.getCanonicalName()).append("();\n");
     }
   }
@@ -100,7 +100,7 @@ record ColumnReadGenerator(
    * Returns the name of the generated field that holds the current row's value. The field exists
    * only if the value is not a Java primitive.
    */
-  private String holderName() {
+  private String holderFieldName() {
     return "ch" + columnIndex;
   }
 
@@ -110,7 +110,10 @@ record ColumnReadGenerator(
    */
   void generateLocals(StringBuilder code) {
     for (String declaration : arrayDeclarations) {
-      code.append(arrayType(declaration)).append(' ').append(localName(declaration)).append(" = ");
+      code.append(arrayType(declaration))
+          .append(' ')
+          .append(localVariableName(declaration))
+          .append(" = ");
       code.append(fieldName(declaration)).append(";\n");
     }
     code.append("boolean[] l").append(columnIndex).append("_nulls = c").append(columnIndex);
@@ -140,17 +143,23 @@ record ColumnReadGenerator(
         .append(" != null && ");
     code.append(nulls).append('[').append(position).append("];\n");
     if (Kernel.javaType(type).isPrimitive()) {
-      String element = localName(arrayDeclarations.get(0)) + "[" + position + "]";
+      String element = localVariableName(arrayDeclarations.get(0)) + "[" + position + "]";
       String javaType = Kernel.javaType(type).getName();
       code.append(javaType).append(" cv").append(columnIndex).append(" = ").append(element);
       code.append(type.kind() == TypeKind.BOOLEAN ? " != 0L;\n" : ";\n");
       return;
     }
-    code.append(holderName()).append(".set(").append(localName(arrayDeclarations.get(0)));
+    code.append(holderFieldName())
+        .append(".set(")
+        .append(localVariableName(arrayDeclarations.get(0)));
     boolean isBytes = arrayDeclarations.size() == 3;
     code.append(isBytes ? "" : "[" + position + "]");
     for (String declaration : arrayDeclarations.subList(1, arrayDeclarations.size())) {
-      code.append(", ").append(localName(declaration)).append('[').append(position).append(']');
+      code.append(", ")
+          .append(localVariableName(declaration))
+          .append('[')
+          .append(position)
+          .append(']');
     }
     code.append(");\n");
   }
@@ -158,6 +167,7 @@ record ColumnReadGenerator(
   /** Returns the Java expressions with which generated code reads the value of the current row. */
   GeneratedValue currentRowValue() {
     boolean primitive = Kernel.javaType(type).isPrimitive();
-    return new GeneratedValue("cn" + columnIndex, primitive ? "cv" + columnIndex : holderName());
+    return new GeneratedValue(
+        "cn" + columnIndex, primitive ? "cv" + columnIndex : holderFieldName());
   }
 }

@@ -109,13 +109,13 @@ final class CommonSubexpressions {
         matchingGroup.add(single);
       }
     }
-    return groups.stream().map(group -> group.memberPositions).toList();
+    return groups.stream().map(group -> group.expressionPositions).toList();
   }
 
   /** A set of expressions that are computed together because they share subexpressions. */
   private static final class Group {
     /** The positions of the group's expressions in the list that is being grouped. */
-    final List<Integer> memberPositions = new ArrayList<>();
+    final List<Integer> expressionPositions = new ArrayList<>();
 
     private final Set<Expression> subexpressions = new HashSet<>();
 
@@ -137,7 +137,7 @@ final class CommonSubexpressions {
     private int nodeCount;
 
     Group(int memberPosition, Expression expression) {
-      memberPositions.add(memberPosition);
+      expressionPositions.add(memberPosition);
       nodeCount = SourceGenerator.countNodes(expression);
       inputColumns = ExpressionAnalysis.referencedColumns(expression);
       leakproof = ExpressionAnalysis.isLeakproof(expression);
@@ -166,7 +166,7 @@ final class CommonSubexpressions {
     }
 
     void add(Group other) {
-      memberPositions.addAll(other.memberPositions);
+      expressionPositions.addAll(other.expressionPositions);
       subexpressions.addAll(other.subexpressions);
       alwaysComputed.addAll(other.alwaysComputed);
       nodeCount += other.nodeCount;

@@ -214,7 +214,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   }
 
   private FlatVectorBuilder[] createBuilders(int size) {
-    return FlatVectorBuilder.withSharedLimit(
+    return FlatVectorBuilder.createWithSharedSizeLimit(
         expressions.stream().map(Expression::type).toList(), size);
   }
 

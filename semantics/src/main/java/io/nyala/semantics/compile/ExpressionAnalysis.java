@@ -30,7 +30,7 @@ final class ExpressionAnalysis {
   private ExpressionAnalysis() {}
 
   /** Splits a filter into its conjuncts (the conditions joined by AND), from left to right. */
-  static List<Expression> conjuncts(Expression filter) {
+  static List<Expression> splitIntoConjuncts(Expression filter) {
     List<Expression> result = new ArrayList<>();
     Deque<Expression> pending = new ArrayDeque<>();
     pending.push(filter);
@@ -147,7 +147,7 @@ final class ExpressionAnalysis {
       return switch (special.form()) {
         case AND, OR, COALESCE -> splitLongOperandList(special);
         case CASE -> splitLongCase(special);
-        case IN -> foldInList(special);
+        case IN -> foldConstantsInInList(special);
         default -> special;
       };
     }
@@ -167,10 +167,10 @@ final class ExpressionAnalysis {
     return level == node.arguments() ? node : new Special(node.form(), node.type(), level);
   }
 
-  private static Expression foldInList(Special node) {
+  private static Expression foldConstantsInInList(Special node) {
     List<Expression> arguments = new ArrayList<>(node.arguments());
     for (int i = 1; i < arguments.size(); i++) {
-      arguments.set(i, ConstantFolder.fold(arguments.get(i)));
+      arguments.set(i, ConstantFolder.foldForAllQueries(arguments.get(i)));
     }
     return new Special(node.form(), node.type(), arguments);
   }

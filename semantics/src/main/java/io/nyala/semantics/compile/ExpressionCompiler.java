@@ -80,7 +80,7 @@ public final class ExpressionCompiler {
       Optional<Expression> filter, List<Expression> projections, EvaluationContext context) {
     List<ExpressionEvaluator> conjuncts = new ArrayList<>();
     if (filter.isPresent()) {
-      for (Expression conjunct : ExpressionAnalysis.conjuncts(filter.get())) {
+      for (Expression conjunct : ExpressionAnalysis.splitIntoConjuncts(filter.get())) {
         conjuncts.add(createEvaluator(conjunct, context));
       }
     }

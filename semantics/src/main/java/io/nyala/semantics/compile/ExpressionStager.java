@@ -46,7 +46,7 @@ final class ExpressionStager {
 
   private static Optional<ColumnKernel> findColumnKernel(Expression.Call call) {
     List<DataType> types = call.arguments().stream().map(Expression::type).toList();
-    return BuiltInFunctions.registry().get(call.name()).columnKernel(types);
+    return BuiltInFunctions.registry().get(call.name()).createColumnKernel(types);
   }
 
   /** Returns whether the expression must be split into stages. */

@@ -49,7 +49,7 @@ final class FilterAndProjectProcessor implements BatchProcessor {
     long createdBytes = 0;
     for (ProjectionStep projection : projectionSteps) {
       createdBytes += projection.project(batch, selected, count, columns);
-      if (createdBytes > BytesBuilder.GROUP_LIMIT) {
+      if (createdBytes > BytesBuilder.MAX_GROUP_BYTES) {
         throw BytesBuilder.groupTooLargeError();
       }
     }

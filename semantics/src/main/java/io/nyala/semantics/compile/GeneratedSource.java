@@ -8,9 +8,10 @@ import java.util.List;
  *
  * @param classBody the source between the braces of the class. The body does not contain the
  *     literals, so expressions that differ only in their literals have the same class body.
- * @param columns the indexes of the input columns that the generated class reads. The columns must
- *     be passed to the class in this order.
+ * @param inputColumnIndexes the indexes of the input columns that the generated class reads. The
+ *     columns must be passed to the class in this order.
  * @param constants the values of the literals, which are passed to the constructor of the generated
  *     class
  */
-record GeneratedSource(String classBody, List<Integer> columns, List<Object> constants) {}
+record GeneratedSource(
+    String classBody, List<Integer> inputColumnIndexes, List<Object> constants) {}

@@ -53,7 +53,7 @@ final class MethodBody {
    * Returns the value that earlier code computed for an expression in the current block or in an
    * enclosing block. Returns null if there is no such value.
    */
-  @Nullable GeneratedValue computedValue(Expression expression) {
+  @Nullable GeneratedValue findComputedValue(Expression expression) {
     for (Map<Expression, GeneratedValue> block : computedValuesByBlock) {
       GeneratedValue value = block.get(expression);
       if (value != null) {

@@ -32,7 +32,7 @@ public abstract class RowProgram {
 
   /**
    * Stores the input columns of the next batch. The array holds only the columns that the
-   * expressions read, in the order of {@link GeneratedSource#columns}.
+   * expressions read, in the order of {@link GeneratedSource#inputColumnIndexes}.
    */
   protected abstract void bind(VectorView[] columns, int batchSize);
 

@@ -239,7 +239,7 @@ final class SourceGenerator {
     if (!commonSubexpressions.contains(expression)) {
       return computation.get();
     }
-    GeneratedValue value = body.computedValue(expression);
+    GeneratedValue value = body.findComputedValue(expression);
     if (value == null) {
       value = computation.get();
       body.recordComputedValue(expression, value);
@@ -304,7 +304,7 @@ final class SourceGenerator {
         return generateLiteral(new Literal(cast.type(), null));
       }
       GeneratedValue input = generateChild(cast.input(), body, isLargeParent);
-      Kernel kernel = CastRules.kernel(from, cast.type());
+      Kernel kernel = CastRules.findKernel(from, cast.type());
       return kernel == null
           ? input
           : generateCall(kernel, List.of(input), List.of(from), cast.type(), body);
@@ -316,7 +316,7 @@ final class SourceGenerator {
         arguments.add(generateChild(argument, body, isLargeParent));
         types.add(argument.type());
       }
-      Kernel kernel = BuiltInFunctions.registry().get(call.name()).kernel(types, call.type());
+      Kernel kernel = BuiltInFunctions.registry().get(call.name()).findKernel(types, call.type());
       return generateCall(kernel, arguments, types, call.type(), body);
     }
     return generateSpecialForm((Special) expression, body, isLargeParent);

@@ -48,7 +48,7 @@ public final class Arguments {
    * Checks the number of arguments. Throws an error with the code ARGUMENT_COUNT if the number is
    * below {@code minCount} or above {@code maxCount}.
    */
-  public static void checkCount(
+  public static void checkArgumentCount(
       String name, List<? extends DataType> argumentTypes, int minCount, int maxCount) {
     int n = argumentTypes.size();
     if (n < minCount || n > maxCount) {

@@ -41,7 +41,7 @@ public record ColumnCall(
   }
 
   /** Returns a view of each argument column. */
-  public VectorView[] views() {
+  public VectorView[] argumentViews() {
     return arguments.stream().map(VectorView::of).toArray(VectorView[]::new);
   }
 

@@ -32,7 +32,7 @@ public final class FunctionDefinition {
   private final @Nullable Supplier<ColumnKernel> columnKernelFactory;
 
   /** Replaces calls of the function by an equivalent expression; null if calls are kept. */
-  private final @Nullable Rewrite rewrite;
+  private final @Nullable CallRewrite rewrite;
 
   FunctionDefinition(
       String name,
@@ -42,7 +42,7 @@ public final class FunctionDefinition {
       SignatureRuleWithConstants signatureRule,
       @Nullable KernelRule kernelRule,
       @Nullable Supplier<ColumnKernel> columnKernelFactory,
-      @Nullable Rewrite rewrite) {
+      @Nullable CallRewrite rewrite) {
     this.name = requireNonNull(name);
     this.kind = requireNonNull(kind);
     this.documentation = requireNonNull(documentation);
@@ -112,7 +112,7 @@ public final class FunctionDefinition {
    * Returns the kernel of an overload: the static method that the interpreter and generated code
    * call for each row.
    */
-  public Kernel kernel(List<DataType> parameterTypes, DataType returnType) {
+  public Kernel findKernel(List<DataType> parameterTypes, DataType returnType) {
     if (kernelRule == null) {
       throw new NyalaException(
           ErrorCode.INTERNAL_ERROR,
@@ -121,14 +121,14 @@ public final class FunctionDefinition {
               + " cannot be evaluated row by row, because it has no kernel (implementing method)."
               + " Its call should have been rewritten during planning");
     }
-    return kernelRule.kernel(parameterTypes, returnType);
+    return kernelRule.chooseKernel(parameterTypes, returnType);
   }
 
   /**
    * Creates the implementation that processes whole columns, for one occurrence of the function in
-   * an expression. Returns empty if the overload is evaluated row by row, see {@link #kernel}.
+   * an expression. Returns empty if the overload is evaluated row by row, see {@link #findKernel}.
    */
-  public Optional<ColumnKernel> columnKernel(List<DataType> parameterTypes) {
+  public Optional<ColumnKernel> createColumnKernel(List<DataType> parameterTypes) {
     boolean usesColumnKernel =
         columnKernelFactory != null
             && (kernelRule == null || parameterTypes.stream().anyMatch(DataType::isNested));

@@ -6,11 +6,12 @@ import static java.util.Objects.requireNonNull;
  * The text that DESCRIBE FUNCTION prints.
  *
  * @param summary one line: "name(arguments) - description of the result"
- * @param extended further lines for DESCRIBE FUNCTION EXTENDED (synonyms, examples), may be empty
+ * @param extendedText further lines for DESCRIBE FUNCTION EXTENDED (synonyms, examples), may be
+ *     empty
  */
-public record FunctionDocumentation(String summary, String extended) {
+public record FunctionDocumentation(String summary, String extendedText) {
   public FunctionDocumentation {
     requireNonNull(summary);
-    requireNonNull(extended);
+    requireNonNull(extendedText);
   }
 }

@@ -118,7 +118,7 @@ public final class FunctionTable {
 
     private @Nullable KernelRule kernelRule;
     private @Nullable Supplier<ColumnKernel> columnKernelFactory;
-    private @Nullable Rewrite rewrite;
+    private @Nullable CallRewrite rewrite;
 
     private Entry(String name, FunctionKind kind, String summary) {
       this.name = name;
@@ -226,7 +226,7 @@ public final class FunctionTable {
      * Declares a rule that replaces each call of the function by an equivalent expression. The rule
      * runs after the overload has been chosen.
      */
-    public Entry rewrite(Rewrite newRewrite) {
+    public Entry rewrite(CallRewrite newRewrite) {
       rewrite = newRewrite;
       return this;
     }

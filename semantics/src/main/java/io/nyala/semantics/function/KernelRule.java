@@ -9,5 +9,5 @@ import java.util.List;
  */
 @FunctionalInterface
 public interface KernelRule {
-  Kernel kernel(List<DataType> parameterTypes, DataType returnType);
+  Kernel chooseKernel(List<DataType> parameterTypes, DataType returnType);
 }

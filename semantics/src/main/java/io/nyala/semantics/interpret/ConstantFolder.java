@@ -93,7 +93,7 @@ public final class ConstantFolder {
   }
 
   /** Folds the constants of an expression with a new instance from {@link #forAllQueries()}. */
-  public static Expression fold(Expression expression) {
+  public static Expression foldForAllQueries(Expression expression) {
     return forAllQueries().apply(expression);
   }
 
@@ -123,7 +123,7 @@ public final class ConstantFolder {
       // The new literal replaces the literals of the children, so return their bytes to the budget.
       remainingBudgetBytes = budgetBeforeChildren;
       if (tryReserveLiteralBytes(vector, result.type())) {
-        return new Literal(result.type(), Literals.value(vector, 0, result.type()));
+        return new Literal(result.type(), Literals.readValue(vector, 0, result.type()));
       }
       remainingBudgetBytes = budgetAfterChildren;
       return result;
@@ -174,7 +174,7 @@ public final class ConstantFolder {
       // A cast that depends on the time zone does not set validOnlyForThisQuery. Other queries may
       // safely reuse the folded value, because the plan cache shares a plan only among sessions in
       // the same time zone.
-      return context.isPresent() || !CastRules.dependsOnZone(cast.input().type(), cast.type());
+      return context.isPresent() || !CastRules.dependsOnTimeZone(cast.input().type(), cast.type());
     }
     return true;
   }

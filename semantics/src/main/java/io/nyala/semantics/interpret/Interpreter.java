@@ -118,7 +118,7 @@ public final class Interpreter {
       List<Vector> values = evaluateAll(call.arguments(), batch);
       return columns.evaluate(new ColumnCall(types, call.type(), values, batch.size(), context));
     }
-    Kernel kernel = BuiltInFunctions.registry().get(call.name()).kernel(types, call.type());
+    Kernel kernel = BuiltInFunctions.registry().get(call.name()).findKernel(types, call.type());
     return invokeKernel(call, kernel, types, call.arguments(), batch);
   }
 
@@ -148,11 +148,11 @@ public final class Interpreter {
 
   /**
    * Adds the size of an intermediate result to {@link #intermediateBytes}. Throws if the total
-   * exceeds {@link BytesBuilder#GROUP_LIMIT}, the limit for all computed values of one batch.
+   * exceeds {@link BytesBuilder#MAX_GROUP_BYTES}, the limit for all computed values of one batch.
    */
   private void trackIntermediateSize(Vector value) {
     intermediateBytes += ValueSizeEstimates.ownedBytes(value);
-    if (intermediateBytes > BytesBuilder.GROUP_LIMIT) {
+    if (intermediateBytes > BytesBuilder.MAX_GROUP_BYTES) {
       throw BytesBuilder.groupTooLargeError();
     }
   }
@@ -160,7 +160,8 @@ public final class Interpreter {
   private @Nullable ColumnKernel cachedColumnKernel(Expression.Call call, List<DataType> types) {
     return columnKernelsByNode
         .computeIfAbsent(
-            call, callNode -> BuiltInFunctions.registry().get(call.name()).columnKernel(types))
+            call,
+            callNode -> BuiltInFunctions.registry().get(call.name()).createColumnKernel(types))
         .orElse(null);
   }
 
@@ -177,7 +178,7 @@ public final class Interpreter {
     if (cast.type().isNested()) {
       return new NestedCast(this::castChildColumn).convert(input, from, cast.type());
     }
-    Kernel kernel = CastRules.kernel(from, cast.type());
+    Kernel kernel = CastRules.findKernel(from, cast.type());
     if (kernel == null) {
       return input;
     }
@@ -201,7 +202,7 @@ public final class Interpreter {
       case IS_NOT_NULL -> evaluateNullTest(evaluate(arguments.get(0), batch), batch.size(), false);
       case CASE -> evaluateCase(node, batch);
       case COALESCE -> evaluateCoalesce(node, batch);
-      case IN -> evaluateIn(node, batch);
+      case IN -> evaluateInList(node, batch);
     };
   }
 
@@ -340,13 +341,13 @@ public final class Interpreter {
     return result.build();
   }
 
-  private Vector evaluateIn(Expression.Special node, VectorBatch batch) {
+  private Vector evaluateInList(Expression.Special node, VectorBatch batch) {
     VectorView value = VectorView.of(evaluate(node.arguments().get(0), batch));
     List<Expression> listElements = node.arguments().subList(1, node.arguments().size());
     if (Math.min(listElements.size(), batch.size()) > MAX_SIZE_FOR_LINEAR_SEARCH
         && !node.arguments().get(0).type().isNested()
         && listElements.stream().allMatch(Literal.class::isInstance)) {
-      return evaluateInWithHashSet(value, listElements, batch.size());
+      return evaluateInListWithHashSet(value, listElements, batch.size());
     }
     List<VectorView> candidates = new ArrayList<>();
     for (Expression candidate : node.arguments().subList(1, node.arguments().size())) {
@@ -375,7 +376,7 @@ public final class Interpreter {
   }
 
   /** Evaluates IN with a hash table, for lists of many constants. */
-  private static Vector evaluateInWithHashSet(
+  private static Vector evaluateInListWithHashSet(
       VectorView value, List<Expression> listElements, int size) {
     List<Literal> literals = new ArrayList<>();
     for (Expression candidate : listElements) {

@@ -98,7 +98,7 @@ public final class JsonPath {
    * and any other value is serialized as JSON. Returns null if there is no such value, if the value
    * is the JSON null, or if the document is malformed.
    */
-  public @Nullable String find(String document) {
+  public @Nullable String selectValue(String document) {
     Object value;
     try {
       value = document.isEmpty() ? null : JsonReader.read(document);

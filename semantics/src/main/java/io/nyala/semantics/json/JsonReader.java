@@ -29,7 +29,7 @@ final class JsonReader {
    * Maximum number of values in a text. The limit bounds memory, because parsing creates a Java
    * object for each value.
    */
-  private static final int MAX_VALUES = BytesBuilder.LIMIT >> 5;
+  private static final int MAX_VALUES = BytesBuilder.MAX_BYTES >> 5;
 
   private final String text;
   private int readPosition;

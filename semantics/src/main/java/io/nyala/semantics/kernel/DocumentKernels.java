@@ -41,7 +41,7 @@ public final class DocumentKernels {
       BytesBuilder result,
       NullFlag nullFlag) {
     JsonPath compiled = state.parseIfChanged(path);
-    String found = compiled == null ? null : compiled.find(document.toString());
+    String found = compiled == null ? null : compiled.selectValue(document.toString());
     if (found == null) {
       nullFlag.isNull = true;
     } else {

@@ -61,10 +61,10 @@ public final class EncodingKernels {
   }
 
   public static void hex(long number, BytesBuilder result) {
-    result.append(toUpperCaseText(Long.toHexString(number)));
+    result.append(toUpperCaseInRootLocale(Long.toHexString(number)));
   }
 
-  private static String toUpperCaseText(String text) {
+  private static String toUpperCaseInRootLocale(String text) {
     return text.toUpperCase(java.util.Locale.ROOT);
   }
 
@@ -190,9 +190,9 @@ public final class EncodingKernels {
       value = toBase > 0 && value < 0 ? -1L : -value;
     }
     if (toBase < 0) {
-      result.append(toUpperCaseText(Long.toString(value, (int) base)));
+      result.append(toUpperCaseInRootLocale(Long.toString(value, (int) base)));
     } else {
-      result.append(toUpperCaseText(Long.toUnsignedString(value, (int) base)));
+      result.append(toUpperCaseInRootLocale(Long.toUnsignedString(value, (int) base)));
     }
   }
 

@@ -152,7 +152,7 @@ public final class FormatKernels {
       return;
     }
     String pattern = arguments[1].toString();
-    checkWidths(pattern);
+    checkSpecifierLimits(pattern);
     @Nullable Object[] values = new Object[arguments.length - 2];
     for (int i = 0; i < values.length; i++) {
       values[i] = isNull[i + 2] ? null : parseValue(arguments[0].at(i), arguments[i + 2]);
@@ -182,24 +182,24 @@ public final class FormatKernels {
 
     @Override
     public Appendable append(CharSequence more, int start, int end) {
-      requireRoom(end - start);
+      checkLengthLimit(end - start);
       text.append(more, start, end);
       return this;
     }
 
     @Override
     public Appendable append(char more) {
-      requireRoom(1);
+      checkLengthLimit(1);
       text.append(more);
       return this;
     }
 
-    private void requireRoom(int more) {
-      if (more > BytesBuilder.LIMIT - text.length()) {
+    private void checkLengthLimit(int more) {
+      if (more > BytesBuilder.MAX_BYTES - text.length()) {
         throw new NyalaException(
             ErrorCode.BATCH_TOO_LARGE,
             "Cannot evaluate printf: the result has more than "
-                + BytesBuilder.LIMIT
+                + BytesBuilder.MAX_BYTES
                 + " characters. Shorten the format or the values");
       }
     }
@@ -228,7 +228,7 @@ public final class FormatKernels {
    * Rejects very large widths in a format string, because they would produce a huge result even for
    * short values.
    */
-  private static void checkWidths(String pattern) {
+  private static void checkSpecifierLimits(String pattern) {
     Matcher matcher = FORMAT_SPECIFIER.matcher(pattern);
     while (matcher.find()) {
       if (matcher.end() - matcher.start() > MAX_SPECIFIER_LENGTH) {

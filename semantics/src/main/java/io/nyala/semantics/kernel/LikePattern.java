@@ -104,7 +104,7 @@ public final class LikePattern {
    * Sets the cancellation token, so that a long-running match stops when the query of {@code
    * context} is cancelled. Returns this pattern.
    */
-  LikePattern cancellableBy(EvaluationContext context) {
+  LikePattern withCancellationFrom(EvaluationContext context) {
     cancellation = context.cancellation();
     return this;
   }
@@ -113,7 +113,7 @@ public final class LikePattern {
     if (pattern != constantPattern && !isCompiledFrom(pattern)) {
       compile(pattern);
     }
-    return hasUnderscoreWildcard ? matchTokens(text) : matchParts(text);
+    return hasUnderscoreWildcard ? matchesTokenByToken(text) : matchesPartByPart(text);
   }
 
   private boolean partMatchesAt(byte[] data, int offset, int part) {
@@ -126,7 +126,7 @@ public final class LikePattern {
     return partStarts[part + 1] - partStarts[part];
   }
 
-  private boolean matchParts(ByteRange text) {
+  private boolean matchesPartByPart(ByteRange text) {
     byte[] data = text.data;
     int from = text.start;
     int to = text.start + text.length;
@@ -173,7 +173,7 @@ public final class LikePattern {
     return next;
   }
 
-  private boolean matchTokens(ByteRange text) {
+  private boolean matchesTokenByToken(ByteRange text) {
     byte[] data = text.data;
     int end = text.start + text.length;
     int offset = text.start;

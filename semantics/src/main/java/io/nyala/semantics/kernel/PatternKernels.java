@@ -17,7 +17,7 @@ public final class PatternKernels {
 
   public static boolean like(
       ByteRange text, ByteRange pattern, EvaluationContext context, LikePattern state) {
-    return state.cancellableBy(context).matches(text, pattern);
+    return state.withCancellationFrom(context).matches(text, pattern);
   }
 
   /**
@@ -44,7 +44,10 @@ public final class PatternKernels {
     boolean allMatch = true;
     for (int i = 1; i < textAndPatterns.length && allMatch; i++) {
       allMatch =
-          state.patternAt(i).cancellableBy(context).matches(textAndPatterns[0], textAndPatterns[i]);
+          state
+              .patternAt(i)
+              .withCancellationFrom(context)
+              .matches(textAndPatterns[0], textAndPatterns[i]);
     }
     return allMatch;
   }
@@ -54,7 +57,10 @@ public final class PatternKernels {
     boolean anyMatches = false;
     for (int i = 1; i < textAndPatterns.length && !anyMatches; i++) {
       anyMatches =
-          state.patternAt(i).cancellableBy(context).matches(textAndPatterns[0], textAndPatterns[i]);
+          state
+              .patternAt(i)
+              .withCancellationFrom(context)
+              .matches(textAndPatterns[0], textAndPatterns[i]);
     }
     return anyMatches;
   }

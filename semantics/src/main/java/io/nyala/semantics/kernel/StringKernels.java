@@ -337,12 +337,12 @@ public final class StringKernels {
         } while (matchOffset >= 0 && Utf8.isContinuationByte(text.at(matchOffset)));
       }
     }
-    return matchOffset < 0 ? 0 : Utf8.charactersBefore(text, matchOffset) + 1L;
+    return matchOffset < 0 ? 0 : Utf8.countCharactersBefore(text, matchOffset) + 1L;
   }
 
   public static long locate(ByteRange part, ByteRange text) {
     int offset = Utf8.indexOf(text, part, 0);
-    return offset < 0 ? 0 : Utf8.charactersBefore(text, offset) + 1L;
+    return offset < 0 ? 0 : Utf8.countCharactersBefore(text, offset) + 1L;
   }
 
   /**
@@ -370,10 +370,10 @@ public final class StringKernels {
     if (part.length == 0) {
       // An empty search string is always found at position 1, unless the start position is beyond
       // the end of the text.
-      return position - 1 <= Utf8.charactersBefore(text, text.length) ? 1 : 0;
+      return position - 1 <= Utf8.countCharactersBefore(text, text.length) ? 1 : 0;
     }
     int offset = Utf8.indexOf(text, part, from);
-    return offset < 0 ? 0 : Utf8.charactersBefore(text, offset) + 1L;
+    return offset < 0 ? 0 : Utf8.countCharactersBefore(text, offset) + 1L;
   }
 
   private static boolean setNullIfTooLong(long characters, NullFlag nullFlag) {
@@ -395,7 +395,7 @@ public final class StringKernels {
       nullFlag.isNull = true;
       return;
     }
-    appendPad(missing, pad, result);
+    appendPadding(missing, pad, result);
     result.append(text.data, text.start, Utf8.skipCharacters(text, 0, length));
   }
 
@@ -407,10 +407,10 @@ public final class StringKernels {
       return;
     }
     result.append(text.data, text.start, Utf8.skipCharacters(text, 0, length));
-    appendPad(missing, pad, result);
+    appendPadding(missing, pad, result);
   }
 
-  private static void appendPad(long characters, ByteRange pad, BytesBuilder result) {
+  private static void appendPadding(long characters, ByteRange pad, BytesBuilder result) {
     if (characters <= 0) {
       return;
     }

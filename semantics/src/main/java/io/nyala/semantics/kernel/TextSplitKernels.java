@@ -30,7 +30,7 @@ public final class TextSplitKernels {
    * Maximum number of entries of a map that str_to_map creates. The limit bounds memory, because
    * splitting creates several Java objects for each entry.
    */
-  private static final int MAX_MAP_ENTRIES = BytesBuilder.LIMIT >> 7;
+  private static final int MAX_MAP_ENTRIES = BytesBuilder.MAX_BYTES >> 7;
 
   private TextSplitKernels() {}
 
@@ -40,7 +40,7 @@ public final class TextSplitKernels {
     ByteRange text = new ByteRange();
     ByteRange pattern = new ByteRange();
     return call -> {
-      VectorView[] views = call.views();
+      VectorView[] views = call.argumentViews();
       FlatVectorBuilder result = call.newResultBuilder();
       return call.evaluateNonNullRows(
           views,
@@ -74,7 +74,7 @@ public final class TextSplitKernels {
     ByteRange document = new ByteRange();
     ByteRange path = new ByteRange();
     return call -> {
-      VectorView[] views = call.views();
+      VectorView[] views = call.argumentViews();
       FlatVectorBuilder result = call.newResultBuilder();
       return call.evaluateNonNullRows(
           views,
@@ -151,7 +151,7 @@ public final class TextSplitKernels {
     ByteRange pattern = new ByteRange();
     ByteRange entry = new ByteRange();
     return call -> {
-      VectorView[] views = call.views();
+      VectorView[] views = call.argumentViews();
       FlatVectorBuilder result = call.newResultBuilder();
       return call.evaluateNonNullRows(
           views,
@@ -211,7 +211,7 @@ public final class TextSplitKernels {
    * Implements {@code sentences(text[, language[, country]])}. Returns the words of each sentence.
    */
   public static Vector sentences(ColumnCall call) {
-    VectorView[] views = call.views();
+    VectorView[] views = call.argumentViews();
     FlatVectorBuilder result = call.newResultBuilder();
     for (int row = 0; row < call.rowCount(); row++) {
       if (views[0].isNull(row)) {

@@ -35,7 +35,7 @@ public final class TuplePartKernels {
 
   private static Vector extractParts(
       ColumnCall call, Function<ByteRange, Function<String, @Nullable String>> parseDocument) {
-    VectorView[] views = call.views();
+    VectorView[] views = call.argumentViews();
     FlatVectorBuilder result = call.newResultBuilder();
     ByteRange document = new ByteRange();
     for (int row = 0; row < call.rowCount(); row++) {

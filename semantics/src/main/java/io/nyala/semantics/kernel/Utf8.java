@@ -69,7 +69,7 @@ public final class Utf8 {
   }
 
   /** Returns the number of characters before the given byte offset. */
-  static int charactersBefore(ByteRange text, int byteOffset) {
+  static int countCharactersBefore(ByteRange text, int byteOffset) {
     int count = 0;
     for (int i = 0; i < byteOffset; i++) {
       if (!isContinuationByte(text.at(i))) {

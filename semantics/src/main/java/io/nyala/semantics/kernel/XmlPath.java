@@ -64,7 +64,7 @@ public final class XmlPath {
    * Maximum number of tags and attributes of a document. The limit bounds memory, because parsing
    * creates several Java objects for each tag and attribute.
    */
-  private static final int MAX_NODES = BytesBuilder.LIMIT >> 6;
+  private static final int MAX_NODES = BytesBuilder.MAX_BYTES >> 6;
 
   /**
    * A path gets guards (cancellation checks) if it is estimated to visit more nodes than this. The
@@ -152,7 +152,7 @@ public final class XmlPath {
    * The current path with its slow comparisons and string searches replaced by calls of {@link
    * XmlPathFunctions}, which check for cancellation.
    */
-  private XmlPathRewriter.Result pathWithCancellableFunctions = XmlPathRewriter.rewrite("");
+  private XmlPathRewriter.RewrittenPath pathWithCancellableFunctions = XmlPathRewriter.rewrite("");
 
   /**
    * The number of parts of the current path that can cause a nested loop, see {@link
@@ -292,7 +292,9 @@ public final class XmlPath {
   }
 
   private String pathTextWithGuards() {
-    return LOOP_PATTERN.matcher(pathWithCancellableFunctions.path()).replaceAll(XmlPath::addGuard);
+    return LOOP_PATTERN
+        .matcher(pathWithCancellableFunctions.path())
+        .replaceAll(XmlPath::insertGuardAtLoop);
   }
 
   /**
@@ -328,7 +330,7 @@ public final class XmlPath {
     }
   }
 
-  private static String addGuard(MatchResult loop) {
+  private static String insertGuardAtLoop(MatchResult loop) {
     String text = loop.group();
     String replacement;
     if (loop.group(1) != null) {

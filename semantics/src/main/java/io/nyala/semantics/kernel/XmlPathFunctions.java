@@ -123,11 +123,11 @@ final class XmlPathFunctions implements XPathFunctionResolver {
     for (int i = 0, size = right.getLength(); i < size; i++) {
       String value = stringValue(right.item(i));
       characters += values.add(value) ? value.length() : 0;
-      if (characters > BytesBuilder.GROUP_LIMIT) {
+      if (characters > BytesBuilder.MAX_GROUP_BYTES) {
         throw new NyalaException(
             ErrorCode.BATCH_TOO_LARGE,
             "Cannot evaluate an XPath comparison: the texts of the compared nodes have more than "
-                + BytesBuilder.GROUP_LIMIT
+                + BytesBuilder.MAX_GROUP_BYTES
                 + " characters together. Select fewer or smaller nodes");
       }
     }

@@ -31,7 +31,7 @@ final class XmlPathRewriter {
    *     it joins none. Each joined string can be as long as the document's whole text. A computed
    *     string is therefore at most this many times as long as that text.
    */
-  record Result(
+  record RewrittenPath(
       String path,
       boolean isChanged,
       boolean comparesNodes,
@@ -156,10 +156,10 @@ final class XmlPathRewriter {
             .toList();
   }
 
-  static Result rewrite(String path) {
+  static RewrittenPath rewrite(String path) {
     XmlPathRewriter rewriter = new XmlPathRewriter(path);
     String text = rewriter.parseExpression().text();
-    return new Result(
+    return new RewrittenPath(
         rewriter.isChanged ? text : path,
         rewriter.isChanged,
         rewriter.comparesNodes,

@@ -3,7 +3,7 @@ package io.nyala.semantics.nested;
 import io.nyala.semantics.function.ColumnCall;
 import io.nyala.semantics.vector.FlatVectorBuilder;
 import io.nyala.semantics.vector.LazyRowViews;
-import io.nyala.semantics.vector.NestedOrder;
+import io.nyala.semantics.vector.ValueComparison;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.ArrayType;
@@ -131,7 +131,7 @@ public final class AccessKernels {
   }
 
   private static int findMapEntry(VectorView maps, VectorView key, int row) {
-    return NestedOrder.find(maps.child(0), maps.start(row), maps.length(row), key, row);
+    return ValueComparison.find(maps.child(0), maps.start(row), maps.length(row), key, row);
   }
 
   /**

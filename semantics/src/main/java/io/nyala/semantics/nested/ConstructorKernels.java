@@ -2,7 +2,7 @@ package io.nyala.semantics.nested;
 
 import io.nyala.semantics.function.ColumnCall;
 import io.nyala.semantics.vector.FlatVectorBuilder;
-import io.nyala.semantics.vector.NestedOrder;
+import io.nyala.semantics.vector.ValueComparison;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.vector.ConstantVector;
 import io.nyala.spi.vector.FlatVector;
@@ -27,7 +27,7 @@ public final class ConstructorKernels {
   }
 
   public static Vector array(ColumnCall call) {
-    VectorView[] views = call.views();
+    VectorView[] views = call.argumentViews();
     int rows = hasOnlyConstantArguments(call) ? 1 : call.rowCount();
     FlatVectorBuilder result = new FlatVectorBuilder(call.resultType(), rows);
     for (int row = 0; row < rows; row++) {
@@ -45,7 +45,7 @@ public final class ConstructorKernels {
    * entry for it. That entry stands where the key first occurred, and holds the key's last value.
    */
   public static Vector map(ColumnCall call) {
-    VectorView[] views = call.views();
+    VectorView[] views = call.argumentViews();
     int rows = hasOnlyConstantArguments(call) ? 1 : call.rowCount();
     FlatVectorBuilder result = new FlatVectorBuilder(call.resultType(), rows);
     for (int row = 0; row < rows; row++) {
@@ -64,7 +64,7 @@ public final class ConstructorKernels {
   /** Returns whether an earlier key argument has the same value in this row. */
   private static boolean isDuplicateKey(VectorView[] views, int row, int keyIndex) {
     for (int earlierKeyIndex = 0; earlierKeyIndex < keyIndex; earlierKeyIndex += 2) {
-      if (NestedOrder.isNotDistinct(views[earlierKeyIndex], row, views[keyIndex], row)) {
+      if (ValueComparison.isNotDistinct(views[earlierKeyIndex], row, views[keyIndex], row)) {
         return true;
       }
     }
@@ -77,7 +77,7 @@ public final class ConstructorKernels {
    */
   private static int lastValueArgumentIndex(VectorView[] views, int row, int keyIndex) {
     int last = views.length - 2;
-    while (!NestedOrder.isNotDistinct(views[last], row, views[keyIndex], row)) {
+    while (!ValueComparison.isNotDistinct(views[last], row, views[keyIndex], row)) {
       last -= 2;
     }
     return last + 1;

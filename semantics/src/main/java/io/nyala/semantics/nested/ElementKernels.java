@@ -4,7 +4,7 @@ import io.nyala.semantics.function.ColumnCall;
 import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.BytesBuilder;
 import io.nyala.semantics.vector.FlatVectorBuilder;
-import io.nyala.semantics.vector.NestedOrder;
+import io.nyala.semantics.vector.ValueComparison;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.ArrayVector;
@@ -45,7 +45,8 @@ public final class ElementKernels {
     for (int row = 0; row < found.length; row++) {
       if (!arrays.isNull(row) && !value.isNull(row)) {
         int at =
-            NestedOrder.find(arrays.child(0), arrays.start(row), arrays.length(row), value, row);
+            ValueComparison.find(
+                arrays.child(0), arrays.start(row), arrays.length(row), value, row);
         found[row] = at >= 0 ? 1 : 0;
       }
     }
@@ -87,7 +88,7 @@ public final class ElementKernels {
   }
 
   private static Vector filterByMembership(ColumnCall call, MembershipPredicate membership) {
-    VectorView[] arrays = call.views();
+    VectorView[] arrays = call.argumentViews();
     FlatVectorBuilder result = call.newResultBuilder();
     ElementSet seen = new ElementSet();
     ElementSet other = new ElementSet();
@@ -114,7 +115,7 @@ public final class ElementKernels {
 
   /** Returns the distinct elements that are in either array. */
   public static Vector union(ColumnCall call) {
-    VectorView[] arrays = call.views();
+    VectorView[] arrays = call.argumentViews();
     FlatVectorBuilder result = call.newResultBuilder();
     ElementSet seen = new ElementSet();
     return call.evaluateNonNullRows(
@@ -132,7 +133,7 @@ public final class ElementKernels {
 
   /** Returns the array without the elements that equal the second argument. */
   public static Vector remove(ColumnCall call) {
-    VectorView[] views = call.views();
+    VectorView[] views = call.argumentViews();
     FlatVectorBuilder result = call.newResultBuilder();
     return call.evaluateNonNullRows(
         views,
@@ -141,7 +142,10 @@ public final class ElementKernels {
           result.begin(row);
           VectorView elements = views[0].child(0);
           copyMatchingElements(
-              views[0], row, result, i -> !NestedOrder.isNotDistinct(elements, i, views[1], row));
+              views[0],
+              row,
+              result,
+              i -> !ValueComparison.isNotDistinct(elements, i, views[1], row));
           result.end(row);
         });
   }
@@ -151,7 +155,7 @@ public final class ElementKernels {
    * bounds of the array. The result is NULL if the position or the length is negative.
    */
   public static Vector slice(ColumnCall call) {
-    VectorView[] views = call.views();
+    VectorView[] views = call.argumentViews();
     FlatVectorBuilder result = call.newResultBuilder();
     return call.evaluateNonNullRows(
         views,
@@ -192,7 +196,7 @@ public final class ElementKernels {
       for (int i = arrays.start(row); i < end; i++) {
         VectorView elements = arrays.child(0);
         if (!elements.isNull(i)
-            && (best < 0 || NestedOrder.compare(elements, i, elements, best) * sign > 0)) {
+            && (best < 0 || ValueComparison.compare(elements, i, elements, best) * sign > 0)) {
           best = i;
         }
       }
@@ -253,8 +257,8 @@ public final class ElementKernels {
                   VectorView key = keys.get(k);
                   comparison =
                       sortsByWholeElement
-                          ? NestedOrder.compare(key, a, key, b)
-                          : NestedOrder.compare(key, elements.index(a), key, elements.index(b));
+                          ? ValueComparison.compare(key, a, key, b)
+                          : ValueComparison.compare(key, elements.index(a), key, elements.index(b));
                 }
                 return ascending ? comparison : -comparison;
               });
@@ -271,7 +275,7 @@ public final class ElementKernels {
    * replaces each NULL element. Otherwise NULL elements are left out.
    */
   public static Vector join(ColumnCall call) {
-    VectorView[] views = call.views();
+    VectorView[] views = call.argumentViews();
     FlatVectorBuilder result = call.newResultBuilder();
     BytesBuilder text = new BytesBuilder();
     ByteRange part = new ByteRange();
@@ -309,7 +313,7 @@ public final class ElementKernels {
    * are padded with blanks to their declared length.
    */
   public static Vector concatWs(ColumnCall call) {
-    VectorView[] views = call.views();
+    VectorView[] views = call.argumentViews();
     FlatVectorBuilder result = call.newResultBuilder();
     BytesBuilder text = new BytesBuilder();
     ByteRange separator = new ByteRange();

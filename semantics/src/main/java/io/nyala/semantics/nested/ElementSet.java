@@ -1,7 +1,7 @@
 package io.nyala.semantics.nested;
 
 import io.nyala.semantics.hash.ValueHash;
-import io.nyala.semantics.vector.NestedOrder;
+import io.nyala.semantics.vector.ValueComparison;
 import io.nyala.semantics.vector.VectorView;
 import java.util.Arrays;
 
@@ -58,7 +58,7 @@ public final class ElementSet {
     while (slots[slot] != 0) {
       int entry = slots[slot] - 1;
       if (hashesOfValues[entry] == hash
-          && NestedOrder.isNotDistinct(
+          && ValueComparison.isNotDistinct(
               columnsOfValues[entry], positionsOfValues[entry], view, position)) {
         return slot;
       }

@@ -1,7 +1,7 @@
 package io.nyala.semantics.nested;
 
 import io.nyala.semantics.function.ColumnCall;
-import io.nyala.semantics.vector.NestedOrder;
+import io.nyala.semantics.vector.ValueComparison;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.Vector;
@@ -38,7 +38,8 @@ public final class EqualityKernels {
       if (!nullSafe && (left.isNull(row) || right.isNull(row))) {
         result.setNull(row);
       } else {
-        result.setLong(row, NestedOrder.isNotDistinct(left, row, right, row) != negated ? 1 : 0);
+        result.setLong(
+            row, ValueComparison.isNotDistinct(left, row, right, row) != negated ? 1 : 0);
       }
     }
     return result.build();

@@ -42,16 +42,18 @@ public final class NestedCast {
       return convert(lazy.load(), from, to);
     }
     if (input instanceof ConstantVector constant) {
-      return new ConstantVector(constant.size(), convertFlat(constant.value(), from, to));
+      return new ConstantVector(constant.size(), convertFlatVector(constant.value(), from, to));
     }
     if (input instanceof DictionaryVector dictionary) {
       return new DictionaryVector(
-          dictionary.size(), convertFlat(dictionary.dictionary(), from, to), dictionary.ids());
+          dictionary.size(),
+          convertFlatVector(dictionary.dictionary(), from, to),
+          dictionary.ids());
     }
-    return convertFlat((FlatVector) input, from, to);
+    return convertFlatVector((FlatVector) input, from, to);
   }
 
-  private FlatVector convertFlat(FlatVector input, DataType from, DataType to) {
+  private FlatVector convertFlatVector(FlatVector input, DataType from, DataType to) {
     if (input instanceof ArrayVector array) {
       return new ArrayVector(
           array.size(),

@@ -14,7 +14,7 @@ public final class UnionKernels {
    * on. The result is NULL if the tag is NULL or out of range.
    */
   public static Vector create(ColumnCall call) {
-    VectorView[] views = call.views();
+    VectorView[] views = call.argumentViews();
     FlatVectorBuilder result = call.newResultBuilder();
     for (int row = 0; row < call.rowCount(); row++) {
       long tag = views[0].isNull(row) ? -1 : views[0].getLong(row);

@@ -28,10 +28,10 @@ final class BacktrackingPattern {
   /**
    * Maximum estimated work for compiling an expression. The work is the expression's length
    * multiplied by the number of passes that Java's regex compiler may make over it ({@link
-   * CheckpointWriter.Estimate#compilerPasses}). The limit applies only to expressions that are
+   * CheckpointWriter.WorkEstimate#compilerPasses}). The limit applies only to expressions that are
    * longer than {@link #MAX_LENGTH_FOR_FAST_COMPILATION}.
    */
-  private static final long MAX_COMPILER_STEPS = 50_000_000L;
+  private static final long MAX_COMPILATION_WORK = 50_000_000L;
 
   /**
    * Maximum length of an expression for which Java may use Boyer-Moore search. Java builds a
@@ -52,16 +52,16 @@ final class BacktrackingPattern {
    * Maximum number of steps that a match may take without reading a character. That many steps take
    * a fraction of a second.
    */
-  private static final double MAX_STEPS_WITHOUT_READ = 5e7;
+  private static final double MAX_STEPS_WITHOUT_READING_TEXT = 5e7;
 
   /**
    * Maximum number of match attempts between two checks for cancellation. The matcher makes one
    * attempt at each position of the text, and {@link GuardedText} checks only at intervals.
    *
-   * <p>If this many attempts together could exceed {@link #MAX_STEPS_WITHOUT_READ}, the expression
-   * always runs with checkpoints, even on a short text.
+   * <p>If this many attempts together could exceed {@link #MAX_STEPS_WITHOUT_READING_TEXT}, the
+   * expression always runs with checkpoints, even on a short text.
    */
-  private static final int START_POSITIONS_BETWEEN_CHECKS = 256;
+  private static final int MAX_ATTEMPTS_BETWEEN_CHECKS = 256;
 
   /**
    * Maximum number of consecutive Unicode combining marks (such as accents) in a text if the
@@ -94,11 +94,11 @@ final class BacktrackingPattern {
     this.source = source;
     this.flags = flags;
     this.patternWithoutCheckpoints = compile(source);
-    CheckpointWriter.Estimate estimate = estimateWork(source);
+    CheckpointWriter.WorkEstimate estimate = estimateWork(source);
     this.usesCanonicalEquivalence = estimate.usesCanonicalEquivalence();
-    double maxStartPositions = MAX_STEPS_WITHOUT_READ / estimate.stepsWithoutRead();
+    double maxStartPositions = MAX_STEPS_WITHOUT_READING_TEXT / estimate.stepsWithoutRead();
     this.maxTextLengthWithoutCheckpoints =
-        maxStartPositions >= START_POSITIONS_BETWEEN_CHECKS ? (long) maxStartPositions : -1;
+        maxStartPositions >= MAX_ATTEMPTS_BETWEEN_CHECKS ? (long) maxStartPositions : -1;
   }
 
   String source() {
@@ -121,7 +121,7 @@ final class BacktrackingPattern {
 
   Matcher matcher(GuardedText text) {
     if (usesCanonicalEquivalence) {
-      checkCombiningMarks(text.toString());
+      checkCombiningMarkLimit(text.toString());
     }
     if (text.toString().length() <= maxTextLengthWithoutCheckpoints) {
       return patternWithoutCheckpoints.matcher(text);
@@ -141,7 +141,7 @@ final class BacktrackingPattern {
     return pattern.matcher(text).useTransparentBounds(true);
   }
 
-  private static void checkCombiningMarks(String text) {
+  private static void checkCombiningMarkLimit(String text) {
     int marks = 0;
     for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
       int type = Character.getType(text.codePointAt(i));
@@ -158,7 +158,7 @@ final class BacktrackingPattern {
     }
   }
 
-  private static CheckpointWriter.Estimate estimateWork(String expression) {
+  private static CheckpointWriter.WorkEstimate estimateWork(String expression) {
     try {
       return CheckpointWriter.estimate(expression);
     } catch (StackOverflowError e) {
@@ -166,10 +166,10 @@ final class BacktrackingPattern {
     }
   }
 
-  private static void requireQuickCompilation(String expression) {
+  private static void checkCompilationLimits(String expression) {
     if (expression.length() > MAX_LENGTH
         || (long) expression.length() * estimateWork(expression).compilerPasses()
-            > MAX_COMPILER_STEPS) {
+            > MAX_COMPILATION_WORK) {
       throw new NyalaException(
           ErrorCode.SEMANTIC_ERROR,
           "A regular expression is too long to be compiled. The limit is "
@@ -181,7 +181,7 @@ final class BacktrackingPattern {
 
   private Pattern compile(String expression) {
     if (mayCompileSlowly()) {
-      requireQuickCompilation(expression);
+      checkCompilationLimits(expression);
     }
     if (expression.length() <= MAX_BOYER_MOORE_LENGTH) {
       return Pattern.compile(expression, flags);

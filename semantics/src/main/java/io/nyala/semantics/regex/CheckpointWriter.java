@@ -41,7 +41,8 @@ final class CheckpointWriter {
    *     expression. The compiler examines a repeated group again for each enclosing group. The
    *     compiler also scans the rest of the expression at each lookbehind
    */
-  record Estimate(double stepsWithoutRead, boolean usesCanonicalEquivalence, int compilerPasses) {}
+  record WorkEstimate(
+      double stepsWithoutRead, boolean usesCanonicalEquivalence, int compilerPasses) {}
 
   /**
    * Upper bounds for the work of a subexpression.
@@ -72,7 +73,7 @@ final class CheckpointWriter {
      * iteration must read a character. The steps after the last read of one iteration add to the
      * steps before the first read of the next.
      */
-    WorkBounds repeated(double minCount, double maxCount) {
+    WorkBounds withQuantifier(double minCount, double maxCount) {
       double entries = maxCount > 1 ? waysToMatchWithoutRead : 1;
       double rounds = canBeEmpty ? minCount + 1 : 1;
       return new WorkBounds(
@@ -99,7 +100,7 @@ final class CheckpointWriter {
   /** Number of groups that are open at {@link #position}. */
   private int openGroupCount;
 
-  private int maxDepth;
+  private int maxGroupDepth;
   private int lookbehindCount;
 
   /** Number of capturing groups that have been opened so far. */
@@ -116,7 +117,7 @@ final class CheckpointWriter {
   private boolean usesCanonicalEquivalence;
 
   private CheckpointWriter(String expression, @Nullable StringBuilder rewrittenExpression) {
-    this.source = expression.contains("\\Q") ? unquote(expression) : expression;
+    this.source = expression.contains("\\Q") ? expandQuotedSections(expression) : expression;
     this.rewrittenExpression = rewrittenExpression;
   }
 
@@ -124,11 +125,11 @@ final class CheckpointWriter {
    * Estimates the work of an expression. If the expression is invalid, the estimate covers the part
    * before the syntax error.
    */
-  static Estimate estimate(String expression) {
+  static WorkEstimate estimate(String expression) {
     CheckpointWriter reader = new CheckpointWriter(expression, null);
     double steps = reader.readAlternatives().steps();
-    return new Estimate(
-        steps, reader.usesCanonicalEquivalence, 1 + reader.maxDepth + reader.lookbehindCount);
+    return new WorkEstimate(
+        steps, reader.usesCanonicalEquivalence, 1 + reader.maxGroupDepth + reader.lookbehindCount);
   }
 
   /**
@@ -149,7 +150,7 @@ final class CheckpointWriter {
    * Replaces each quoted section {@code \Q...\E} with individually escaped characters, as Java does
    * before it parses the rest of an expression.
    */
-  private static String unquote(String expression) {
+  private static String expandQuotedSections(String expression) {
     StringBuilder result = new StringBuilder();
     int i = 0;
     while (i < expression.length()) {
@@ -181,7 +182,7 @@ final class CheckpointWriter {
     return c >= '0' && c <= '9';
   }
 
-  private void insert(int insertAt, String text) {
+  private void insertText(int insertAt, String text) {
     if (rewrittenExpression != null) {
       rewrittenExpression.append(source, copiedLength, insertAt).append(text);
       copiedLength = insertAt;
@@ -194,7 +195,7 @@ final class CheckpointWriter {
    * group {@code (?)}, which cannot be repeated.
    */
   private void insertCheckpoint() {
-    insert(position, CHECKPOINT + "(?)");
+    insertText(position, CHECKPOINT + "(?)");
   }
 
   private int charAt(int index) {
@@ -294,8 +295,8 @@ final class CheckpointWriter {
     WorkBounds repeated = readQuantifier(atom);
     if (position > end) {
       if (atom.canBeEmpty() && hasCountedQuantifier) {
-        insert(start, "(?:" + CHECKPOINT);
-        insert(end, ")");
+        insertText(start, "(?:" + CHECKPOINT);
+        insertText(end, ")");
       }
       insertCheckpoint();
     }
@@ -320,7 +321,7 @@ final class CheckpointWriter {
       return part;
     }
     var unused = skipIfNext('?') || skipIfNext('+');
-    return part.repeated(minCount, maxCount);
+    return part.withQuantifier(minCount, maxCount);
   }
 
   private double readNumber() {
@@ -352,7 +353,7 @@ final class CheckpointWriter {
     }
     insertCheckpoint();
     openGroupCount++;
-    maxDepth = Math.max(maxDepth, openGroupCount);
+    maxGroupDepth = Math.max(maxGroupDepth, openGroupCount);
     lookbehindCount += isLookbehind ? 1 : 0;
     WorkBounds body = readAlternatives();
     openGroupCount--;

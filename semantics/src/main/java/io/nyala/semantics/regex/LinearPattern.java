@@ -34,7 +34,7 @@ record LinearPattern(
     boolean hasSameGroupsAsJava) {
 
   /** Translates an expression. Returns null if RE2 cannot express it. */
-  static @Nullable LinearPattern of(String expression) {
+  static @Nullable LinearPattern tryTranslate(String expression) {
     try {
       return new Re2Translator(expression).translate();
     } catch (Re2Translator.UntranslatableException | PatternSyntaxException e) {

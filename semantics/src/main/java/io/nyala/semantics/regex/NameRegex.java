@@ -24,7 +24,7 @@ public final class NameRegex implements Predicate<String> {
    * Compiles an expression. Returns empty if the text is not a regular expression, is longer than
    * 1,000 characters, or uses a feature that needs backtracking, such as a back reference.
    */
-  public static Optional<NameRegex> of(String expression, boolean ignoreCase) {
+  public static Optional<NameRegex> tryCompile(String expression, boolean ignoreCase) {
     if (expression.length() > MAX_LENGTH) {
       return Optional.empty();
     }
@@ -34,7 +34,7 @@ public final class NameRegex implements Predicate<String> {
     } catch (PatternSyntaxException | StackOverflowError e) {
       return Optional.empty();
     }
-    return Optional.ofNullable(LinearPattern.of(source)).map(NameRegex::new);
+    return Optional.ofNullable(LinearPattern.tryTranslate(source)).map(NameRegex::new);
   }
 
   @Override

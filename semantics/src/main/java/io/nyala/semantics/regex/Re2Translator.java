@@ -123,15 +123,15 @@ final class Re2Translator {
     while (position < source.length()
         && source.charAt(position) != '|'
         && source.charAt(position) != ')') {
-      canBeEmpty &= readRepetition();
+      canBeEmpty &= readAtomWithQuantifier();
     }
     return canBeEmpty;
   }
 
-  private boolean readRepetition() throws UntranslatableException {
+  private boolean readAtomWithQuantifier() throws UntranslatableException {
     int groupCountBefore = groupCount;
     long atomCountBefore = atomCount;
-    addAtoms(1);
+    countAtomsAndCheckLimit(1);
     boolean canBeEmpty = readAtom();
     int quantifierStart = position;
     boolean optional = skipIfNext("*") || skipIfNext("?");
@@ -140,12 +140,13 @@ final class Re2Translator {
         // Java misses some matches of such repetitions, so RE2 could give a different result.
         throw new UntranslatableException("a counted repetition of a part that can be empty");
       }
-      int minCount = readCount();
-      int maxCount = skipIfNext(",") && source.charAt(position) != '}' ? readCount() : minCount + 1;
+      int minCount = readRepetitionCount();
+      int maxCount =
+          skipIfNext(",") && source.charAt(position) != '}' ? readRepetitionCount() : minCount + 1;
       position++;
       optional = minCount == 0;
       // RE2 expands the repetition to maxCount copies. The first copy has already been counted.
-      addAtoms((atomCount - atomCountBefore) * (maxCount - 1L));
+      countAtomsAndCheckLimit((atomCount - atomCountBefore) * (maxCount - 1L));
     }
     if (position == quantifierStart) {
       return canBeEmpty;
@@ -162,7 +163,7 @@ final class Re2Translator {
     return canBeEmpty || optional;
   }
 
-  private void addAtoms(long addedAtomCount) throws UntranslatableException {
+  private void countAtomsAndCheckLimit(long addedAtomCount) throws UntranslatableException {
     atomCount += addedAtomCount;
     if (atomCount > MAX_ATOMS) {
       throw new UntranslatableException(
@@ -175,7 +176,7 @@ final class Re2Translator {
    * #MAX_ATOMS} to prevent overflow; an expression with so many repetitions is too large to
    * translate anyway.
    */
-  private int readCount() {
+  private int readRepetitionCount() {
     int count = 0;
     while (Character.isDigit(source.charAt(position))) {
       count = Math.min(MAX_ATOMS, 10 * count + source.charAt(position++) - '0');

@@ -83,11 +83,12 @@ public final class RegularExpression {
       long stepLimit = FIRST_ATTEMPT_STEPS + FIRST_ATTEMPT_STEPS_PER_CHARACTER * value.length();
       try {
         return consumer.apply(
-            backtrackingMatches(current, new GuardedText(value, cancellation, stepLimit)));
+            createBacktrackingMatches(current, new GuardedText(value, cancellation, stepLimit)));
       } catch (TooManyStepsException | StackOverflowError e) {
         firstAttemptExceededLimit = true;
         // Do not translate a long expression to RE2, because RE2/J's compilation time has no limit.
-        linearTranslation = current.mayCompileSlowly() ? null : LinearPattern.of(current.source());
+        linearTranslation =
+            current.mayCompileSlowly() ? null : LinearPattern.tryTranslate(current.source());
       }
     }
     LinearPattern linearPattern = linearTranslation;
@@ -105,7 +106,8 @@ public final class RegularExpression {
     return matchWithHighLimit(current, value, cancellation, consumer);
   }
 
-  private static TextMatches backtrackingMatches(BacktrackingPattern pattern, GuardedText text) {
+  private static TextMatches createBacktrackingMatches(
+      BacktrackingPattern pattern, GuardedText text) {
     return new TextMatches.Backtracking(pattern.matcher(text));
   }
 
@@ -150,7 +152,7 @@ public final class RegularExpression {
         text,
         cancellation,
         limit,
-        guarded -> consumer.apply(backtrackingMatches(pattern, guarded)));
+        guarded -> consumer.apply(createBacktrackingMatches(pattern, guarded)));
   }
 
   private static <T> T matchWithStepLimit(

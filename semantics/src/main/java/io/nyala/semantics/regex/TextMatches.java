@@ -40,8 +40,8 @@ public interface TextMatches {
   /**
    * Returns the text with this match and all following matches replaced.
    *
-   * @throws NyalaException BATCH_TOO_LARGE if the result has more than {@link BytesBuilder#LIMIT}
-   *     characters
+   * @throws NyalaException BATCH_TOO_LARGE if the result has more than {@link
+   *     BytesBuilder#MAX_BYTES} characters
    */
   default String replaceRemaining(String replacement) {
     long groupReferenceCount = replacement.chars().filter(c -> c == '$').count();
@@ -50,11 +50,11 @@ public interface TextMatches {
       long maxInsertedLength =
           replacement.length()
               + (groupReferenceCount == 0 ? 0 : groupReferenceCount * (end() - start()));
-      if (result.length() + maxInsertedLength > BytesBuilder.LIMIT) {
+      if (result.length() + maxInsertedLength > BytesBuilder.MAX_BYTES) {
         throw new NyalaException(
             ErrorCode.BATCH_TOO_LARGE,
             "Cannot replace the matches of a regular expression: the result could have more than "
-                + BytesBuilder.LIMIT
+                + BytesBuilder.MAX_BYTES
                 + " characters. Shorten the text or the replacement");
       }
       appendReplacement(result, replacement);

@@ -111,7 +111,7 @@ public final class CivilCalendar {
   }
 
   /** Returns the epoch day of a timestamp that is given in seconds since 1970. */
-  public static long epochDayOfSecond(long epochSecond) {
+  public static long epochSecondToEpochDay(long epochSecond) {
     return Math.floorDiv(epochSecond, SECONDS_PER_DAY);
   }
 

@@ -25,7 +25,7 @@ public final class DateText {
     long years = cursor.readNumber(MAX_DIGITS);
     long months = cursor.accept('-') ? cursor.readNumber(MAX_DIGITS) : -1;
     nullFlag.isNull =
-        years < 0 || years > Integer.MAX_VALUE || months < 0 || months > 11 || !cursor.atEnd();
+        years < 0 || years > Integer.MAX_VALUE || months < 0 || months > 11 || !cursor.isAtEnd();
     int total = (int) (years * 12 + months); // The cast may overflow, as in Hive.
     return negative ? -total : total;
   }
@@ -50,7 +50,7 @@ public final class DateText {
     }
     nullFlag.isNull =
         !hasValidFraction
-            || !cursor.atEnd()
+            || !cursor.isAtEnd()
             || days < 0
             || days > Integer.MAX_VALUE
             || hours < 0
@@ -60,7 +60,7 @@ public final class DateText {
             || seconds < 0
             || seconds > Integer.MAX_VALUE;
     long total = days * CivilCalendar.SECONDS_PER_DAY + hours * 3600 + minutes * 60 + seconds;
-    setWithSign(negative, total, nanos, result);
+    setSignedSeconds(negative, total, nanos, result);
   }
 
   /**
@@ -73,11 +73,12 @@ public final class DateText {
     boolean negative = acceptSign(cursor);
     long seconds = cursor.readNumber(MAX_DIGITS);
     int nanos = cursor.accept('.') ? cursor.readNanos() : 0;
-    setWithSign(negative, seconds, nanos, result);
-    return seconds >= 0 && cursor.atEnd();
+    setSignedSeconds(negative, seconds, nanos, result);
+    return seconds >= 0 && cursor.isAtEnd();
   }
 
-  private static void setWithSign(boolean negative, long total, int nanos, TimestampHolder result) {
+  private static void setSignedSeconds(
+      boolean negative, long total, int nanos, TimestampHolder result) {
     if (!negative) {
       result.set(total, nanos);
     } else if (nanos == 0) {
@@ -123,7 +124,7 @@ public final class DateText {
    * without trailing zeros.
    */
   public static void appendTimestamp(long seconds, int nanos, BytesBuilder result) {
-    appendDate(CivilCalendar.epochDayOfSecond(seconds), result);
+    appendDate(CivilCalendar.epochSecondToEpochDay(seconds), result);
     result.append((byte) ' ');
     appendTimeOfDay(CivilCalendar.secondOfDay(seconds), result);
     if (nanos != 0) {

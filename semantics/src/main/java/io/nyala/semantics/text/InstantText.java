@@ -38,7 +38,7 @@ public final class InstantText {
   private final TimeZoneConverter defaultZoneConverter = new TimeZoneConverter();
 
   /** Converts between local times and instants if the text contains a zone or an offset. */
-  private final TimeZoneConverter namedZoneConverter = new TimeZoneConverter();
+  private final TimeZoneConverter explicitZoneConverter = new TimeZoneConverter();
 
   private final ByteRange zoneText = new ByteRange();
   private final ByteRange lastZoneText = new ByteRange();
@@ -102,7 +102,7 @@ public final class InstantText {
   public void castToInstant(
       ByteRange text, ZoneId defaultZone, TimestampHolder result, NullFlag nullFlag) {
     cursor.open(text);
-    cursor.resetAndTrimToNanos();
+    cursor.rewindAndTrimToNanos();
     nullFlag.isNull = !read(cursor, ' ', defaultZone, result);
   }
 
@@ -116,7 +116,7 @@ public final class InstantText {
     if (!read(text, separator, null, result)) {
       return false;
     }
-    result.set(namedZoneConverter.toLocal(result.seconds), result.nanos);
+    result.set(explicitZoneConverter.toLocal(result.seconds), result.nanos);
     return true;
   }
 
@@ -178,7 +178,7 @@ public final class InstantText {
   private boolean readZoneAndConvertToInstant(
       TextCursor cursor, @Nullable ZoneId defaultZone, TimestampHolder result) {
     TimeZoneConverter zoneConverter = defaultZoneConverter;
-    if (cursor.atEnd()) {
+    if (cursor.isAtEnd()) {
       if (defaultZone == null) {
         return false;
       }
@@ -188,20 +188,20 @@ public final class InstantText {
       if (!ByteRange.equal(zoneText, lastZoneText)) {
         byte[] copy = zoneText.toByteArray();
         lastZoneText.set(copy, 0, copy.length);
-        lastZoneIsValid = trySetNamedZone(zoneText.toString());
+        lastZoneIsValid = trySetExplicitZone(zoneText.toString());
       }
       if (!lastZoneIsValid) {
         return false;
       }
-      zoneConverter = namedZoneConverter;
+      zoneConverter = explicitZoneConverter;
     }
     result.set(zoneConverter.toInstant(result.seconds), result.nanos);
     return true;
   }
 
-  private boolean trySetNamedZone(String name) {
+  private boolean trySetExplicitZone(String name) {
     try {
-      namedZoneConverter.setZone(
+      explicitZoneConverter.setZone(
           ZONE_PARSER.parse(
               POSITION_OF_MISSING_ZERO_IN_OFFSET.matcher(name).replaceFirst("0"), ZoneId::from));
       return true;

@@ -10,7 +10,7 @@ public final class TextCursor {
   private byte[] data = {};
 
   /**
-   * Holds a shortened copy of the text if {@link #resetAndTrimToNanos} removes digits from the
+   * Holds a shortened copy of the text if {@link #rewindAndTrimToNanos} removes digits from the
    * middle of the text.
    */
   private byte[] trimmedCopy = {};
@@ -39,7 +39,7 @@ public final class TextCursor {
   }
 
   /** Returns the number of bytes that have not been read. */
-  int remaining() {
+  int remainingByteCount() {
     return end - position;
   }
 
@@ -54,7 +54,7 @@ public final class TextCursor {
    *
    * @return whether anything was removed
    */
-  boolean resetAndTrimToNanos() {
+  boolean rewindAndTrimToNanos() {
     position = textStart;
     int point = indexOf('.', textStart);
     if (point < 0) {
@@ -96,7 +96,7 @@ public final class TextCursor {
     return -1;
   }
 
-  boolean atEnd() {
+  boolean isAtEnd() {
     return position == end;
   }
 

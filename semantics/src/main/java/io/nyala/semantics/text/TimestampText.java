@@ -54,7 +54,7 @@ public final class TimestampText {
   /** Parses the date of a text as CAST to DATE does. */
   public long castToDate(ByteRange text, NullFlag nullFlag) {
     castToTimestamp(text, scratchTimestamp, nullFlag);
-    return CivilCalendar.epochDayOfSecond(scratchTimestamp.seconds);
+    return CivilCalendar.epochSecondToEpochDay(scratchTimestamp.seconds);
   }
 
   /**
@@ -77,7 +77,7 @@ public final class TimestampText {
   private void castToTimestamp(
       ByteRange text, TimestampHolder result, NullFlag nullFlag, boolean acceptsTimeOnly) {
     cursor.open(text);
-    if (cursor.remaining() != DATE_LENGTH) {
+    if (cursor.remainingByteCount() != DATE_LENGTH) {
       if (readSpaceSeparatedTimestamp(result, Integer.MAX_VALUE)) {
         return;
       }
@@ -87,7 +87,7 @@ public final class TimestampText {
         // a string; Nyala keeps it.
         return;
       }
-      boolean wasTrimmed = cursor.resetAndTrimToNanos();
+      boolean wasTrimmed = cursor.rewindAndTrimToNanos();
       if (wasTrimmed && readSpaceSeparatedTimestamp(result, 9) || readIsoTimestamp(result)) {
         return;
       }
@@ -142,15 +142,15 @@ public final class TimestampText {
     }
     int nanos = 0;
     if (cursor.accept('.')) {
-      int start = cursor.remaining();
+      int start = cursor.remainingByteCount();
       nanos = cursor.readNanos();
-      int count = start - cursor.remaining();
+      int count = start - cursor.remainingByteCount();
       if (count == 0 || count > maxFractionDigits) {
         return false;
       }
     }
     result.set(seconds + hour * 3600 + minute * 60 + second, nanos);
-    return cursor.atEnd();
+    return cursor.isAtEnd();
   }
 
   /** Parses an ISO 8601 text as {@code java.time.LocalDateTime.parse} does. */
@@ -189,14 +189,14 @@ public final class TimestampText {
         return false;
       }
       if (cursor.accept('.')) {
-        int start = cursor.remaining();
+        int start = cursor.remainingByteCount();
         nanos = cursor.readNanos();
-        if (start - cursor.remaining() > 9) {
+        if (start - cursor.remainingByteCount() > 9) {
           return false;
         }
       }
     }
     result.set(midnightSeconds + hour * 3600 + minute * 60 + second, nanos);
-    return cursor.atEnd();
+    return cursor.isAtEnd();
   }
 }

@@ -39,7 +39,7 @@ public final class DecimalTypes {
     return limitToMaxPrecision(Math.max(integerDigits(a), integerDigits(b)) + scale + 1, scale);
   }
 
-  public static DecimalType times(DecimalType a, DecimalType b) {
+  public static DecimalType multiplicationType(DecimalType a, DecimalType b) {
     return limitToMaxPrecision(a.precision() + b.precision() + 1, a.scale() + b.scale());
   }
 
@@ -48,7 +48,7 @@ public final class DecimalTypes {
     return limitToMaxPrecision(integerDigits(a) + b.scale() + scale, scale);
   }
 
-  public static DecimalType modulo(DecimalType a, DecimalType b) {
+  public static DecimalType moduloType(DecimalType a, DecimalType b) {
     int scale = Math.max(a.scale(), b.scale());
     return limitToMaxPrecision(Math.min(integerDigits(a), integerDigits(b)) + scale, scale);
   }
@@ -67,7 +67,7 @@ public final class DecimalTypes {
     return new DecimalType(Math.min(MAX_PRECISION, type.precision() + 10), type.scale());
   }
 
-  public static DecimalType average(DecimalType type) {
+  public static DecimalType averageType(DecimalType type) {
     int digits = integerDigits(type);
     int scale = Math.min(type.scale() + 4, MAX_PRECISION - digits);
     return new DecimalType(digits + scale, scale);
@@ -85,7 +85,7 @@ public final class DecimalTypes {
   }
 
   /** Returns the result type of floor and ceil. */
-  public static DecimalType floorOrCeil(DecimalType type) {
+  public static DecimalType floorOrCeilType(DecimalType type) {
     return new DecimalType(Math.min(MAX_PRECISION, integerDigits(type) + 1), 0);
   }
 

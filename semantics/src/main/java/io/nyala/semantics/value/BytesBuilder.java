@@ -19,20 +19,20 @@ public final class BytesBuilder {
    * most 256 MiB. The limit protects the heap even if all threads evaluate expressions that create
    * huge strings at the same time.
    */
-  public static final int LIMIT =
+  public static final int MAX_BYTES =
       (int) Math.max(32L << 20, Math.min(256L << 20, Runtime.getRuntime().maxMemory() >> 6));
 
   /**
    * Maximum total size in bytes of several builders that are in use together, such as those that
    * hold the intermediate strings of one expression. See {@link Group}.
    */
-  public static final long GROUP_LIMIT = 2L * LIMIT;
+  public static final long MAX_GROUP_BYTES = 2L * MAX_BYTES;
 
   private static final int INITIAL_CAPACITY = 64;
 
   /**
-   * A set of builders whose total size is limited by {@link #GROUP_LIMIT}. The builders hold the
-   * intermediate strings of the same computation. Not thread-safe.
+   * A set of builders whose total size is limited by {@link #MAX_GROUP_BYTES}. The builders hold
+   * the intermediate strings of the same computation. Not thread-safe.
    */
   public static final class Group {
     /**
@@ -59,7 +59,7 @@ public final class BytesBuilder {
     }
 
     private void accountForGrowth(long more) {
-      if (allocatedBytes + more > GROUP_LIMIT) {
+      if (allocatedBytes + more > MAX_GROUP_BYTES) {
         throw groupTooLargeError();
       }
       allocatedBytes += more;
@@ -87,7 +87,7 @@ public final class BytesBuilder {
   }
 
   /**
-   * Creates the error for exceeding {@link #GROUP_LIMIT}. Callers that track the total size
+   * Creates the error for exceeding {@link #MAX_GROUP_BYTES}. Callers that track the total size
    * themselves also use this method.
    */
   public static NyalaException groupTooLargeError() {
@@ -95,7 +95,7 @@ public final class BytesBuilder {
         ErrorCode.BATCH_TOO_LARGE,
         "String results are too large: the texts that expressions create for one batch of rows"
             + " exceed the total limit of "
-            + GROUP_LIMIT
+            + MAX_GROUP_BYTES
             + " bytes. Shorten the values");
   }
 
@@ -124,20 +124,20 @@ public final class BytesBuilder {
    * Makes room for {@code additionalBytes} more bytes and returns the backing array. The caller
    * writes into the array starting at index {@link #size()}, and then calls {@link #advance}.
    *
-   * @throws NyalaException BATCH_TOO_LARGE if the builder would exceed {@link #LIMIT}
+   * @throws NyalaException BATCH_TOO_LARGE if the builder would exceed {@link #MAX_BYTES}
    */
   public byte[] reserve(int additionalBytes) {
     long needed = (long) size + additionalBytes;
     if (needed > data.length) {
-      if (needed > LIMIT) {
+      if (needed > MAX_BYTES) {
         throw new NyalaException(
             ErrorCode.BATCH_TOO_LARGE,
             "String results are too large: the texts that one expression creates for one batch of"
                 + " rows exceed the limit of "
-                + LIMIT
+                + MAX_BYTES
                 + " bytes. Shorten the values");
       }
-      long capacity = Math.max(needed, Math.min(LIMIT, 2L * data.length));
+      long capacity = Math.max(needed, Math.min(MAX_BYTES, 2L * data.length));
       if (group != null) {
         group.accountForGrowth(capacity - data.length);
       }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * the {@link #child} builders, and call {@link #end}. A STRUCT has one child builder for each
  * field. To write a STRUCT, set the same position in each child builder.
  *
- * <p>A builder may grow by at most {@link BytesBuilder#GROUP_LIMIT} bytes. The limit counts the
+ * <p>A builder may grow by at most {@link BytesBuilder#MAX_GROUP_BYTES} bytes. The limit counts the
  * contents of strings and the positions that {@link #add} appends.
  */
 public final class FlatVectorBuilder {
@@ -75,9 +75,9 @@ public final class FlatVectorBuilder {
 
   /**
    * Creates builders for columns that are computed together. The size limit {@link
-   * BytesBuilder#GROUP_LIMIT} applies to the total size of these builders.
+   * BytesBuilder#MAX_GROUP_BYTES} applies to the total size of these builders.
    */
-  public static FlatVectorBuilder[] withSharedLimit(List<DataType> types, int size) {
+  public static FlatVectorBuilder[] createWithSharedSizeLimit(List<DataType> types, int size) {
     GrowthCounter growthCounter = new GrowthCounter();
     return types.stream()
         .map(type -> new FlatVectorBuilder(type, size, growthCounter))
@@ -94,10 +94,10 @@ public final class FlatVectorBuilder {
       children[i] = new FlatVectorBuilder(childTypes.get(i), positions, growthCounter);
     }
     this.size = size;
-    allocate(size);
+    resizeArrays(size);
   }
 
-  private void allocate(int newCapacity) {
+  private void resizeArrays(int newCapacity) {
     capacity = newCapacity;
     if (nulls != null) {
       nulls = Arrays.copyOf(nulls, newCapacity);
@@ -125,19 +125,19 @@ public final class FlatVectorBuilder {
    * Appends a position and returns its index. For a STRUCT, also appends a position to each field.
    *
    * @throws NyalaException BATCH_TOO_LARGE if the builder would exceed {@link
-   *     BytesBuilder#GROUP_LIMIT}
+   *     BytesBuilder#MAX_GROUP_BYTES}
    */
   public int add() {
     if (size == capacity) {
       long positionsWithinLimit =
-          (BytesBuilder.GROUP_LIMIT - growthCounter.bytes) / bytesPerPosition();
+          (BytesBuilder.MAX_GROUP_BYTES - growthCounter.bytes) / bytesPerPosition();
       int addedPositions =
           (int) Math.min(Math.max(INITIAL_CAPACITY, capacity), positionsWithinLimit);
       if (addedPositions <= 0) {
         throw BytesBuilder.groupTooLargeError();
       }
       growthCounter.bytes += (long) addedPositions * bytesPerPosition();
-      allocate(capacity + addedPositions);
+      resizeArrays(capacity + addedPositions);
     }
     if (kind == PhysicalKind.STRUCT) {
       for (FlatVectorBuilder field : children) {
@@ -251,7 +251,7 @@ public final class FlatVectorBuilder {
 
   public void setBytes(int position, byte[] data, int start, int length) {
     growthCounter.bytes += length;
-    if (growthCounter.bytes > BytesBuilder.GROUP_LIMIT) {
+    if (growthCounter.bytes > BytesBuilder.MAX_GROUP_BYTES) {
       throw BytesBuilder.groupTooLargeError();
     }
     nanosOrStarts[position] = stringContents.size();

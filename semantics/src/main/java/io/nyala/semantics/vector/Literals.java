@@ -121,11 +121,11 @@ public final class Literals {
    * Returns the value at a position as the Java object that a {@link Literal} would hold, such as a
    * Long, BigDecimal, String or List; null for NULL.
    */
-  public static @Nullable Object value(Vector vector, int position, DataType type) {
-    return value(VectorView.of(vector), position, type);
+  public static @Nullable Object readValue(Vector vector, int position, DataType type) {
+    return readValue(VectorView.of(vector), position, type);
   }
 
-  private static @Nullable Object value(VectorView view, int position, DataType type) {
+  private static @Nullable Object readValue(VectorView view, int position, DataType type) {
     if (view.isNull(position)) {
       return null;
     }
@@ -163,15 +163,15 @@ public final class Literals {
         int end = view.start(position) + view.length(position);
         for (int i = view.start(position); i < end; i++) {
           entries.put(
-              value(view.child(0), i, type.children().get(0)),
-              value(view.child(1), i, type.children().get(1)));
+              readValue(view.child(0), i, type.children().get(0)),
+              readValue(view.child(1), i, type.children().get(1)));
         }
         yield Collections.unmodifiableMap(entries);
       }
       case STRUCT -> {
         List<@Nullable Object> fields = new ArrayList<>();
         for (int i = 0; i < type.children().size(); i++) {
-          fields.add(value(view.child(i), view.index(position), type.children().get(i)));
+          fields.add(readValue(view.child(i), view.index(position), type.children().get(i)));
         }
         yield Collections.unmodifiableList(fields);
       }
@@ -182,7 +182,7 @@ public final class Literals {
       VectorView elements, int start, int length, DataType type) {
     List<@Nullable Object> values = new ArrayList<>(length);
     for (int i = start; i < start + length; i++) {
-      values.add(value(elements, i, type.children().get(0)));
+      values.add(readValue(elements, i, type.children().get(0)));
     }
     return Collections.unmodifiableList(values);
   }

@@ -184,7 +184,7 @@ public final class VectorView {
           p.data(), start, start + p.lengths()[x], q.data(), other, other + q.lengths()[y]);
     }
     if (a.flat.kind() == b.flat.kind()) {
-      return NestedOrder.equal(a, i, b, j);
+      return ValueComparison.equal(a, i, b, j);
     }
     throw new IllegalArgumentException(
         "Cannot compare values of vectors with different physical kinds: "

@@ -67,7 +67,7 @@ class CommonSubexpressionsTest {
     for (int row = 0; row < result.size(); row++) {
       List<Object> values = new ArrayList<>();
       for (int i = 0; i < projections.size(); i++) {
-        values.add(Literals.value(result.column(i), row, projections.get(i).type()));
+        values.add(Literals.readValue(result.column(i), row, projections.get(i).type()));
       }
       rows.add(values);
     }

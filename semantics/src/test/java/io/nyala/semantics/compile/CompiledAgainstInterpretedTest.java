@@ -108,7 +108,7 @@ class CompiledAgainstInterpretedTest {
     for (int column = 0; column < expressions.size(); column++) {
       List<Object> values = new ArrayList<>();
       for (int i = 0; i < rows.length; i++) {
-        values.add(Literals.value(result.column(column), i, expressions.get(column).type()));
+        values.add(Literals.readValue(result.column(column), i, expressions.get(column).type()));
       }
       answers.add(values.toString());
     }

@@ -39,7 +39,7 @@ class LargeTextsTest {
       rows[i] = i;
     }
     VectorBatch result = processor.project(batch, rows, rows.length);
-    return String.valueOf(Literals.value(result.column(0), rows.length - 1, DataType.STRING));
+    return String.valueOf(Literals.readValue(result.column(0), rows.length - 1, DataType.STRING));
   }
 
   @ParameterizedTest
@@ -61,11 +61,11 @@ class LargeTextsTest {
                 ExpressionParser.parse(text, Map.of("n", new ColumnReference(0, DataType.INT)))),
             CONTEXT);
     for (int time = 0; time < 3; time++) {
-      assertThatThrownBy(() -> last(processor, lengths(BytesBuilder.LIMIT)))
+      assertThatThrownBy(() -> last(processor, lengths(BytesBuilder.MAX_BYTES)))
           .isInstanceOfSatisfying(
               NyalaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BATCH_TOO_LARGE))
           .hasMessageContaining("texts that expressions create");
-      assertThat(last(processor, lengths(BytesBuilder.LIMIT / 8, 1))).isEqualTo("d");
+      assertThat(last(processor, lengths(BytesBuilder.MAX_BYTES / 8, 1))).isEqualTo("d");
     }
   }
 
@@ -81,7 +81,7 @@ class LargeTextsTest {
             .mapToObj(i -> ExpressionParser.parse("repeat('" + i + "', n)", columns))
             .toList();
     BatchProcessor processor = compiler.createProcessor(Optional.empty(), texts, CONTEXT);
-    assertThatThrownBy(() -> last(processor, lengths(BytesBuilder.LIMIT / 2)))
+    assertThatThrownBy(() -> last(processor, lengths(BytesBuilder.MAX_BYTES / 2)))
         .hasMessageContaining("texts that expressions create");
     assertThat(last(processor, lengths(2))).isEqualTo("00");
   }
@@ -97,7 +97,7 @@ class LargeTextsTest {
             Map.of("n", new ColumnReference(0, DataType.INT)));
     BatchProcessor processor =
         compiler.createProcessor(Optional.empty(), List.of(guarded), CONTEXT);
-    assertThat(last(processor, lengths(BytesBuilder.LIMIT / 2))).isEqualTo("many");
+    assertThat(last(processor, lengths(BytesBuilder.MAX_BYTES / 2))).isEqualTo("many");
     assertThat(last(processor, lengths(2))).isEqualTo("--");
   }
 }

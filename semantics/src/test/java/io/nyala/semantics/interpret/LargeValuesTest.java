@@ -56,13 +56,14 @@ class LargeValuesTest {
       })
   void areRefused(String text) {
     assertTooLarge(
-        parse(text.formatted(BytesBuilder.LIMIT, BytesBuilder.LIMIT / 5)), new VectorBatch(1));
+        parse(text.formatted(BytesBuilder.MAX_BYTES, BytesBuilder.MAX_BYTES / 5)),
+        new VectorBatch(1));
   }
 
   /** One array stands for many rows until a function makes others of it. */
   @Test
   void countAsOftenAsTheyAreCopied() {
-    int elements = BytesBuilder.LIMIT / Long.BYTES / 100;
+    int elements = BytesBuilder.MAX_BYTES / Long.BYTES / 100;
     Vector array =
         new ArrayVector(
             1,
@@ -86,11 +87,12 @@ class LargeValuesTest {
 
   @Test
   void doNotBecomeLiterals() {
-    assertThat(ConstantFolder.fold(parse("repeat('x', 1000)"))).isInstanceOf(Literal.class);
-    assertThat(ConstantFolder.fold(parse("repeat('x', 1000000)")))
+    assertThat(ConstantFolder.foldForAllQueries(parse("repeat('x', 1000)")))
+        .isInstanceOf(Literal.class);
+    assertThat(ConstantFolder.foldForAllQueries(parse("repeat('x', 1000000)")))
         .isInstanceOf(Expression.Call.class);
     // one value in two billion places, of which a literal would have an object each
-    assertThat(ConstantFolder.fold(parse("replicate_rows(2000000000)")))
+    assertThat(ConstantFolder.foldForAllQueries(parse("replicate_rows(2000000000)")))
         .isInstanceOf(Expression.Call.class);
     ConstantFolder folder = ConstantFolder.forAllQueries();
     Expression some = parse("repeat('x', 30000)");

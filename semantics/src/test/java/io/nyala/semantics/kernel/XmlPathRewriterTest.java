@@ -169,7 +169,7 @@ class XmlPathRewriterTest {
       } catch (XPathExpressionException e) {
         continue;
       }
-      XmlPathRewriter.Result result = XmlPathRewriter.rewrite(path);
+      XmlPathRewriter.RewrittenPath result = XmlPathRewriter.rewrite(path);
       if (!result.isChanged()) {
         continue;
       }

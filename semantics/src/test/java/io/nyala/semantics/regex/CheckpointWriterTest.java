@@ -34,7 +34,8 @@ class CheckpointWriterTest {
   private static final String[] PIECES =
       ("a~a~b~1~.~(~(~(~)~)~)~)~|~|~(?:~(?=~(?!~(?<=~(?<!~(?>~(?<n>~\\k<n>~\\1~\\2~*~+~?~{2}~{0,2}~{1,}~{~}"
               + "~^~$~\\b~\\B~\\G~\\z~\\Z~\\A~\\b{g}~\\R~\\X~[~[~[^~]~]~-~&~&&~\\Q~\\E~\\~\\c~\\d~\\pL~\\p{L}"
-              + "~\\x{61}~\\x61~\\0141~(?x)~(?x)~(?-x)~(?x:~(?d)~(?i)~(?m)~ ~ ~#~\n~\r~\u2028~😀~()~(a|)")
+              + "~\\x{61}~\\x61~\\0141~(?x)~(?x)~(?-x)~(?x:~(?d)~(?i)~(?m)~ ~"
+              + " ~#~\n~\r~\u2028~😀~()~(a|)")
           .split("~");
 
   private final CancellationToken cancellation = new CancellationToken();
@@ -92,7 +93,7 @@ class CheckpointWriterTest {
   void loopsWithoutReadsOverNamesReachTheStepLimit(String expression) {
     assertThatThrownBy(() -> RegularExpression.matchesWholeName(expression, ""))
         .hasMessageContaining("was stopped after 1000000 steps");
-    NameRegex.of(expression, true).ifPresent(name -> assertThat(name.test("-")).isFalse());
+    NameRegex.tryCompile(expression, true).ifPresent(name -> assertThat(name.test("-")).isFalse());
   }
 
   @Test
@@ -160,7 +161,7 @@ class CheckpointWriterTest {
         .hasMessageContaining(message);
     assertThatThrownBy(() -> RegularExpression.countGroups(expression))
         .hasMessageContaining(message);
-    assertThat(NameRegex.of(expression, false)).isEmpty();
+    assertThat(NameRegex.tryCompile(expression, false)).isEmpty();
   }
 
   @Test
@@ -174,8 +175,8 @@ class CheckpointWriterTest {
 
   @Test
   void countsThatRe2WouldExpandAreNotTranslated() {
-    assertThat(LinearPattern.of("((a{1000}){1000}){1000}")).isNull();
-    assertThat(LinearPattern.of("(" + "|".repeat(60_000) + ")a")).isNull();
+    assertThat(LinearPattern.tryTranslate("((a{1000}){1000}){1000}")).isNull();
+    assertThat(LinearPattern.tryTranslate("(" + "|".repeat(60_000) + ")a")).isNull();
   }
 
   @ParameterizedTest

@@ -104,7 +104,7 @@ class LinearPatternTest {
     for (int run = 0; run < runs; run++) {
       String expression = (random.nextInt(5) == 0 ? "(?i)" : "") + expression(3, random);
       Pattern java = Pattern.compile(expression);
-      LinearPattern linear = LinearPattern.of(expression);
+      LinearPattern linear = LinearPattern.tryTranslate(expression);
       for (int i = 0; linear != null && i < 10; i++) {
         String text = text(random);
         if (linear.matchesLikeJava(text)) {
@@ -127,7 +127,7 @@ class LinearPatternTest {
       })
   void hasNoWordsFor(String expression) throws PatternSyntaxException {
     Pattern.compile(expression);
-    assertThat(LinearPattern.of(expression)).isNull();
+    assertThat(LinearPattern.tryTranslate(expression)).isNull();
   }
 
   @Test
@@ -137,7 +137,7 @@ class LinearPatternTest {
     for (int run = 0; run < 3_000; run++) {
       String expression = (run % 5 == 0 ? "(?i)(?s)" : "(?s)") + expression(3, random);
       Pattern java = Pattern.compile(expression);
-      LinearPattern linear = LinearPattern.of(expression);
+      LinearPattern linear = LinearPattern.tryTranslate(expression);
       for (int i = 0; linear != null && i < 10; i++) {
         String text = text(random);
         if (linear.matchesLikeJava(text)) {
@@ -161,14 +161,14 @@ class LinearPatternTest {
 
   @Test
   void textsForWhichItWouldMeanSomethingElse() {
-    LinearPattern toEnd = requireNonNull(LinearPattern.of("a$"));
+    LinearPattern toEnd = requireNonNull(LinearPattern.tryTranslate("a$"));
     assertThat(toEnd.matchesLikeJava("a")).isTrue();
     assertThat(toEnd.matchesLikeJava("")).isTrue();
     assertThat(toEnd.matchesLikeJava("a\n")).isFalse();
     assertThat(toEnd.matchesLikeJava("a\u2028")).isFalse();
     assertThat(toEnd.matchesLikeJava("é")).isTrue();
     assertThat(toEnd.matchesLikeJava("😀")).isFalse();
-    assertThat(requireNonNull(LinearPattern.of("a\\b")).matchesLikeJava("é")).isFalse();
-    assertThat(requireNonNull(LinearPattern.of("(?i)a")).matchesLikeJava("é")).isFalse();
+    assertThat(requireNonNull(LinearPattern.tryTranslate("a\\b")).matchesLikeJava("é")).isFalse();
+    assertThat(requireNonNull(LinearPattern.tryTranslate("(?i)a")).matchesLikeJava("é")).isFalse();
   }
 }

@@ -14,8 +14,8 @@ public interface AccessControlWrapper extends AccessControl {
   AccessControl delegate();
 
   @Override
-  default boolean grantsToOwners() {
-    return delegate().grantsToOwners();
+  default boolean hasOwnerPolicies() {
+    return delegate().hasOwnerPolicies();
   }
 
   @Override

@@ -14,7 +14,7 @@ import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.storage.metastore.client.SystemTables;
-import io.nyala.storage.metastore.client.SystemTables.RowRule;
+import io.nyala.storage.metastore.client.SystemTables.RowVisibilityRule;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -25,34 +25,35 @@ import java.util.Set;
 
 /**
  * Controls access to the system tables that every user may read: the tables of {@link
- * InformationSchema}, and the tables that have a {@link RowRule}. Nobody may change these tables. A
- * row filter limits users to their own rows, which are the rows that the table's {@link RowRule}
- * assigns to them. Two privileges lift this limit: SERVICEADMIN, and, for a table in the database
- * {@code sys}, SELECT on that table. Requests for all other objects are passed to {@code delegate}.
+ * InformationSchema}, and the tables that have a {@link RowVisibilityRule}. Nobody may change these
+ * tables. A row filter limits users to their own rows, which are the rows that the table's {@link
+ * RowVisibilityRule} assigns to them. Two privileges lift this limit: SERVICEADMIN, and, for a
+ * table in the database {@code sys}, SELECT on that table. Requests for all other objects are
+ * passed to {@code delegate}.
  */
 public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
     implements AccessControlWrapper {
   private static final AccessRequest SERVICE_ADMIN_REQUEST =
       new AccessRequest(AccessAction.SERVICEADMIN, new ServiceObject());
-  private static final RowRule INFORMATION_SCHEMA_RULE =
-      new RowRule("`" + InformationSchema.USER_COLUMN + "` = current_user()", Set.of());
+  private static final RowVisibilityRule INFORMATION_SCHEMA_RULE =
+      new RowVisibilityRule("`" + InformationSchema.USER_COLUMN + "` = current_user()", Set.of());
 
   /**
    * Returns the rule that says which rows of a system table are a user's own. Returns empty for a
    * table that is not readable by every user.
    */
-  private Optional<RowRule> ruleOf(String database, String table) {
+  private Optional<RowVisibilityRule> rowRuleOf(String database, String table) {
     if (InformationSchema.contains(database, table)) {
       return Optional.of(INFORMATION_SCHEMA_RULE);
     }
     return database.equals(SystemDatabase.NAME)
-        ? systemTables.rowRule(new TableName(database, table))
+        ? systemTables.rowVisibilityRule(new TableName(database, table))
         : Optional.empty();
   }
 
   private boolean isReadableByEveryUser(SecurableObject object) {
-    return (object instanceof TableObject t && ruleOf(t.database(), t.table()).isPresent())
-        || (object instanceof ColumnObject c && ruleOf(c.database(), c.table()).isPresent());
+    return (object instanceof TableObject t && rowRuleOf(t.database(), t.table()).isPresent())
+        || (object instanceof ColumnObject c && rowRuleOf(c.database(), c.table()).isPresent());
   }
 
   private static TableObject tableOf(SecurableObject object) {
@@ -90,7 +91,7 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
    * need no privilege. A user who sees all rows through SELECT on the table, and not through
    * SERVICEADMIN, also needs SELECT on the requested column.
    */
-  private List<AccessRequest> privilegesToRead(AccessContext context, AccessRequest read) {
+  private List<AccessRequest> privilegesRequiredToRead(AccessContext context, AccessRequest read) {
     Optional<AccessRequest> privilege = privilegeForAllRows(context, tableOf(read.object()));
     boolean isColumnDenied =
         privilege.isPresent()
@@ -119,7 +120,7 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
             context.identity().user(),
             HiveErrors.missingPrivilegeText(request.action(), request.object().path()));
       } else {
-        delegated.addAll(privilegesToRead(context, request));
+        delegated.addAll(privilegesRequiredToRead(context, request));
       }
     }
     if (!delegated.isEmpty()) {
@@ -149,7 +150,7 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
   @Override
   public TablePolicy tablePolicy(
       AccessContext context, String database, String table, List<String> columns) {
-    Optional<RowRule> rule = ruleOf(database, table);
+    Optional<RowVisibilityRule> rule = rowRuleOf(database, table);
     TablePolicy configured =
         InformationSchema.contains(database, table)
             ? new TablePolicy(Optional.empty(), Map.of(), delegate.policyVersion())
@@ -162,7 +163,7 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
         : withOwnRowsOnly(configured, rule.get());
   }
 
-  private static TablePolicy withOwnRowsOnly(TablePolicy policy, RowRule rule) {
+  private static TablePolicy withOwnRowsOnly(TablePolicy policy, RowVisibilityRule rule) {
     // The configured filter may end with a SQL line comment. The line feed keeps the closing
     // parenthesis out of that comment.
     String filter =
@@ -175,7 +176,7 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
   }
 
   private static TablePolicy withPrivateColumnsMaskedInOthersRows(
-      TablePolicy policy, RowRule rule) {
+      TablePolicy policy, RowVisibilityRule rule) {
     Map<String, String> masks = new HashMap<>(policy.masks());
     for (String column : rule.privateColumns()) {
       String value = masks.getOrDefault(column, "`" + column + "`");

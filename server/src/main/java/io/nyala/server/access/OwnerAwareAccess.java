@@ -10,7 +10,7 @@ import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
-import io.nyala.storage.metastore.Owners;
+import io.nyala.storage.metastore.OwnerLookup;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,15 +26,15 @@ import java.util.Set;
  * <p>The lookup does not reveal whether an object exists. A user who is not the owner is denied in
  * the same way for an existing object and for a missing one.
  */
-public record OwnerAwareAccess(AccessControl delegate, Owners owners)
+public record OwnerAwareAccess(AccessControl delegate, OwnerLookup owners)
     implements AccessControlWrapper {
   /**
    * Marks a request as made by the object's owner. Returns the request unchanged if the user is not
    * the owner, if the policies grant nothing to owners, or if the policies allow the request even
    * without ownership.
    */
-  private AccessRequest withOwnership(AccessContext context, AccessRequest request) {
-    return delegate.grantsToOwners()
+  private AccessRequest withOwnershipIfNeeded(AccessContext context, AccessRequest request) {
+    return delegate.hasOwnerPolicies()
             && !delegate.isAllowed(context, request)
             && isOwner(context.identity().user(), request)
         ? request.asOwner()
@@ -57,18 +57,19 @@ public record OwnerAwareAccess(AccessControl delegate, Owners owners)
   @Override
   public void require(AccessContext context, Collection<AccessRequest> requests) {
     delegate.require(
-        context, requests.stream().map(request -> withOwnership(context, request)).toList());
+        context,
+        requests.stream().map(request -> withOwnershipIfNeeded(context, request)).toList());
   }
 
   @Override
   public boolean isAllowed(AccessContext context, AccessRequest request) {
-    return delegate.isAllowed(context, withOwnership(context, request));
+    return delegate.isAllowed(context, withOwnershipIfNeeded(context, request));
   }
 
   @Override
   public boolean isVisible(AccessContext context, SecurableObject object) {
     return delegate.isVisible(context, object)
-        || (delegate.grantsToOwners()
+        || (delegate.hasOwnerPolicies()
             && AccessRequest.visibilityRequests(object).stream()
                 .anyMatch(request -> isAllowed(context, request)));
   }
@@ -80,7 +81,7 @@ public record OwnerAwareAccess(AccessControl delegate, Owners owners)
   @Override
   public <T extends SecurableObject> List<T> filterVisible(AccessContext context, List<T> objects) {
     List<T> visible = delegate.filterVisible(context, objects);
-    if (visible.size() == objects.size() || !delegate.grantsToOwners()) {
+    if (visible.size() == objects.size() || !delegate.hasOwnerPolicies()) {
       return visible;
     }
     String user = context.identity().user();

@@ -38,8 +38,8 @@ public final class RemoteTableAccess {
   private final Locations locations;
 
   public RemoteTableAccess(CoordinatorStorage storage) {
-    this.remoteTables = storage.remote().tables();
-    this.credentialStores = storage.remote().credentialStores();
+    this.remoteTables = storage.remoteStorage().tables();
+    this.credentialStores = storage.remoteStorage().credentialStores();
     this.locations = storage.locations();
   }
 
@@ -52,15 +52,15 @@ public final class RemoteTableAccess {
    */
   public RemoteHandler authorizeDefinition(
       AccessControl policies, AccessContext user, RemoteTable table, boolean includingWrite) {
-    requireOnUrls(policies, user, table, includingWrite);
-    return remoteTables.handler(table);
+    requireUrlPrivileges(policies, user, table, includingWrite);
+    return remoteTables.handlerFor(table);
   }
 
   /**
    * Checks that a user has the privileges on the URLs in a table definition. Unlike {@link
    * #authorizeDefinition}, does not check whether connections to the remote servers are allowed.
    */
-  public void requireOnUrls(
+  public void requireUrlPrivileges(
       AccessControl policies, AccessContext user, RemoteTable table, boolean includingWrite) {
     List<AccessAction> actions =
         includingWrite
@@ -82,7 +82,7 @@ public final class RemoteTableAccess {
    * checks the READ privileges of each table's owner against {@code policies}, by calling {@link
    * #authorizeUse}.
    */
-  public static void serveRemoteDatabases(CoordinatorStorage storage, AccessControl policies) {
+  public static void installRemoteTableSource(CoordinatorStorage storage, AccessControl policies) {
     RemoteTableAccess access = new RemoteTableAccess(storage);
     storage
         .catalog()
@@ -98,7 +98,7 @@ public final class RemoteTableAccess {
    * Checks that a remote database's owner has the privilege {@code action} on the database's
    * connector. The database is the one that contains {@code table}.
    */
-  private static void requireOnConnector(
+  private static void requireConnectorPrivilege(
       AccessControl policies,
       String queryId,
       RemoteTable table,
@@ -146,7 +146,8 @@ public final class RemoteTableAccess {
       AccessControl policies, String queryId, RemoteTable table, AccessAction action) {
     table
         .property(RemoteDatabases.CONNECTOR_PARAMETER)
-        .ifPresent(connector -> requireOnConnector(policies, queryId, table, connector, action));
+        .ifPresent(
+            connector -> requireConnectorPrivilege(policies, queryId, table, connector, action));
     UserIdentity owner =
         policies
             .policySubqueryRules()
@@ -158,7 +159,7 @@ public final class RemoteTableAccess {
     } catch (NyalaException e) {
       throw e.code() == ErrorCode.ACCESS_DENIED ? ownerDeniedError(table, action, e) : e;
     }
-    return remoteTables.handler(table);
+    return remoteTables.handlerFor(table);
   }
 
   private List<AccessRequest> urlAccessRequests(RemoteTable table, List<AccessAction> actions) {
@@ -169,7 +170,8 @@ public final class RemoteTableAccess {
           action -> requests.add(new AccessRequest(action, new SecurableObject.UrlObject(url))));
     }
     for (String store : resources.credentialStores()) {
-      for (String name : locations.namesOf(locations.normalize(credentialStores.location(store)))) {
+      for (String name :
+          locations.namesOf(locations.normalize(credentialStores.storeFileLocation(store)))) {
         requests.add(new AccessRequest(AccessAction.READ, new SecurableObject.UrlObject(name)));
       }
     }

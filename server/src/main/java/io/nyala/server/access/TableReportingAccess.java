@@ -17,20 +17,21 @@ import java.util.function.BiConsumer;
  * Wraps an access control to detect which tables a statement uses. A table counts as used if the
  * statement requires a privilege on it. The {@code delegate} makes all access decisions.
  *
- * @param onGrant is called after each successful privilege check, with the privilege and the name
- *     of the table or view; the same pair may be reported more than once
+ * @param onPrivilegeChecked is called after each successful privilege check, with the privilege and
+ *     the name of the table or view; the same pair may be reported more than once
  */
 public record TableReportingAccess(
-    AccessControl delegate, BiConsumer<AccessAction, TableName> onGrant)
+    AccessControl delegate, BiConsumer<AccessAction, TableName> onPrivilegeChecked)
     implements AccessControlWrapper {
   @Override
   public void require(AccessContext context, Collection<AccessRequest> requests) {
     delegate.require(context, requests);
     for (AccessRequest request : requests) {
       if (request.object() instanceof TableObject table) {
-        onGrant.accept(request.action(), new TableName(table.database(), table.table()));
+        onPrivilegeChecked.accept(request.action(), new TableName(table.database(), table.table()));
       } else if (request.object() instanceof ColumnObject column) {
-        onGrant.accept(request.action(), new TableName(column.database(), column.table()));
+        onPrivilegeChecked.accept(
+            request.action(), new TableName(column.database(), column.table()));
       }
     }
   }

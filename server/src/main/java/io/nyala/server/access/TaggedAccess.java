@@ -39,18 +39,18 @@ public record TaggedAccess(
    * its table. For a table, these are the tags of the table. A SELECT request on a table reads the
    * whole table, so the tags of all columns apply as well.
    */
-  private Set<String> tags(AccessRequest request) {
+  private Set<String> lookUpTags(AccessRequest request) {
     if (request.object() instanceof ColumnObject column) {
-      return tags(column.database(), column.table()).ofColumn(column.column());
+      return lookUpTags(column.database(), column.table()).effectiveTagsOfColumn(column.column());
     }
     if (request.object() instanceof TableObject table) {
-      TableTags tags = tags(table.database(), table.table());
-      return request.action() == WHOLE_TABLE_READ_ACTION ? tags.all() : tags.ofTable();
+      TableTags tags = lookUpTags(table.database(), table.table());
+      return request.action() == WHOLE_TABLE_READ_ACTION ? tags.all() : tags.tagsOfTable();
     }
     return Set.of();
   }
 
-  private TableTags tags(String database, String table) {
+  private TableTags lookUpTags(String database, String table) {
     return new TableTags(
         tableLookup
             .apply(new TableName(database, table))
@@ -62,7 +62,7 @@ public record TaggedAccess(
   public void require(AccessContext context, Collection<AccessRequest> requests) {
     delegate.require(context, requests);
     for (AccessRequest request : requests) {
-      Set<String> tags = tags(request);
+      Set<String> tags = lookUpTags(request);
       if (!tags.isEmpty()) {
         delegate.tagPolicies().require(context, request, tags);
       }
@@ -75,7 +75,7 @@ public record TaggedAccess(
   }
 
   private boolean isDeniedByTags(AccessContext context, AccessRequest request) {
-    Set<String> tags = tags(request);
+    Set<String> tags = lookUpTags(request);
     return !tags.isEmpty() && delegate.tagPolicies().denies(context, request, tags);
   }
 
@@ -104,21 +104,21 @@ public record TaggedAccess(
   public TablePolicy tablePolicy(
       AccessContext context, String database, String table, List<String> columns) {
     TablePolicy policy = delegate.tablePolicy(context, database, table, columns);
-    TableTags tags = tags(database, table);
+    TableTags tags = lookUpTags(database, table);
     if (tags.isEmpty()) {
       return policy;
     }
     Map<String, Set<String>> tagsOfUnmaskedColumns = new HashMap<>();
     for (String column : columns) {
       if (!policy.masks().containsKey(column)) {
-        tagsOfUnmaskedColumns.put(column, tags.ofColumn(column));
+        tagsOfUnmaskedColumns.put(column, tags.effectiveTagsOfColumn(column));
       }
     }
     Map<String, String> masks = new HashMap<>(policy.masks());
     masks.putAll(
         delegate
             .tagPolicies()
-            .masks(context, new TableObject(database, table), tagsOfUnmaskedColumns));
+            .columnMasks(context, new TableObject(database, table), tagsOfUnmaskedColumns));
     return new TablePolicy(policy.rowFilter(), masks, policy.policyVersion(), policy.editors());
   }
 }

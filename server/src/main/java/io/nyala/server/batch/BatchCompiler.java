@@ -31,6 +31,6 @@ public interface BatchCompiler {
    *
    * @param minFiles the number of small files that a partition must have to be merged
    */
-  CompiledStatement mergeIcebergFiles(
+  CompiledStatement compileIcebergFileMerge(
       StatementScope scope, TableSnapshot table, long smallFileBytes, int minFiles);
 }

@@ -34,13 +34,13 @@ public final class BatchFileMerger {
   private static final Logger LOG = LoggerFactory.getLogger(BatchFileMerger.class);
 
   /** A partition is merged once it has this many small files or delta directories. */
-  private static final int MIN_FILES = 10;
+  private static final int MIN_FILES_TO_MERGE = 10;
 
   /**
    * A listener that ignores all events, and does not let the statement wait in the queue of a full
    * resource pool.
    */
-  private static final ExecutionListener WITHOUT_WAITING =
+  private static final ExecutionListener NON_WAITING_LISTENER =
       new ExecutionListener() {
         @Override
         public void log(String line) {}
@@ -67,18 +67,18 @@ public final class BatchFileMerger {
   /**
    * A batch whose rows have been committed to the target table.
    *
-   * @param queryId the query id of the batch's INSERT. This id contains {@code writerName}
+   * @param queryId the query id of the batch's INSERT. This id contains {@code fileNameMarker}
    * @param text the statement text to write to the audit log for the merge
-   * @param writerName a marker for the kind of writer, such as {@code -land}. The name of each file
-   *     that the writer creates contains the marker. In a plain table, only files with such names
-   *     are merged
+   * @param fileNameMarker a marker for the kind of writer, such as {@code -land}. The name of each
+   *     file that the writer creates contains the marker. In a plain table, only files with such
+   *     names are merged
    * @param number the sequence number of this batch among the writer's batches for the table
    * @param files the new files; empty for an Iceberg table
    */
   public record CommittedBatch(
       String queryId,
       String text,
-      String writerName,
+      String fileNameMarker,
       TableName target,
       long number,
       List<WrittenFile> files) {}
@@ -128,11 +128,11 @@ public final class BatchFileMerger {
    * the user's resource pool. Use this method if a client waits for the confirmation of the batch.
    */
   public void mergeUnlessPoolIsFull(StatementSession session, CommittedBatch batch) {
-    merge(session, batch, WITHOUT_WAITING, new CancellationToken());
+    merge(session, batch, NON_WAITING_LISTENER, new CancellationToken());
   }
 
   private static CompiledStatement noOpStatement() {
-    return CatalogStatementFactory.cancellable(unused -> {});
+    return CatalogStatementFactory.cancellableAction(unused -> {});
   }
 
   private CompiledStatement compileMerge(
@@ -143,25 +143,28 @@ public final class BatchFileMerger {
       // Finding the small files reads all manifests, so the search does not run after every batch.
       // The merge runs as a query with the user's privileges, so the user must be allowed to read
       // the table.
-      return batch.number() % MIN_FILES == 0 && context.mayReadAllData(table)
-          ? compiler.mergeIcebergFiles(
-              scope, table, fileMerges.smallFileBytes(context.session().settings()), MIN_FILES)
+      return batch.number() % MIN_FILES_TO_MERGE == 0 && context.mayReadAllData(table)
+          ? compiler.compileIcebergFileMerge(
+              scope,
+              table,
+              fileMerges.smallFileBytes(context.session().settings()),
+              MIN_FILES_TO_MERGE)
           : noOpStatement();
     }
     if (written.isEmpty()) {
       return noOpStatement();
     }
     if (table.transactionalType() != TransactionalType.NONE) {
-      return CatalogStatementFactory.cancellable(
+      return CatalogStatementFactory.cancellableAction(
           unused -> requestCompactions(scope, table, written));
     }
     FileMerges.CommittedWrite write =
         new FileMerges.CommittedWrite(
             table, context.access().queryId(), context.hdfsUser(table.name()), written);
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation ->
-            fileMerges.mergeNamedFiles(
-                write, batch.writerName(), context.session().settings(), cancellation));
+            fileMerges.mergeFilesOfWriteSeries(
+                write, batch.fileNameMarker(), context.session().settings(), cancellation));
   }
 
   private void requestCompactions(
@@ -189,7 +192,7 @@ public final class BatchFileMerger {
               .map(file -> file.path().substring(0, file.path().lastIndexOf('/')))
               .distinct()
               .count();
-      if (directories >= MIN_FILES) {
+      if (directories >= MIN_FILES_TO_MERGE) {
         // The metastore ignores the request if the partition already has a pending request.
         var unused =
             compactionWorkers.queue().submit(table.name(), partitions.get(i).name(), false, pool);

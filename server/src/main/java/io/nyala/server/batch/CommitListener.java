@@ -30,13 +30,13 @@ public record CommitListener(ExecutionListener listener, Consumer<List<WrittenFi
   }
 
   @Override
-  public void authorized(AccessAction action, TableName table) {
-    listener.authorized(action, table);
+  public void onAuthorized(AccessAction action, TableName table) {
+    listener.onAuthorized(action, table);
   }
 
   @Override
-  public void running(ProfileSource source) {
-    listener.running(source);
+  public void onRunStarted(ProfileSource source) {
+    listener.onRunStarted(source);
   }
 
   @Override
@@ -55,7 +55,7 @@ public record CommitListener(ExecutionListener listener, Consumer<List<WrittenFi
   }
 
   @Override
-  public void committed(List<WrittenFile> written) {
+  public void onFilesCommitted(List<WrittenFile> written) {
     onCommit.accept(written);
   }
 

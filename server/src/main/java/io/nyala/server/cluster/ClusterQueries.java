@@ -45,7 +45,7 @@ public final class ClusterQueries implements RunningQueries, AutoCloseable {
   private static final String KILL_REQUEST = "kill";
 
   private final RunningQueries localQueries;
-  private final String ownId;
+  private final String ownCoordinatorId;
   private final Supplier<List<RegisteredCoordinator>> coordinators;
   private final Duration answerTimeout;
   private final CoordinatorRequests requests;
@@ -54,18 +54,19 @@ public final class ClusterQueries implements RunningQueries, AutoCloseable {
   public ClusterQueries(
       RunningQueries localQueries,
       ZooKeeperConnection zooKeeper,
-      String ownId,
+      String ownCoordinatorId,
       Supplier<List<RegisteredCoordinator>> coordinators,
       Duration answerTimeout) {
     this.localQueries = localQueries;
-    this.ownId = ownId;
+    this.ownCoordinatorId = ownCoordinatorId;
     this.coordinators = coordinators;
     this.answerTimeout = answerTimeout;
     this.requests =
-        new CoordinatorRequests(zooKeeper, ownId, request -> answer(localQueries, request));
+        new CoordinatorRequests(
+            zooKeeper, ownCoordinatorId, request -> handleRequest(localQueries, request));
   }
 
-  private static String answer(RunningQueries localQueries, String request) {
+  private static String handleRequest(RunningQueries localQueries, String request) {
     List<String> words = decode(request);
     Optional<QueryOwner> owner = localQueries.ownerOf(words.get(1));
     if (words.get(0).equals(KILL_REQUEST)) {
@@ -102,7 +103,7 @@ public final class ClusterQueries implements RunningQueries, AutoCloseable {
     }
     Map<String, CompletableFuture<String>> answers = new LinkedHashMap<>();
     for (RegisteredCoordinator other : coordinators.get()) {
-      if (!other.id().equals(ownId)) {
+      if (!other.id().equals(ownCoordinatorId)) {
         answers.put(other.name(), requests.send(other.id(), request, answerTimeout));
       }
     }

@@ -38,7 +38,7 @@ public final class ClusterStatus {
   private static Map<String, Object> describe(
       RegisteredCoordinator self, RegisteredExecutor executor) {
     Map<String, Object> fields = describe(executor.node().description(), executor.info());
-    fields.put("unusedBecause", executor.reasonUnusedBy(self.info()).orElse(""));
+    fields.put("unusedBecause", executor.reasonNotUsableBy(self.info()).orElse(""));
     return fields;
   }
 

@@ -73,45 +73,48 @@ public final class CoordinatorDrain implements Drain.Work {
   }
 
   @Override
-  public void begin() {
+  public void stopAcceptingWork() {
     beginNanos = System.nanoTime();
     backgroundWork.forEach(work -> work.stop().run());
   }
 
   @Override
-  public List<String> remaining() {
+  public List<String> advanceAndListRemaining() {
     List<String> work = new ArrayList<>();
     DrainGate gate = sessions.drainGate();
     if (System.nanoTime() - beginNanos < noticePeriod.toNanos()) {
       work.add("load balancers to notice the drain");
     } else {
-      gate.close(this::hasOpenWork);
+      gate.close(this::hasRunningOrUnfetchedOperation);
     }
     long unmovableCount = 0;
     long activeCount = 0;
-    for (Session session : sessions.all()) {
+    for (Session session : sessions.openSessions()) {
       if (!session.canBeTakenOver()) {
         unmovableCount++;
       } else if (!session.isIdleFor(noticePeriod) && !gate.hasRedirected(session)) {
         activeCount++;
       }
     }
-    List<Operation> open = operations.all();
+    List<Operation> open = operations.unclosedOperations();
     long runningCount = open.stream().filter(CoordinatorDrain::isRunning).count();
     long unfetchedCount = open.stream().filter(CoordinatorDrain::hasUnfetchedRows).count();
-    Drain.addCount(work, runningCount, "running statement", "running statements");
-    Drain.addCount(work, unfetchedCount, "unfetched result", "unfetched results");
-    Drain.addCount(work, unmovableCount, "session that cannot move", "sessions that cannot move");
-    Drain.addCount(work, activeCount, "active session", "active sessions");
+    Drain.addCountPhrase(work, runningCount, "running statement", "running statements");
+    Drain.addCountPhrase(work, unfetchedCount, "unfetched result", "unfetched results");
+    Drain.addCountPhrase(
+        work, unmovableCount, "session that cannot move", "sessions that cannot move");
+    Drain.addCountPhrase(work, activeCount, "active session", "active sessions");
     for (BackgroundWork tasks : backgroundWork) {
-      Drain.addCount(work, tasks.count().getAsInt(), tasks.singular(), tasks.plural());
+      Drain.addCountPhrase(work, tasks.count().getAsInt(), tasks.singular(), tasks.plural());
     }
     if (work.isEmpty()) {
-      Drain.addCount(work, handOverSessions(), "session to hand over", "sessions to hand over");
+      Drain.addCountPhrase(
+          work, handOverSessions(), "session to hand over", "sessions to hand over");
       // Count the running statements again, because a client that cannot be redirected may have
       // started one in the meantime.
-      long lateCount = operations.all().stream().filter(CoordinatorDrain::isRunning).count();
-      Drain.addCount(work, lateCount, "running statement", "running statements");
+      long lateCount =
+          operations.unclosedOperations().stream().filter(CoordinatorDrain::isRunning).count();
+      Drain.addCountPhrase(work, lateCount, "running statement", "running statements");
     }
     return work;
   }
@@ -120,7 +123,7 @@ public final class CoordinatorDrain implements Drain.Work {
   private int handOverSessions() {
     long start = System.nanoTime();
     int remainingCount = 0;
-    for (Session session : sessions.all()) {
+    for (Session session : sessions.openSessions()) {
       if (System.nanoTime() - start > MAX_HANDOVER_NANOS_PER_POLL || !handOver.test(session)) {
         remainingCount++;
       }
@@ -128,8 +131,8 @@ public final class CoordinatorDrain implements Drain.Work {
     return remainingCount;
   }
 
-  private boolean hasOpenWork(Session session) {
-    return operations.all().stream()
+  private boolean hasRunningOrUnfetchedOperation(Session session) {
+    return operations.unclosedOperations().stream()
         .filter(operation -> operation.session() == session)
         .anyMatch(operation -> isRunning(operation) || hasUnfetchedRows(operation));
   }

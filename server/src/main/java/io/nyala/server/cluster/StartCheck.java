@@ -155,19 +155,19 @@ public final class StartCheck {
    * @throws NyalaException INVALID_CONFIGURATION if the coordinator must not start
    */
   public void run(List<RegisteredCoordinator> coordinators, List<RegisteredExecutor> executors) {
-    compare(coordinators, executors);
-    writeValues(comparedSettingsOf(self));
+    checkWithoutStoring(coordinators, executors);
+    writeSettingsForNextStart(comparedSettingsOf(self));
   }
 
   /** Does the same as {@link #run}, but does not store the settings for the next start. */
-  public void compare(
+  public void checkWithoutStoring(
       List<RegisteredCoordinator> coordinators, List<RegisteredExecutor> executors) {
     // Ignores the stale registration of this coordinator, and coordinators that are shutting down.
     List<RegisteredCoordinator> others =
         coordinators.stream()
             .filter(other -> !other.name().equals(self.name()) && !other.info().isDraining())
             .toList();
-    List<Map<String, String>> valuesInUse = new ArrayList<>(List.of(readPreviousValues()));
+    List<Map<String, String>> valuesInUse = new ArrayList<>(List.of(readSettingsOfPreviousStart()));
     others.forEach(other -> valuesInUse.add(comparedSettingsOf(other)));
     executors.forEach(executor -> valuesInUse.add(comparedSettingsOf(executor.info())));
 
@@ -190,12 +190,12 @@ public final class StartCheck {
     }
     if (!executors.isEmpty()
         && executors.stream()
-            .allMatch(executor -> executor.conflictWith(self.info()).isPresent())) {
+            .allMatch(executor -> executor.incompatibilityWith(self.info()).isPresent())) {
       LOG.error(
           "This coordinator can use none of the {} registered executors, because {}. Queries fail"
               + " until an executor with this coordinator's version and decision key has started.",
           executors.size(),
-          executors.get(0).conflictWith(self.info()).orElseThrow());
+          executors.get(0).incompatibilityWith(self.info()).orElseThrow());
     }
   }
 
@@ -207,13 +207,13 @@ public final class StartCheck {
             + String.join("; ", descriptionsBySetting.values())
             + ". Correct the wrong value. To introduce a new version or decision key, first start"
             + " an executor that has it. For another planned change, set "
-            + ClusterKeys.ACCEPTED_DIFFERENCES.name()
+            + ClusterKeys.ACCEPTED_SETTING_DIFFERENCES.name()
             + " to "
             + String.join(",", descriptionsBySetting.keySet())
             + " on this coordinator.");
   }
 
-  private Map<String, String> readPreviousValues() {
+  private Map<String, String> readSettingsOfPreviousStart() {
     Properties properties = new Properties();
     try (Reader reader = Files.newBufferedReader(previousValuesFile)) {
       properties.load(reader);
@@ -227,7 +227,7 @@ public final class StartCheck {
     return values;
   }
 
-  private void writeValues(Map<String, String> values) {
+  private void writeSettingsForNextStart(Map<String, String> values) {
     Properties properties = new Properties();
     properties.putAll(values);
     try (Writer writer = Files.newBufferedWriter(previousValuesFile)) {

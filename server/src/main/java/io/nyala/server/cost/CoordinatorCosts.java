@@ -3,12 +3,12 @@ package io.nyala.server.cost;
 import io.nyala.engine.cost.CostReport;
 import io.nyala.server.cost.LedgerKey.Category;
 import io.nyala.server.workload.StatementWorkload;
-import io.nyala.spi.cost.BudgetGate;
 import io.nyala.spi.cost.Cost;
 import io.nyala.spi.cost.CostAccount;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.cost.IoCounters;
 import io.nyala.spi.cost.NameNodeBudget;
+import io.nyala.spi.cost.NameNodeBudgetGate;
 import io.nyala.spi.cost.NameNodeBudgets;
 import io.nyala.spi.cost.OverheadMeter;
 import io.nyala.spi.session.CancellationToken;
@@ -70,13 +70,13 @@ public final class CoordinatorCosts {
   }
 
   /** Starts to measure a statement or a metadata call. */
-  public StatementCost open(
+  public StatementCost startMeasuringStatement(
       String user, StatementWorkload workload, CancellationToken cancellation) {
     return new StatementCost(user, workload, cancellation);
   }
 
   /** Starts to measure one call of a client, such as a fetch. */
-  public ClientCallCost openClientCall() {
+  public ClientCallCost startMeasuringClientCall() {
     return new ClientCallCost();
   }
 
@@ -85,7 +85,7 @@ public final class CoordinatorCosts {
    * Overhead is resource use that belongs to no user.
    */
   public void chargeOwnOverhead() {
-    chargeOverhead(Category.COORDINATOR_OVERHEAD, overheadMeter.take());
+    chargeOverhead(Category.COORDINATOR_OVERHEAD, overheadMeter.takeOverheadSinceLastCall());
   }
 
   /**
@@ -113,7 +113,8 @@ public final class CoordinatorCosts {
     private final CostMeter meter;
 
     /**
-     * The resource pool settings from which {@link #applyBudget} last computed the NameNode budget.
+     * The resource pool settings from which {@link #applyNameNodeBudget} last computed the NameNode
+     * budget.
      */
     private volatile PoolShare appliedShare = PoolShare.NONE;
 
@@ -123,7 +124,7 @@ public final class CoordinatorCosts {
       this.meter =
           new CostMeter(
               ioCounters,
-              budgets.gateFor(this::applyBudget, cancellation),
+              budgets.gateFor(this::applyNameNodeBudget, cancellation),
               this::addLocalCost,
               this::add);
     }
@@ -132,8 +133,8 @@ public final class CoordinatorCosts {
      * Sets the budget of the statement's pool, and returns the pool's name. The pool can change,
      * because a statement may move to another pool once it has been planned.
      */
-    private String applyBudget() {
-      PoolShare share = workload.share();
+    private String applyNameNodeBudget() {
+      PoolShare share = workload.poolShare();
       if (!share.equals(appliedShare)) {
         appliedShare = share;
         NameNodeBudget budget = NameNodeBudget.ofRate(share.nameNodeCallsPerSecond());
@@ -149,7 +150,7 @@ public final class CoordinatorCosts {
     }
 
     private CostAccount account() {
-      return new CostAccount(workload.poolName(), user, meter.isProtected());
+      return new CostAccount(workload.poolName(), user, meter.isHiddenFromUser());
     }
 
     private void addLocalCost(Cost cost) {
@@ -170,7 +171,7 @@ public final class CoordinatorCosts {
      * Adds one to the number of ended statements in the ledger. Costs that arise later are still
      * charged.
      */
-    public void countStatement() {
+    public void recordStatementEnd() {
       totals.add(Category.USER, account(), new LedgerAmount(1, Cost.ZERO));
     }
   }
@@ -182,7 +183,7 @@ public final class CoordinatorCosts {
    */
   public final class ClientCallCost {
     private final CostMeter meter =
-        new CostMeter(ioCounters, BudgetGate.UNLIMITED, this::add, cost -> {});
+        new CostMeter(ioCounters, NameNodeBudgetGate.UNLIMITED, this::add, cost -> {});
     private volatile @Nullable Supplier<CostAccount> account;
 
     private ClientCallCost() {}

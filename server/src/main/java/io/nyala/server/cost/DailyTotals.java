@@ -67,7 +67,7 @@ public final class DailyTotals {
   /**
    * Drops the rows of a past day. Call this method after the day's final rows have been persisted.
    */
-  public synchronized void forget(LocalDate day) {
+  public synchronized void removeDay(LocalDate day) {
     rowsByDay.remove(day);
   }
 }

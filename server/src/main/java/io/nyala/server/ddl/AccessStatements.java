@@ -166,7 +166,7 @@ public final class AccessStatements {
         .allowUnderImpersonation()
         .handle(
             (context, show) ->
-                compileNameListing("role", () -> privilegeStore.roles(identityOf(context))));
+                compileNameListing("role", () -> privilegeStore.listRoles(identityOf(context))));
     section
         .on(ShowCurrentRoles.class, "SHOW CURRENT ROLES", "show current roles")
         .allowUnderImpersonation()
@@ -198,7 +198,7 @@ public final class AccessStatements {
   /** Returns a statement whose result has one column, with one row for each name. */
   private static CompiledStatement compileNameListing(String columnName, NameSource source) {
     return CatalogStatementFactory.rows(
-        TextRows.schema(columnName),
+        TextRows.stringSchema(columnName),
         rows -> callWithHiveErrors("", source::read).forEach(rows::add));
   }
 
@@ -287,7 +287,8 @@ public final class AccessStatements {
     if (grant.isRevoke() && grant.grantOption()) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
-          "REVOKE GRANT OPTION FOR is not supported. Revoke the privilege itself, and then grant the privilege again without WITH GRANT OPTION.");
+          "REVOKE GRANT OPTION FOR is not supported. Revoke the privilege itself, and then grant"
+              + " the privilege again without WITH GRANT OPTION.");
     }
     SecurableObject object = securableObject(context, grant.target());
     Map<SecurableObject, Set<String>> changes = new LinkedHashMap<>();
@@ -342,14 +343,14 @@ public final class AccessStatements {
                 .orElse(Map.of()));
     Set<String> tags =
         securable instanceof ColumnObject column
-            ? tableTags.ofColumn(column.column())
+            ? tableTags.effectiveTagsOfColumn(column.column())
             : tableTags.all();
     TagPolicies policies = context.accessControl().tagPolicies();
     AccessRequest selectRequest = new AccessRequest(AccessAction.SELECT, securable);
     boolean hasHiddenData =
         !tags.isEmpty()
             && (policies.denies(context.access(), selectRequest, tags)
-                || !policies.masks(context.access(), object, Map.of("any", tags)).isEmpty());
+                || !policies.columnMasks(context.access(), object, Map.of("any", tags)).isEmpty());
     if (hasHiddenData && !privilegeStore.isAdministrator(context.access().identity())) {
       throw new NyalaException(
           ErrorCode.ACCESS_DENIED,
@@ -376,13 +377,14 @@ public final class AccessStatements {
     if (object instanceof TableObject table) {
       return new ColumnObject(table.database(), table.table(), column.name());
     }
-    throw HiveErrors.semantic("Column privileges apply only to tables. Remove the list of columns");
+    throw HiveErrors.semanticError(
+        "Column privileges apply only to tables. Remove the list of columns");
   }
 
   private static SecurableObject securableObject(StatementContext context, Target target) {
     if (target instanceof Target.OnUrl url) {
       return new UrlObject(
-          RemoteTables.isDataUrl(url.url())
+          RemoteTables.isRemoteDataUrl(url.url())
               ? url.url()
               : context.locations().normalizeStoredLocation(url.url()));
     }
@@ -396,7 +398,8 @@ public final class AccessStatements {
   }
 
   private void listPrincipals(UserIdentity user, String role, TextRows rows) {
-    for (RoleMembership member : callWithHiveErrors("", () -> privilegeStore.members(user, role))) {
+    for (RoleMembership member :
+        callWithHiveErrors("", () -> privilegeStore.listRoleMembers(user, role))) {
       rows.add(
           member.member().name(),
           member.member().kind().name(),
@@ -437,7 +440,7 @@ public final class AccessStatements {
   private CompiledStatement compileShowGrant(StatementContext context, ShowGrant show) {
     UserIdentity user = context.access().identity();
     Optional<SecurableObject> object =
-        show.target().map(target -> objectOfShowGrant(context, target));
+        show.target().map(target -> securableObjectForShowGrant(context, target));
     return CatalogStatementFactory.rows(
         GRANTS_SCHEMA,
         rows -> {
@@ -448,7 +451,7 @@ public final class AccessStatements {
                 "Error showing privileges: ",
                 show.principal().orElse(new Principal(Principal.Kind.USER, "*")));
           }
-          privilegeStore.grants(object).stream()
+          privilegeStore.listGrants(object).stream()
               .filter(
                   grant ->
                       requestedGrantee.isEmpty() || requestedGrantee.get().equals(grant.grantee()))
@@ -459,7 +462,8 @@ public final class AccessStatements {
         });
   }
 
-  private static SecurableObject objectOfShowGrant(StatementContext context, Target target) {
+  private static SecurableObject securableObjectForShowGrant(
+      StatementContext context, Target target) {
     SecurableObject object = securableObject(context, target);
     return target instanceof Target.OnTable table && table.columns().size() == 1
         ? columnObject(object, table.columns().get(0))

@@ -77,7 +77,7 @@ final class DatabaseStatements {
         .requiresOnDatabase(CREATE, CreateDatabase::name)
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
-        .handle((context, create) -> create(context, create, ""));
+        .handle((context, create) -> compileCreate(context, create, ""));
     databases
         .on(
             CreateRemoteDatabase.class,
@@ -86,7 +86,7 @@ final class DatabaseStatements {
         .allowUnderImpersonation()
         .requiresOnDatabase(CREATE, create -> create.database().name())
         .handlerRequires(READ, UrlObject.class)
-        .handle(this::createRemote);
+        .handle(this::compileCreateRemote);
     databases
         .alterDatabase()
         .requiresOnDatabase(ALTER, AlterDatabase::database)
@@ -123,23 +123,24 @@ final class DatabaseStatements {
         .requiresOnDatabase(DROP, DropDatabase::name)
         .handlerRequires(DROP, TableObject.class)
         .handlerRequires(DROP, FunctionObject.class)
-        .handle(this::drop);
+        .handle(this::compileDrop);
   }
 
-  private CompiledStatement createRemote(StatementContext context, CreateRemoteDatabase statement) {
+  private CompiledStatement compileCreateRemote(
+      StatementContext context, CreateRemoteDatabase statement) {
     String connector = statement.connector().name();
-    ConnectorStatements.require(context, READ, connector);
+    ConnectorStatements.requirePrivilege(context, READ, connector);
     if (connectors.find(connector).isEmpty()) {
       throw ConnectorStatements.notFoundError(connector);
     }
-    return create(context, statement.database(), connector);
+    return compileCreate(context, statement.database(), connector);
   }
 
   /**
    * Compiles the creation of a database. {@code connector} names the connector of a remote
    * database, and is empty for any other database.
    */
-  private CompiledStatement create(
+  private CompiledStatement compileCreate(
       StatementContext context, CreateDatabase statement, String connector) {
     String name = statement.name().name();
     String location =
@@ -155,7 +156,7 @@ final class DatabaseStatements {
             if (statement.ifNotExists()) {
               return;
             }
-            throw HiveErrors.ddlTask(
+            throw HiveErrors.ddlTaskError(
                 ErrorCode.DATABASE_EXISTS, "Database " + name + " already exists");
           }
           editorForUser(context, name)
@@ -178,12 +179,12 @@ final class DatabaseStatements {
    * who runs the statement. New directories then belong to that user.
    */
   private DatabaseEditor editorForUser(StatementContext context, String database) {
-    return editor.as(context.hdfsUser(new TableName(database, "")));
+    return editor.asUser(context.hdfsUser(new TableName(database, "")));
   }
 
   private CompiledStatement setProperties(
       StatementContext context, String name, SetDatabaseProperties set) {
-    return alter(
+    return compileAlter(
         context,
         name,
         current -> {
@@ -213,7 +214,7 @@ final class DatabaseStatements {
 
   private CompiledStatement setOwner(StatementContext context, String name, SetDatabaseOwner set) {
     context.authorizeOwnerChange(new DatabaseObject(name));
-    return alter(
+    return compileAlter(
         context,
         name,
         current -> {
@@ -221,8 +222,8 @@ final class DatabaseStatements {
             // The tables of a remote database are accessed with the database owner's privileges on
             // the connector. Without these checks, a user could gain those privileges by choosing a
             // more privileged owner.
-            ConnectorStatements.require(context, READ, current.connector());
-            ConnectorStatements.require(context, WRITE, current.connector());
+            ConnectorStatements.requirePrivilege(context, READ, current.connector());
+            ConnectorStatements.requirePrivilege(context, WRITE, current.connector());
           }
           return new DatabaseInfo(
               name,
@@ -238,11 +239,11 @@ final class DatabaseStatements {
   private CompiledStatement setLocation(
       StatementContext context, String name, SetDatabaseLocation set) {
     String location = authorizeDatabaseLocation(context, set.location(), name);
-    return alter(
+    return compileAlter(
         context,
         name,
         current -> {
-          editorForUser(context, name).requireWritable(location);
+          editorForUser(context, name).requireWritableLocation(location);
           return new DatabaseInfo(
               name,
               current.comment(),
@@ -254,7 +255,7 @@ final class DatabaseStatements {
         });
   }
 
-  private CompiledStatement alter(
+  private CompiledStatement compileAlter(
       StatementContext context, String name, UnaryOperator<DatabaseInfo> change) {
     if (!context.snapshot().databaseExists(name)) {
       throw StatementContext.databaseNotFound(name);
@@ -275,7 +276,7 @@ final class DatabaseStatements {
     return location;
   }
 
-  private CompiledStatement drop(StatementContext context, DropDatabase statement) {
+  private CompiledStatement compileDrop(StatementContext context, DropDatabase statement) {
     String name = statement.name().name();
     if (statement.cascade()) {
       metastore.externalCatalogs().requireInMetastore(name, "DROP DATABASE with CASCADE");
@@ -286,10 +287,10 @@ final class DatabaseStatements {
       }
       throw StatementContext.databaseNotFound(name);
     }
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation -> {
           // For a remote database, CASCADE does not drop the tables in the external server.
-          if (statement.cascade() && !metastore.remoteDatabases().contains(name)) {
+          if (statement.cascade() && !metastore.remoteDatabases().isRemoteDatabase(name)) {
             while (!tryDropWithTables(context, name, cancellation)) {
               // A table was created concurrently, so try again.
               cancellation.check();
@@ -345,7 +346,7 @@ final class DatabaseStatements {
   private Map<TableName, TableLock> authorizeDropOfContents(
       StatementContext context, String database) {
     Map<TableName, TableLock> tables = new HashMap<>();
-    for (StoredFunction function : functionStore.all()) {
+    for (StoredFunction function : functionStore.listAll()) {
       if (function.database().equals(database)) {
         context.requireOnContainedObject(
             database, DROP, new FunctionObject(database, function.name()));

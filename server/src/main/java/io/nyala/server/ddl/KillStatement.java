@@ -49,7 +49,7 @@ final class KillStatement {
       context.require(AccessAction.SERVICEADMIN, new ServiceObject());
     }
     if (owner.isEmpty()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "No query '" + queryId + "' is running on any coordinator. Check the query id");
     }
     return CatalogStatementFactory.action(() -> runningQueries.get().kill(queryId, context.user()));

@@ -55,7 +55,7 @@ final class SessionStatements {
         .on(UseDatabase.class, "USE", "use default")
         .allowUnderImpersonation()
         .handlerRequires(ANY, DatabaseObject.class)
-        .handle((context, use) -> use(context, use.database().name()));
+        .handle((context, use) -> compileUse(context, use.database().name()));
     Section session = table.section(SESSION);
     registerSettingStatements(session);
     addJars(session);
@@ -106,7 +106,7 @@ final class SessionStatements {
         .handle(
             (context, list) ->
                 CatalogStatementFactory.rows(
-                    TextRows.schema("resource"),
+                    TextRows.stringSchema("resource"),
                     rows -> context.session().temporaryFunctions().jars().forEach(rows::add)));
     session
         .on(DeleteJars.class, "DELETE JAR", "delete jar hdfs://nyala/f.jar")
@@ -114,7 +114,7 @@ final class SessionStatements {
         .handle(SessionStatements::deleteJars);
   }
 
-  private static CompiledStatement use(StatementContext context, String database) {
+  private static CompiledStatement compileUse(StatementContext context, String database) {
     context.requireUsableDatabase(database);
     return CatalogStatementFactory.action(() -> context.session().useDatabase(database));
   }
@@ -146,7 +146,7 @@ final class SessionStatements {
 
   private CompiledStatement showSetting(SessionSettings settings, String key) {
     return CatalogStatementFactory.rows(
-        TextRows.schema("set"),
+        TextRows.stringSchema("set"),
         rows ->
             rows.add(
                 effectiveValue(settings, key)
@@ -156,7 +156,7 @@ final class SessionStatements {
 
   private CompiledStatement showSettings(SessionSettings settings, boolean withDefaults) {
     return CatalogStatementFactory.rows(
-        TextRows.schema("set"),
+        TextRows.stringSchema("set"),
         rows -> {
           Map<String, String> valuesByKey = new TreeMap<>();
           if (withDefaults) {

@@ -11,7 +11,7 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.InsertRules;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
@@ -65,8 +65,8 @@ final class ImportCompiler {
     ImportSource source = new ImportSource(storage, scope, statement, location);
     QualifiedName name = statement.table().orElseGet(() -> authorizeExportedTableName(source));
     return context.snapshot().table(context.resolve(name)).isPresent()
-        ? intoExistingTable(source, name)
-        : intoNewTable(source, name);
+        ? compileImportIntoExistingTable(source, name)
+        : compileImportIntoNewTable(source, name);
   }
 
   /**
@@ -86,7 +86,7 @@ final class ImportCompiler {
   private QualifiedName authorizeExportedTableName(ImportSource source) {
     String table = source.export().table().name().table();
     if (!table.matches("\\w{1,128}")) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.INVALID_EXPORT,
           "Cannot import "
               + source.location()
@@ -99,13 +99,13 @@ final class ImportCompiler {
     return name;
   }
 
-  private CompiledStatement intoNewTable(ImportSource source, QualifiedName name) {
+  private CompiledStatement compileImportIntoNewTable(ImportSource source, QualifiedName name) {
     boolean isInPlace = statement.external() && statement.location().isEmpty();
     Optional<String> location =
         isInPlace ? Optional.of(source.export().table().location()) : statement.location();
     NewTable table =
         tableStatements
-            .newTable(
+            .prepareNewTable(
                 context,
                 ImportedDefinition.toStatement(
                     source.export(), name, statement.external(), location),
@@ -145,13 +145,14 @@ final class ImportCompiler {
             scope,
             source,
             keepsFilesUnchanged ? Optional.empty() : analyzeRewriteQuery(source, table.name(), ""));
-    return tableImport.intoNewTable(table.withParameters(parameters), isInPlace);
+    return tableImport.compileIntoNewTable(table.withParameters(parameters), isInPlace);
   }
 
-  private CompiledStatement intoExistingTable(ImportSource source, QualifiedName name) {
-    TableSnapshot table = context.tableToLoad(context.resolve(name));
+  private CompiledStatement compileImportIntoExistingTable(
+      ImportSource source, QualifiedName name) {
+    TableSnapshot table = context.authorizedLoadTarget(context.resolve(name));
     if (table.isIceberg()
-        || table.parameters().containsKey(RemoteKind.HANDLER_PARAMETER)
+        || table.parameters().containsKey(RemoteTableKind.HANDLER_PARAMETER)
         || StorageFormats.kindOfFiles(table.storage()) == StorageFormat.Kind.UNSUPPORTED) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
@@ -187,14 +188,14 @@ final class ImportCompiler {
             keepsFilesUnchanged
                 ? Optional.empty()
                 : analyzeRewriteQuery(source, context.qualify(name), insert))
-        .intoExistingTable(table);
+        .compileIntoExistingTable(table);
   }
 
   /**
    * Analyzes the query that reads the rows from the exported files. The query is used if the files
    * cannot be copied unchanged.
    */
-  private Optional<RowRewriter.AnalyzedRows> analyzeRewriteQuery(
+  private Optional<RowRewriter.AnalyzedRewriteQuery> analyzeRewriteQuery(
       ImportSource source, TableName target, String insertClause) {
     TableName name = new TableName(target.database(), target.table() + "__files_to_import__");
     return Optional.of(
@@ -221,7 +222,7 @@ final class ImportCompiler {
 
   private static NyalaException incompatibleError(
       ImportSource source, TableName target, String reason) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.INCOMPATIBLE_IMPORT,
         "The table "
             + target

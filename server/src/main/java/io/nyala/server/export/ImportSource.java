@@ -55,14 +55,14 @@ final class ImportSource {
     context.requireLocationAccess(AccessAction.READ, location);
     TableName pseudoName = DirectoryTarget.pseudoTableName(location);
     String hdfsUser = context.hdfsUser(pseudoName);
-    ExportDirectory directory = new ExportDirectory(storage.hdfs().as(hdfsUser), location);
+    ExportDirectory directory = new ExportDirectory(storage.hdfs().asUser(hdfsUser), location);
     this.export = directory.readMetadata();
     this.partitions = selectPartitions(statement);
     storage.catalog().listings().invalidate(location);
     this.files = scope.snapshot().files(asTable(pseudoName), partitions);
-    SourceFiles sourceFiles = storage.sourceFiles().as(hdfsUser);
+    SourceFiles sourceFiles = storage.sourceFiles().asUser(hdfsUser);
     for (int i = 0; i < partitions.size(); i++) {
-      directory.requireComplete(partitions.get(i), files.get(i));
+      directory.requireImportablePartition(partitions.get(i), files.get(i));
       rowCountsByPath.putAll(
           sourceFiles.checkFormatAndCountRows(
               files.get(i).stream()
@@ -79,7 +79,7 @@ final class ImportSource {
             .filter(new PartitionSpecs().specFilter(export.table(), statement.partition()))
             .toList();
     if (selected.isEmpty() && !statement.partition().isEmpty()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.INVALID_PARTITION,
           "Partition not found: no partition of the export in "
               + location
@@ -109,7 +109,7 @@ final class ImportSource {
    * Returns the number of rows in a file; -1 if the number is unknown without reading the whole
    * file.
    */
-  long rows(DataFile file) {
+  long rowCountOf(DataFile file) {
     return rowCountsByPath.getOrDefault(file.path(), -1L);
   }
 
@@ -121,11 +121,11 @@ final class ImportSource {
    */
   boolean hasFilesCompatibleWith(StorageFormat format) {
     Predicate<StorageFormat> isCompatible =
-        PortableProperties.readsFilesLike(export.table().parameters(), format);
+        PortableProperties.compatibleFormatPredicate(export.table().parameters(), format);
     return partitions.stream()
         .allMatch(
             partition ->
-                !partition.parameters().containsKey(BucketFileNames.BUCKETS_ALTERED)
+                !partition.parameters().containsKey(BucketFileNames.BUCKETS_ALTERED_PARAMETER)
                     && isCompatible.test(partition.storage()));
   }
 
@@ -146,7 +146,7 @@ final class ImportSource {
               .accessControl()
               .tagPolicies()
               .missingTags(
-                  exportedTags.ofColumn(column.name()),
+                  exportedTags.effectiveTagsOfColumn(column.name()),
                   new ColumnObject(target.database(), target.table(), column.name()),
                   targetTags);
       if (!tags.isEmpty()) {

@@ -21,11 +21,13 @@ public interface RowRewriter {
    *     to staging files; the caller commits them
    * @param files files that the query may read as an additional table
    */
-  AnalyzedRows analyze(StatementScope scope, String text, Optional<FilesAsTable> files);
+  AnalyzedRewriteQuery analyze(StatementScope scope, String text, Optional<FilesAsTable> files);
 
-  /** A query that has been analysed but has not run yet. {@link #stage} produces its rows. */
+  /**
+   * A query that has been analysed but has not run yet. {@link #writeToStaging} produces its rows.
+   */
   @FunctionalInterface
-  interface AnalyzedRows {
+  interface AnalyzedRewriteQuery {
     /**
      * Runs the query, and writes its rows into the staging directory of {@code write}. That write
      * must have exactly one target table.
@@ -35,7 +37,7 @@ public interface RowRewriter {
      * @param partitionCount the number of partitions that may be written; replaces the session's
      *     limits on the number of partitions
      */
-    SinkReport stage(
+    SinkReport writeToStaging(
         TableSnapshot target,
         int partitionCount,
         StagedWrite write,

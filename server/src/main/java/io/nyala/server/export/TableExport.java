@@ -12,7 +12,7 @@ import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableKind;
@@ -31,7 +31,7 @@ import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.commit.WriteTransaction;
-import io.nyala.storage.commit.WriteTransactions;
+import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.export.ExportDirectory;
 import io.nyala.storage.export.ExportedTable;
 import io.nyala.storage.export.PortableProperties;
@@ -80,12 +80,12 @@ final class TableExport implements CompiledStatement {
   private final StatementScope scope;
   private final StatementContext context;
   private final TableSnapshot table;
-  private final TableName writtenName;
+  private final TableName nameInStatement;
   private final String location;
   private final HdfsAccess hdfs;
   private final ExportDirectory directory;
   private final List<PartitionSnapshot> partitions;
-  private final Optional<RowRewriter.AnalyzedRows> rewriteQuery;
+  private final Optional<RowRewriter.AnalyzedRewriteQuery> rewriteQuery;
 
   /** Checks the table and the directory. The caller has checked the privileges on the table. */
   TableExport(
@@ -98,17 +98,17 @@ final class TableExport implements CompiledStatement {
     this.scope = scope;
     this.context = scope.context();
     this.table = table;
-    this.writtenName = context.qualify(statement.table());
+    this.nameInStatement = context.qualify(statement.table());
     this.location = context.locations().normalize(statement.path());
     context.requireLocationAccess(AccessAction.WRITE, location);
     requireExportable();
-    this.hdfs = storage.hdfs().as(context.hdfsUser(table.name()));
+    this.hdfs = storage.hdfs().asUser(context.hdfsUser(table.name()));
     this.directory = new ExportDirectory(hdfs, location);
     requireUnusedDirectory();
     this.partitions =
         statement.partition().isEmpty()
             ? context.snapshot().partitions(table)
-            : new PartitionSpecs().requireMatching(context, table, statement.partition());
+            : new PartitionSpecs().requireMatchingPartitions(context, table, statement.partition());
     boolean rewritesRows =
         table.transactionalType() == TransactionalType.FULL
             || !partitionsHaveFormatOfTable()
@@ -117,7 +117,7 @@ final class TableExport implements CompiledStatement {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Cannot export "
-              + writtenName
+              + nameInStatement
               + ": its files may contain data that its columns do not show, so the rows must be"
               + " rewritten, but RegexSerDe cannot write rows."
               + " Copy the rows with CREATE TABLE … STORED AS ORC AS SELECT, and export the new"
@@ -134,14 +134,14 @@ final class TableExport implements CompiledStatement {
         !table.isView()
             && !table.isMaterializedView()
             && !table.isIceberg()
-            && !table.parameters().containsKey(RemoteKind.HANDLER_PARAMETER)
+            && !table.parameters().containsKey(RemoteTableKind.HANDLER_PARAMETER)
             && !SystemDatabase.isSystemDatabase(table.name().database())
             && StorageFormats.kindOfFiles(table.storage()) != StorageFormat.Kind.UNSUPPORTED;
     if (!hasOwnFiles) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Cannot export "
-              + writtenName
+              + nameInStatement
               + ": an export cannot hold a view, an Iceberg table, a system table, or a table"
               + " with a storage handler or an unknown format. Copy the rows with CREATE TABLE …"
               + " STORED"
@@ -154,7 +154,7 @@ final class TableExport implements CompiledStatement {
     // A table that overlaps the directory would show the exported rows without their tags (security
     // classifications).
     if (!context.overlappingTables().apply(location).isEmpty()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.LOCATION_NOT_EMPTY,
           "Cannot export to "
               + location
@@ -175,10 +175,10 @@ final class TableExport implements CompiledStatement {
         .filter(path -> !path.startsWith(table.location() + "/"))
         .forEach(locations::add);
     return locations.size() <= MAX_LOCATION_LOOKUPS
-        && (mayChangeColumns()
+        && (mayAlterTable()
             || locations.stream()
                 .map(context.locations()::normalizeStoredLocation)
-                .allMatch(context::mayRead))
+                .allMatch(context::mayReadLocation))
         && locations.stream()
             .map(context.overlappingTables()) // checked last, because each lookup has to list all
             // tables
@@ -189,7 +189,7 @@ final class TableExport implements CompiledStatement {
    * Returns whether the user may alter the table. Such a user can already see everything in the
    * table's files, by adding columns to the table.
    */
-  private boolean mayChangeColumns() {
+  private boolean mayAlterTable() {
     TableObject object = new TableObject(table.name().database(), table.name().table());
     return TemporaryMetastore.isTemporary(table.name())
         || context
@@ -201,7 +201,7 @@ final class TableExport implements CompiledStatement {
     return partitions.stream()
         .map(PartitionSnapshot::storage)
         .allMatch(
-            PortableProperties.readsFilesLike(
+            PortableProperties.compatibleFormatPredicate(
                 table.parameters(), table.storage().withTableParameters(table.parameters())));
   }
 
@@ -228,7 +228,10 @@ final class TableExport implements CompiledStatement {
                         + ")"));
       }
     }
-    return "SELECT * FROM " + quoteName(writtenName) + " WHERE " + String.join(" AND ", conditions);
+    return "SELECT * FROM "
+        + quoteName(nameInStatement)
+        + " WHERE "
+        + String.join(" AND ", conditions);
   }
 
   @Override
@@ -255,7 +258,8 @@ final class TableExport implements CompiledStatement {
         storage
             .writeTransactions()
             .begin(
-                List.of(new WriteTransactions.Target(target, context.access().queryId(), false)),
+                List.of(
+                    new WriteTransactionService.Target(target, context.access().queryId(), false)),
                 Set.of(target.name()),
                 hdfs.user(),
                 cancellation,
@@ -263,7 +267,10 @@ final class TableExport implements CompiledStatement {
     try {
       List<WrittenFile> files =
           rewriteQuery.isPresent()
-              ? rewriteQuery.get().stage(target, partitions.size(), write, cancellation).files()
+              ? rewriteQuery
+                  .get()
+                  .writeToStaging(target, partitions.size(), write, cancellation)
+                  .files()
               : copyFiles(write.stagingLocation(), cancellation);
       if (!context.mayReadAllData(table)) { // access may have been revoked during the copy
         context.requireOnAllColumns(AccessAction.SELECT, table);
@@ -272,7 +279,7 @@ final class TableExport implements CompiledStatement {
       directory.requireEmpty();
       cancellation.preventCancellation();
       directory.publish(exportMetadata(), files, write.stagingLocation());
-      scope.listener().log("Exported " + files.size() + " files of " + writtenName);
+      scope.listener().log("Exported " + files.size() + " files of " + nameInStatement);
       return 0;
     } finally {
       write.abort();
@@ -289,7 +296,7 @@ final class TableExport implements CompiledStatement {
         copies.add(file, partitions.get(i).name(), -1);
       }
     }
-    return copies.run(cancellation);
+    return copies.copyAll(cancellation);
   }
 
   private ExportedTable exportMetadata() {
@@ -297,14 +304,15 @@ final class TableExport implements CompiledStatement {
     for (PartitionSnapshot partition : partitions) {
       // The rewrite query derives partition names from typed values. For an INT column, the rows of
       // month=01 are therefore written to month=1.
-      String name = rewriteQuery.isPresent() ? canonicalName(table, partition) : partition.name();
+      String name =
+          rewriteQuery.isPresent() ? canonicalPartitionName(table, partition) : partition.name();
       exported.put(
           name,
           new PartitionSnapshot(
               name, partition.values(), partition.location(), table.storage(), Map.of()));
     }
     return new ExportedTable(
-        tableOverExportedFiles(writtenName, table.location()),
+        tableOverExportedFiles(nameInStatement, table.location()),
         table.transactionalType(),
         storage
             .catalog()
@@ -316,8 +324,8 @@ final class TableExport implements CompiledStatement {
   }
 
   /** Returns the name that INSERT gives to the partition with the values of {@code partition}. */
-  static String canonicalName(TableSnapshot table, PartitionSnapshot partition) {
-    return PartitionNames.name(
+  static String canonicalPartitionName(TableSnapshot table, PartitionSnapshot partition) {
+    return PartitionNames.buildName(
         table.partitionColumns().stream().map(Column::name).toList(),
         partition.values().stream().map(PartitionValues::format).toList());
   }
@@ -333,14 +341,15 @@ final class TableExport implements CompiledStatement {
       }
     }
     Map<String, String> parameters =
-        new TableTags(PortableProperties.of(table.parameters())).parametersWithAddedTags(tags);
+        new TableTags(PortableProperties.keepPortable(table.parameters()))
+            .parametersWithAddedTags(tags);
     Optional<BucketSpec> buckets = table.buckets().filter(this::hasReliableBuckets);
     return new TableSnapshot(
         name,
         TableKind.EXTERNAL_TABLE,
         table.owner(),
         tableLocation,
-        StorageFormats.withFileKind(table.storage()),
+        StorageFormats.withRealFileKind(table.storage()),
         table.columns(),
         table.partitionColumns(),
         buckets,
@@ -363,6 +372,6 @@ final class TableExport implements CompiledStatement {
         return false;
       }
     }
-    return !table.parameters().containsKey(BucketFileNames.BUCKETS_ALTERED);
+    return !table.parameters().containsKey(BucketFileNames.BUCKETS_ALTERED_PARAMETER);
   }
 }

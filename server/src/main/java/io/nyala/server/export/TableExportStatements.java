@@ -34,7 +34,7 @@ public final class TableExportStatements {
         .on(ExportTable.class, "EXPORT TABLE … [PARTITION (…)] TO", "export table t to '/data/out'")
         .allowUnderImpersonation()
         .handlerRequires(WRITE, UrlObject.class)
-        .onTable(SELECT, ExportTable::table)
+        .requiresOnExistingTable(SELECT, ExportTable::table)
         .requiresSelectOnAllColumns()
         .requiresNoRowFilterOrMask()
         .handleInScope(

@@ -20,7 +20,7 @@ import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.AcidWriter;
 import io.nyala.storage.commit.StagedWrite;
 import io.nyala.storage.commit.WriteTransaction;
-import io.nyala.storage.commit.WriteTransactions;
+import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.export.StagingFileCopier;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.TableLock;
@@ -54,7 +54,7 @@ final class TableImport {
   private final StatementScope scope;
   private final StatementContext context;
   private final ImportSource source;
-  private final Optional<RowRewriter.AnalyzedRows> rewriteQuery;
+  private final Optional<RowRewriter.AnalyzedRewriteQuery> rewriteQuery;
 
   /** Whether the import may have left a permanent change. If so, it must not be retried. */
   private boolean mayHaveLeftChanges;
@@ -76,7 +76,7 @@ final class TableImport {
       CoordinatorStorage storage,
       StatementScope scope,
       ImportSource source,
-      Optional<RowRewriter.AnalyzedRows> rewriteQuery) {
+      Optional<RowRewriter.AnalyzedRewriteQuery> rewriteQuery) {
     this.storage = storage;
     this.scope = scope;
     this.context = scope.context();
@@ -84,7 +84,7 @@ final class TableImport {
     this.rewriteQuery = rewriteQuery;
   }
 
-  CompiledStatement intoExistingTable(TableSnapshot table) {
+  CompiledStatement compileIntoExistingTable(TableSnapshot table) {
     return statementWithImportLock(
         table.name(),
         cancellation -> {
@@ -109,7 +109,7 @@ final class TableImport {
    * @param isInPlace whether the table uses the export directory as its location, so that no file
    *     is copied
    */
-  CompiledStatement intoNewTable(NewTable definition, boolean isInPlace) {
+  CompiledStatement compileIntoNewTable(NewTable definition, boolean isInPlace) {
     TableName name = definition.name();
     return statementWithImportLock(
         name,
@@ -147,13 +147,13 @@ final class TableImport {
       List<PartitionSnapshot> targets = requireEmptyTargetPartitions(table);
       SinkReport report =
           rewriteQuery.isPresent()
-              ? rewriteQuery.get().stage(table, targets.size(), write, cancellation)
+              ? rewriteQuery.get().writeToStaging(table, targets.size(), write, cancellation)
               : copyFiles(table, write.stagingLocation(0), cancellation);
       cancellation.check();
       mayHaveLeftChanges = true;
       storage
           .tableEditor()
-          .addTags(
+          .addColumnTags(
               table.name(),
               context.user(),
               source.missingTags(table.name(), new TableTags(table.parameters())));
@@ -175,7 +175,7 @@ final class TableImport {
         ? storage
             .writeTransactions()
             .begin(
-                List.of(new WriteTransactions.Target(table, queryId, false)),
+                List.of(new WriteTransactionService.Target(table, queryId, false)),
                 Set.of(table.name()),
                 context.hdfsUser(table.name()),
                 cancellation,
@@ -202,7 +202,7 @@ final class TableImport {
     try {
       Map<String, PartitionSnapshot> targets = new LinkedHashMap<>();
       for (PartitionSnapshot partition : source.partitions()) {
-        String name = TableExport.canonicalName(table, partition);
+        String name = TableExport.canonicalPartitionName(table, partition);
         String location = table.location() + (name.isEmpty() ? "" : "/" + name);
         targets.put(
             name,
@@ -210,7 +210,8 @@ final class TableImport {
       }
       List<PartitionSnapshot> checked = new ArrayList<>(targets.values());
       current.partitions(table).stream()
-          .filter(existing -> targets.containsKey(TableExport.canonicalName(table, existing)))
+          .filter(
+              existing -> targets.containsKey(TableExport.canonicalPartitionName(table, existing)))
           .forEach(checked::add);
       List<List<DataFile>> files = current.files(table, checked);
       for (int i = 0; i < checked.size(); i++) {
@@ -221,20 +222,20 @@ final class TableImport {
       }
       return List.copyOf(targets.values());
     } finally {
-      current.end();
+      current.endReadTransaction();
     }
   }
 
   private NyalaException notEmptyError(TableSnapshot table, PartitionSnapshot partition) {
     return table.isPartitioned()
-        ? HiveErrors.semantic(
+        ? HiveErrors.semanticError(
             ErrorCode.PARTITION_EXISTS,
             "Partition already exists and has data files: "
                 + partition.name()
                 + " of "
                 + table.name()
                 + ". Empty the partition, or select other partitions with a PARTITION clause")
-        : HiveErrors.semantic(
+        : HiveErrors.semanticError(
             ErrorCode.TABLE_HAS_DATA,
             "Cannot import into "
                 + table.name()
@@ -246,14 +247,14 @@ final class TableImport {
       TableSnapshot table, String stagingLocation, CancellationToken cancellation) {
     StagingFileCopier copies =
         new StagingFileCopier(
-            storage.hdfs().as(context.hdfsUser(table.name())),
+            storage.hdfs().asUser(context.hdfsUser(table.name())),
             stagingLocation,
             context.access().queryId());
     for (int i = 0; i < source.partitions().size(); i++) {
-      String name = TableExport.canonicalName(table, source.partitions().get(i));
-      source.files(i).forEach(file -> copies.add(file, name, source.rows(file)));
+      String name = TableExport.canonicalPartitionName(table, source.partitions().get(i));
+      source.files(i).forEach(file -> copies.add(file, name, source.rowCountOf(file)));
     }
-    return new SinkReport(copies.run(cancellation), List.of());
+    return new SinkReport(copies.copyAll(cancellation), List.of());
   }
 
   /**
@@ -262,7 +263,7 @@ final class TableImport {
    */
   private void commit(
       TableSnapshot table, StagedWrite write, SinkReport report, List<PartitionSnapshot> targets) {
-    write.commit(List.of(new WriteTransaction.Output(report, "")));
+    write.commit(List.of(new WriteTransaction.TargetOutput(report, "")));
     Set<String> filled =
         Set.copyOf(report.files().stream().map(WrittenFile::partitionName).toList());
     List<PartitionSnapshot> empty =
@@ -288,12 +289,13 @@ final class TableImport {
         .map(
             partition ->
                 new NewPartition(
-                    PartitionNames.values(partition.name()), Optional.of(partition.location())))
+                    PartitionNames.parseValues(partition.name()),
+                    Optional.of(partition.location())))
         .toList();
   }
 
   private CatalogEditor editorFor(TableName table) {
-    return storage.catalogEditor().as(context.hdfsUser(table));
+    return storage.catalogEditor().asUser(context.hdfsUser(table));
   }
 
   /**

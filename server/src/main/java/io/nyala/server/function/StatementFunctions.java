@@ -66,10 +66,10 @@ public final class StatementFunctions implements UserFunctionCatalog {
   }
 
   @Override
-  public UserFunctionKind kind(UserFunction function) {
+  public UserFunctionKind kindOf(UserFunction function) {
     return userFunctions
         .workers()
-        .documentation(
+        .loadDocumentation(
             function, access.identity().user(), access.queryId(), new CancellationToken())
         .kind();
   }
@@ -79,11 +79,11 @@ public final class StatementFunctions implements UserFunctionCatalog {
    * process that runs user-defined functions.
    */
   @Override
-  public Signature signature(
+  public Signature signatureOf(
       UserFunction function, UserFunctionKind kind, List<Expression> arguments) {
     return userFunctions
         .workers()
-        .signature(
+        .resolveSignature(
             function,
             kind,
             arguments,

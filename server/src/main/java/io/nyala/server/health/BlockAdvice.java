@@ -18,10 +18,10 @@ final class BlockAdvice {
    *
    * @param tableLocation the directory of the table; its partitions may be elsewhere
    */
-  static Finding of(
+  static Finding findingFor(
       BlockProblem problem, ProblemCounts affected, String tableLocation, int defaultReplication) {
     long count = affected.blocks();
-    String blocks = count(count, "block") + " in " + count(affected.files(), "file");
+    String blocks = formatCount(count, "block") + " in " + formatCount(affected.files(), "file");
     String file = affected.exampleFile();
     String directory =
         file.startsWith(tableLocation + "/")
@@ -60,7 +60,8 @@ final class BlockAdvice {
                   + " are missing, for example in "
                   + file
                   + ". HDFS restores them if enough DataNodes are alive and have room. If the"
-                  + " number does not fall, start or add DataNodes. This command shows their state.",
+                  + " number does not fall, start or add DataNodes. This command shows their"
+                  + " state.",
               "hdfs dfsadmin -report");
       case SINGLE_REPLICA ->
           new Finding(
@@ -91,7 +92,7 @@ final class BlockAdvice {
   }
 
   /** Returns a number with its noun, such as "1 file" or "1,200 files". */
-  static String count(long count, String noun) {
+  static String formatCount(long count, String noun) {
     return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
   }
 

@@ -100,7 +100,7 @@ public final class HdfsStatements {
       TableHealth withoutFiles =
           TableHealth.notChecked(shownName, "Views, remote and system tables are not checked.");
       return CatalogStatementFactory.rows(
-          HEALTH_SCHEMA, rows -> addRows(check.ofTable(name).orElse(withoutFiles), rows));
+          HEALTH_SCHEMA, rows -> addRows(check.checkTable(name).orElse(withoutFiles), rows));
     }
     statement.database().ifPresent(context::requireUsableDatabase);
     return CatalogStatementFactory.rows(
@@ -108,7 +108,7 @@ public final class HdfsStatements {
         rows -> {
           for (String database :
               statement.database().map(List::of).orElseGet(check::visibleDatabases)) {
-            check.ofDatabase(database).forEach(health -> addRows(health, rows));
+            check.checkDatabase(database).forEach(health -> addRows(health, rows));
           }
         });
   }

@@ -77,8 +77,8 @@ public final class HealthCheck {
   }
 
   /** Checks the tables of a database that the user may see. Omits tables that have no files. */
-  public List<TableHealth> ofDatabase(String database) {
-    if (storage.catalog().metastore().remoteDatabases().contains(database)) {
+  public List<TableHealth> checkDatabase(String database) {
+    if (storage.catalog().metastore().remoteDatabases().isRemoteDatabase(database)) {
       return List.of();
     }
     List<TableObject> tables =
@@ -87,7 +87,7 @@ public final class HealthCheck {
             .toList();
     return context.accessControl().filterVisible(context.access(), tables).stream()
         .sorted(Comparator.comparing(TableObject::table))
-        .flatMap(table -> ofTable(new TableName(database, table.table())).stream())
+        .flatMap(table -> checkTable(new TableName(database, table.table())).stream())
         .toList();
   }
 
@@ -95,7 +95,7 @@ public final class HealthCheck {
    * Checks a table that the user may see. Returns empty if the table does not exist, or if it is a
    * view, a remote table or a system table.
    */
-  public Optional<TableHealth> ofTable(TableName name) {
+  public Optional<TableHealth> checkTable(TableName name) {
     CancellationToken.checkThreadInterrupt();
     TableName shownName = context.session().temporaryTables().userVisibleName(name);
     boolean mayReadAllData = false;
@@ -137,7 +137,7 @@ public final class HealthCheck {
     if (table.location().isEmpty()) {
       return TableHealth.notChecked(shownName, "The table has no directory that Nyala may list.");
     }
-    BlockSurvey survey = new BlockSurvey(storage.hdfs().as(snapshot.hdfsUser(table.name())));
+    BlockSurvey survey = new BlockSurvey(storage.hdfs().asUser(snapshot.hdfsUser(table.name())));
     SmallFiles smallFiles = new SmallFiles(table, smallFileBytes);
     List<Finding> failures = new ArrayList<>();
     int partitionCount = 1;
@@ -169,17 +169,17 @@ public final class HealthCheck {
         .forEach(
             (problem, affected) ->
                 findings.add(
-                    BlockAdvice.of(
+                    BlockAdvice.findingFor(
                         problem, affected, table.location(), survey.defaultReplication())));
-    smallFiles.finding(partitionCount).ifPresent(findings::add);
+    smallFiles.toFinding(partitionCount).ifPresent(findings::add);
     findings.addAll(failures);
     if (survey.filesOutsideHdfs() > 0) {
-      String files = BlockAdvice.count(survey.filesOutsideHdfs(), "file");
+      String files = BlockAdvice.formatCount(survey.filesOutsideHdfs(), "file");
       findings.add(
           new Finding(
               Kind.NOT_CHECKED, 0, "The blocks of " + files + " outside HDFS are unknown.", ""));
     }
-    Totals totals = new Totals(survey.files(), survey.blocks(), survey.bytes());
+    Totals totals = new Totals(survey.fileCount(), survey.blockCount(), survey.bytes());
     return new TableHealth(shownName, Optional.of(totals), findings);
   }
 

@@ -1,6 +1,6 @@
 package io.nyala.server.health;
 
-import static io.nyala.server.health.BlockAdvice.count;
+import static io.nyala.server.health.BlockAdvice.formatCount;
 import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
 import io.nyala.server.health.TableHealth.Finding;
@@ -51,7 +51,7 @@ final class SmallFiles {
    *
    * @param partitionCount the number of all partitions of the table
    */
-  Optional<Finding> finding(int partitionCount) {
+  Optional<Finding> toFinding(int partitionCount) {
     int buckets = table.buckets().map(BucketSpec::count).orElse(1);
     List<Map.Entry<String, FileTotals>> partitionsToMerge =
         totalsByPartition.entrySet().stream()
@@ -64,8 +64,10 @@ final class SmallFiles {
     long files = partitionsToMerge.stream().mapToLong(entry -> entry.getValue().files).sum();
     long bytes = partitionsToMerge.stream().mapToLong(entry -> entry.getValue().bytes).sum();
     String problem =
-        count(files, "file")
-            + (table.isPartitioned() ? " in " + count(partitionsToMerge.size(), "partition") : "")
+        formatCount(files, "file")
+            + (table.isPartitioned()
+                ? " in " + formatCount(partitionsToMerge.size(), "partition")
+                : "")
             + " are smaller than "
             + formatBytes(smallFileBytes)
             + "; their average size is "

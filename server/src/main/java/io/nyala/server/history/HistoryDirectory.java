@@ -1,6 +1,6 @@
 package io.nyala.server.history;
 
-import io.nyala.server.history.HistorySegment.Part;
+import io.nyala.server.history.HistorySegment.FileKind;
 import io.nyala.storage.hdfs.UnclosedFiles;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -52,13 +52,13 @@ public final class HistoryDirectory {
    * The statements that were read from a history file. {@code endOffset} is the byte offset after
    * the last complete line.
    */
-  record ReadQueries(List<StoredQuery> queries, long endOffset) {}
+  record QueryFileContent(List<StoredQuery> queries, long endOffset) {}
 
   String location() {
     return root.toString();
   }
 
-  Path path(HistorySegment segment, Part part) {
+  Path path(HistorySegment segment, FileKind part) {
     return new Path(root, segment.path(part));
   }
 
@@ -82,7 +82,7 @@ public final class HistoryDirectory {
           .ifPresent(
               segment -> {
                 bytes.merge(segment, file.getLen(), Long::sum);
-                if (Part.INDEX.matches(name) && file.getLen() > 0) {
+                if (FileKind.INDEX.matches(name) && file.getLen() > 0) {
                   closingTimes.put(segment, OptionalLong.of(file.getModificationTime()));
                 }
               });
@@ -114,13 +114,13 @@ public final class HistoryDirectory {
    * line, which a coordinator may still be writing. Returns no statements if the file does not
    * exist.
    */
-  ReadQueries readQueries(HistorySegment segment, long offset) throws IOException {
+  QueryFileContent readQueries(HistorySegment segment, long offset) throws IOException {
     byte[] text;
-    try (FSDataInputStream in = open(segment, Part.QUERIES)) {
+    try (FSDataInputStream in = open(segment, FileKind.QUERIES)) {
       in.seek(offset);
       text = in.readAllBytes();
     } catch (FileNotFoundException e) {
-      return new ReadQueries(List.of(), offset);
+      return new QueryFileContent(List.of(), offset);
     }
     int length = text.length;
     while (length > 0 && text[length - 1] != '\n') {
@@ -128,31 +128,31 @@ public final class HistoryDirectory {
     }
     List<StoredQuery> queries = new ArrayList<>();
     QueryRecordJson.readLines(text, length, line -> queries.add(StoredQuery.read(line)));
-    return new ReadQueries(queries, offset + length);
+    return new QueryFileContent(queries, offset + length);
   }
 
   byte[] readCompressedProfile(HistorySegment segment, StoredQuery stored) throws IOException {
-    try (FSDataInputStream in = open(segment, Part.PROFILES)) {
+    try (FSDataInputStream in = open(segment, FileKind.PROFILES)) {
       in.seek(stored.profileOffset());
       return in.readNBytes(stored.profileBytes());
     }
   }
 
   SegmentIndex readIndex(HistorySegment segment) throws IOException {
-    try (FSDataInputStream in = open(segment, Part.INDEX)) {
+    try (FSDataInputStream in = open(segment, FileKind.INDEX)) {
       return SegmentIndex.fromJson(in.readAllBytes());
     }
   }
 
   void writeIndex(HistorySegment segment, SegmentIndex index) throws IOException {
-    try (FSDataOutputStream out = create(segment, Part.INDEX)) {
+    try (FSDataOutputStream out = create(segment, FileKind.INDEX)) {
       out.write(index.toJson());
     }
   }
 
-  FSDataOutputStream create(HistorySegment segment, Part part) throws IOException {
+  FSDataOutputStream create(HistorySegment segment, FileKind part) throws IOException {
     Path path = path(segment, part);
-    if (part == Part.QUERIES) {
+    if (part == FileKind.QUERIES) {
       fileSystem.mkdirs(path.getParent(), PRIVATE_DIRECTORY);
     }
     return fileSystem.create(
@@ -167,7 +167,8 @@ public final class HistoryDirectory {
 
   void delete(HistorySegment segment) throws IOException {
     // Delete the index first, so that an index never describes deleted statements.
-    for (Part part : List.of(Part.INDEX, Part.QUERIES, Part.OPERATORS, Part.PROFILES)) {
+    for (FileKind part :
+        List.of(FileKind.INDEX, FileKind.QUERIES, FileKind.OPERATORS, FileKind.PROFILES)) {
       fileSystem.delete(path(segment, part), false);
     }
   }
@@ -180,10 +181,10 @@ public final class HistoryDirectory {
    * Opens a file of a segment. This works even if the coordinator that wrote the segment died
    * without closing it.
    */
-  private FSDataInputStream open(HistorySegment segment, Part part) throws IOException {
+  private FSDataInputStream open(HistorySegment segment, FileKind part) throws IOException {
     return UnclosedFiles.open(
         fileSystem,
         path(segment, part),
-        Arrays.stream(Part.values()).map(each -> path(segment, each)).toList());
+        Arrays.stream(FileKind.values()).map(each -> path(segment, each)).toList());
   }
 }

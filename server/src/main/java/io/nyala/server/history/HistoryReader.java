@@ -2,7 +2,7 @@ package io.nyala.server.history;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.server.history.HistoryDirectory.ListedSegment;
-import io.nyala.server.history.HistoryDirectory.ReadQueries;
+import io.nyala.server.history.HistoryDirectory.QueryFileContent;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -66,7 +66,7 @@ final class HistoryReader {
   private record DayListing(List<SegmentState> segments, long generation, long listedAtMillis) {}
 
   private final HistoryDirectory directory;
-  private final Function<HistorySegment, Optional<ReadQueries>> ownQueries;
+  private final Function<HistorySegment, Optional<QueryFileContent>> ownQueries;
   private final Clock clock;
   private final ReentrantLock listingLock = new ReentrantLock();
 
@@ -81,7 +81,7 @@ final class HistoryReader {
 
   /** The statements of closed segments, with the least recently used segment first. */
   @GuardedBy("queriesOfClosedSegments")
-  private final Map<HistorySegment, ReadQueries> queriesOfClosedSegments =
+  private final Map<HistorySegment, QueryFileContent> queriesOfClosedSegments =
       new LinkedHashMap<>(16, 0.75f, true);
 
   /**
@@ -90,7 +90,7 @@ final class HistoryReader {
    */
   HistoryReader(
       HistoryDirectory directory,
-      Function<HistorySegment, Optional<ReadQueries>> ownQueries,
+      Function<HistorySegment, Optional<QueryFileContent>> ownQueries,
       Clock clock) {
     this.ownQueries = ownQueries;
     this.directory = directory;
@@ -169,7 +169,7 @@ final class HistoryReader {
   }
 
   private boolean isReusablePastListing(LocalDate day, DayListing listing) {
-    long margin = HistoryRetention.ABANDONED_AGE.toMillis();
+    long margin = HistoryRetention.ABANDONED_SEGMENT_AGE.toMillis();
     return HistorySegment.dayOf(listing.listedAtMillis() - margin).isAfter(day)
         && clock.millis() - listing.listedAtMillis() < PAST_DAY_CACHE_TIME.toMillis()
         && listing.segments().stream().allMatch(SegmentState::isReadable);
@@ -197,14 +197,14 @@ final class HistoryReader {
 
   private SegmentState readNewLines(SegmentState before) {
     HistorySegment segment = before.segment();
-    ReadQueries own = ownQueries.apply(segment).orElse(null);
+    QueryFileContent own = ownQueries.apply(segment).orElse(null);
     if (own != null) {
       return own.endOffset() == before.index().queryBytes() && before.isReadable()
           ? before
           : stateOfOpenSegment(segment, own.queries(), own.endOffset());
     }
     try {
-      ReadQueries added = directory.readQueries(segment, before.index().queryBytes());
+      QueryFileContent added = directory.readQueries(segment, before.index().queryBytes());
       if (added.endOffset() == before.index().queryBytes() && before.isReadable()) {
         return before;
       }
@@ -230,12 +230,12 @@ final class HistoryReader {
       return state.openQueries();
     }
     synchronized (queriesOfClosedSegments) {
-      ReadQueries cached = queriesOfClosedSegments.get(state.segment());
+      QueryFileContent cached = queriesOfClosedSegments.get(state.segment());
       if (cached != null && cached.endOffset() == state.index().queryBytes()) {
         return cached.queries();
       }
     }
-    ReadQueries content = directory.readQueries(state.segment(), 0);
+    QueryFileContent content = directory.readQueries(state.segment(), 0);
     synchronized (queriesOfClosedSegments) {
       queriesOfClosedSegments.put(state.segment(), content);
       evictCachedQueries();
@@ -245,7 +245,8 @@ final class HistoryReader {
 
   @GuardedBy("queriesOfClosedSegments")
   private void evictCachedQueries() {
-    long bytes = queriesOfClosedSegments.values().stream().mapToLong(ReadQueries::endOffset).sum();
+    long bytes =
+        queriesOfClosedSegments.values().stream().mapToLong(QueryFileContent::endOffset).sum();
     for (var oldest = queriesOfClosedSegments.values().iterator(); bytes > MAX_CACHED_BYTES; ) {
       bytes -= oldest.next().endOffset();
       oldest.remove();

@@ -1,7 +1,7 @@
 package io.nyala.server.history;
 
 import io.nyala.server.history.HistoryDirectory.ListedSegment;
-import io.nyala.server.history.HistoryDirectory.ReadQueries;
+import io.nyala.server.history.HistoryDirectory.QueryFileContent;
 import io.nyala.server.history.HistorySegment.Kind;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,12 +27,12 @@ final class HistoryRetention {
    * A segment that is still open at this age counts as abandoned, because a live coordinator would
    * have closed it by then.
    */
-  static final Duration ABANDONED_AGE = HistorySegment.MAX_WRITE_TIME.multipliedBy(2);
+  static final Duration ABANDONED_SEGMENT_AGE = HistorySegment.MAX_WRITE_TIME.multipliedBy(2);
 
   private HistoryRetention() {}
 
-  static void apply(HistoryDirectory directory, HistoryConfig config, long nowMillis)
-      throws IOException {
+  static void deleteOldAndCloseAbandoned(
+      HistoryDirectory directory, HistoryConfig config, long nowMillis) throws IOException {
     LocalDate oldestKeptDay = HistorySegment.dayOf(nowMillis - config.retention().toMillis());
     List<ListedSegment> segments = new ArrayList<>();
     for (LocalDate day : directory.listDays()) {
@@ -44,7 +44,7 @@ final class HistoryRetention {
     }
     for (ListedSegment listed : segments) {
       if (isAbandoned(listed, nowMillis)) {
-        closeAbandoned(directory, listed.segment());
+        closeAbandonedSegment(directory, listed.segment());
       }
     }
     List<ListedSegment> regular = ofKind(Kind.REGULAR, segments);
@@ -82,18 +82,18 @@ final class HistoryRetention {
 
   private static boolean isAbandoned(ListedSegment listed, long nowMillis) {
     return listed.closedAtMillis().isEmpty()
-        && nowMillis - listed.segment().createdAtMillis() > ABANDONED_AGE.toMillis();
+        && nowMillis - listed.segment().createdAtMillis() > ABANDONED_SEGMENT_AGE.toMillis();
   }
 
-  private static void closeAbandoned(HistoryDirectory directory, HistorySegment segment) {
+  private static void closeAbandonedSegment(HistoryDirectory directory, HistorySegment segment) {
     try {
-      ReadQueries content = directory.readQueries(segment, 0);
+      QueryFileContent content = directory.readQueries(segment, 0);
       directory.writeIndex(segment, SegmentIndex.of(content.queries(), content.endOffset()));
     } catch (IOException e) {
       LOG.warn(
           "Cannot index the query history file {}. If the file has lost an HDFS block, delete the"
               + " file: {}",
-          directory.path(segment, HistorySegment.Part.QUERIES),
+          directory.path(segment, HistorySegment.FileKind.QUERIES),
           e.toString());
     }
   }

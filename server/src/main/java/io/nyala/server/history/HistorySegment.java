@@ -33,7 +33,7 @@ record HistorySegment(long createdAtMillis, String writerId) {
   }
 
   /** The files of a segment. */
-  enum Part {
+  enum FileKind {
     /** One line of JSON for each statement. */
     QUERIES(".queries"),
     /** One line of JSON for each plan operator of the statements that have a profile. */
@@ -45,7 +45,7 @@ record HistorySegment(long createdAtMillis, String writerId) {
 
     private final String suffix;
 
-    Part(String suffix) {
+    FileKind(String suffix) {
       this.suffix = suffix;
     }
 
@@ -80,7 +80,7 @@ record HistorySegment(long createdAtMillis, String writerId) {
   }
 
   /** Returns the path of a file, relative to the history directory. */
-  String path(Part part) {
+  String path(FileKind part) {
     return DAY_PREFIX + day() + "/" + createdAtMillis + "_" + writerId + part.suffix;
   }
 

@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A snapshot of the statements of all coordinators, taken for one search of the query history. Each
- * statement is either in a segment (a group of history files) or in {@link #unstored}, but never in
- * both. Files are read on demand. Statements that cannot be read are left out, and {@link #warning}
- * then returns a message for the user. Not thread-safe.
+ * statement is either in a segment (a group of history files) or in {@link #unstoredStatements},
+ * but never in both. Files are read on demand. Statements that cannot be read are left out, and
+ * {@link #warning} then returns a message for the user. Not thread-safe.
  */
 final class HistorySnapshot {
   private static final Logger LOG = LoggerFactory.getLogger(HistorySnapshot.class);
@@ -55,8 +55,8 @@ final class HistorySnapshot {
    *     statement keeps running
    * @param statement the live statement, which supplies the profile
    */
-  private record UnstoredStatement(QueryRecord toRecord, LocalQuery statement)
-      implements LocalQuery {
+  private record UnstoredStatement(QueryRecord toRecord, InMemoryQuery statement)
+      implements InMemoryQuery {
     @Override
     public Optional<ProfileDocument> profileDocument() {
       return statement.profileDocument();
@@ -64,21 +64,21 @@ final class HistorySnapshot {
   }
 
   private HistorySnapshot(
-      List<LocalQuery> statements,
+      List<InMemoryQuery> statements,
       @Nullable HistoryReader reader,
       long generation,
       boolean mustExcludeDeletedFiles) {
     this.reader = reader;
     this.generation = generation;
     this.mustExcludeDeletedFiles = mustExcludeDeletedFiles;
-    for (LocalQuery statement : statements) {
+    for (InMemoryQuery statement : statements) {
       QueryRecord query = statement.toRecord();
       unstoredByKey.put(query.key(), new UnstoredStatement(query, statement));
     }
   }
 
   /** Returns a snapshot of a history that has no files. */
-  static HistorySnapshot ofMemory(List<LocalQuery> statements) {
+  static HistorySnapshot ofMemory(List<InMemoryQuery> statements) {
     return new HistorySnapshot(statements, null, 0, false);
   }
 
@@ -94,7 +94,7 @@ final class HistorySnapshot {
    *     contain files that were deleted a short time ago
    */
   static HistorySnapshot of(
-      List<LocalQuery> statements,
+      List<InMemoryQuery> statements,
       boolean hasAllCoordinators,
       HistoryReader reader,
       long generation,
@@ -121,7 +121,7 @@ final class HistorySnapshot {
           Math.min(earliestEnd, query.state().isEnded() ? query.endedAtMillis() : nowMillis);
     }
     earliestEnd -= MAX_STALENESS_MILLIS;
-    for (LocalDate day : candidateIds.isEmpty() ? List.<LocalDate>of() : daysFrom(earliestEnd)) {
+    for (LocalDate day : candidateIds.isEmpty() ? List.<LocalDate>of() : daysSince(earliestEnd)) {
       for (SegmentState segment : segments(day)) {
         if (segment.index().lastEndMillis() >= earliestEnd
             && mayContainAnyUnstoredStatement(segment.index())) {
@@ -146,14 +146,14 @@ final class HistorySnapshot {
   }
 
   /** Returns the statements that have not been written to a history file yet. */
-  List<LocalQuery> unstored() {
+  List<InMemoryQuery> unstoredStatements() {
     return List.copyOf(unstoredByKey.values());
   }
 
   /**
    * Returns the days whose files can hold statements that ended at or after a time, newest first.
    */
-  List<LocalDate> daysFrom(long millis) {
+  List<LocalDate> daysSince(long millis) {
     if (days == null) {
       try {
         days = reader == null ? List.of() : reader.days(generation);
@@ -189,7 +189,7 @@ final class HistorySnapshot {
    * Returns the statements of a segment, or an empty list if reading them would exceed {@link
    * #MAX_SEARCHED_BYTES}.
    */
-  List<StoredQuery> search(SegmentState segment) {
+  List<StoredQuery> readWithinSearchLimit(SegmentState segment) {
     searchedBytes += segment.index().queryBytes();
     if (searchedBytes > MAX_SEARCHED_BYTES) {
       return List.of();

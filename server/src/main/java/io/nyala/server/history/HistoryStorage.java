@@ -64,7 +64,7 @@ final class HistoryStorage {
    * Maps each coordinator's id to the time when its absence was first noticed.
    */
   @GuardedBy("writer")
-  private final Map<String, Long> missingSince = new HashMap<>();
+  private final Map<String, Long> missingSinceMillisByCoordinator = new HashMap<>();
 
   @GuardedBy("writer")
   private boolean isClosed;
@@ -105,12 +105,12 @@ final class HistoryStorage {
   }
 
   /** Writes the ended statements to the history files. */
-  void writeEnded() throws IOException {
+  void writeEndedStatements() throws IOException {
     synchronized (writer) {
       if (isClosed) {
         return;
       }
-      List<LocalQuery> batch = recorder.ended();
+      List<InMemoryQuery> batch = recorder.ended();
       writer.append(batch);
       if (!batch.isEmpty()) {
         generation.incrementAndGet();
@@ -127,12 +127,12 @@ final class HistoryStorage {
    * Updates this coordinator's report. Leaves out the quick statements that began and ended between
    * two reports, because these statements are about to be written to the files.
    */
-  void report() throws IOException {
+  void publishReport() throws IOException {
     long now = clock.millis();
     Set<String> previousKeys = reportedKeys;
     List<QueryRecord> queries =
-        recorder.all().stream()
-            .map(LocalQuery::toRecord)
+        recorder.allStatements().stream()
+            .map(InMemoryQuery::toRecord)
             .filter(
                 query ->
                     !query.state().isEnded()
@@ -152,10 +152,10 @@ final class HistoryStorage {
    * @param isExact false if the state of other coordinators may be up to a second old
    */
   HistorySnapshot snapshot(boolean isExact) {
-    List<LocalQuery> statements = recorder.all();
+    List<InMemoryQuery> statements = recorder.allStatements();
     Optional<List<Report>> others = readReports(isExact);
     for (Report report : others.orElse(List.of())) {
-      report.queries().forEach(query -> statements.add(LocalQuery.withoutProfile(query)));
+      report.queries().forEach(query -> statements.add(InMemoryQuery.withoutProfile(query)));
     }
     return HistorySnapshot.of(
         statements, others.isPresent(), reader, generation.get(), isExact, clock.millis());
@@ -165,7 +165,7 @@ final class HistoryStorage {
     synchronized (reportLock) {
       if (isExact || Math.abs(clock.millis() - reportsReadAtMillis) >= REPORT_REUSE_MILLIS) {
         try {
-          reports = Optional.of(sharedQueries.readOthers());
+          reports = Optional.of(sharedQueries.readOtherCoordinatorsReports());
         } catch (IOException | StoreUnavailableException | NyalaException e) {
           LOG.debug("Cannot read the statements of the other coordinators", e);
           reports = Optional.empty();
@@ -181,10 +181,10 @@ final class HistoryStorage {
    * Moves the reports of dead coordinators into the files, and deletes old files. Does nothing
    * unless this coordinator is the one that maintains the history.
    */
-  void maintain() throws IOException {
+  void runMaintenanceIfLeader() throws IOException {
     if (sharedQueries.isLeader()) {
-      HistoryRetention.apply(reader.directory(), config, clock.millis());
-      storeLostStatements(sharedQueries.readOthers());
+      HistoryRetention.deleteOldAndCloseAbandoned(reader.directory(), config, clock.millis());
+      storeLostStatements(sharedQueries.readOtherCoordinatorsReports());
     }
   }
 
@@ -192,19 +192,22 @@ final class HistoryStorage {
     long now = clock.millis();
     List<Report> dead = allReports.stream().filter(report -> !report.isAlive()).toList();
     synchronized (writer) {
-      missingSince.keySet().retainAll(dead.stream().map(Report::coordinatorId).toList());
+      missingSinceMillisByCoordinator
+          .keySet()
+          .retainAll(dead.stream().map(Report::coordinatorId).toList());
       for (Report report : dead) {
-        long since = missingSince.computeIfAbsent(report.coordinatorId(), id -> now);
+        long since =
+            missingSinceMillisByCoordinator.computeIfAbsent(report.coordinatorId(), id -> now);
         if (now - since >= LOSS_CONFIRMATION_TIME.toMillis()) {
-          List<LocalQuery> lost = new ArrayList<>();
-          report.queries().forEach(query -> lost.add(LocalQuery.withoutProfile(query)));
+          List<InMemoryQuery> lost = new ArrayList<>();
+          report.queries().forEach(query -> lost.add(InMemoryQuery.withoutProfile(query)));
           HistorySnapshot snapshot =
               HistorySnapshot.of(lost, true, reader, generation.incrementAndGet(), true, now);
           snapshot.requireReadable();
           // Write this coordinator's ended statements first. If their last write has failed, the
           // writer expects that batch to be repeated.
-          writeEnded();
-          writer.append(snapshot.unstored());
+          writeEndedStatements();
+          writer.append(snapshot.unstoredStatements());
           generation.incrementAndGet();
           sharedQueries.remove(report.coordinatorId());
         }
@@ -219,17 +222,17 @@ final class HistoryStorage {
   void close() throws IOException {
     synchronized (writer) {
       isClosed = true;
-      List<LocalQuery> remaining = new ArrayList<>();
-      for (LocalQuery statement : recorder.all()) {
+      List<InMemoryQuery> remaining = new ArrayList<>();
+      for (InMemoryQuery statement : recorder.allStatements()) {
         QueryRecord query = statement.toRecord();
         remaining.add(
             query.state().isEnded()
                 ? statement
-                : LocalQuery.withoutProfile(SharedQueries.asLost(query, clock.millis())));
+                : InMemoryQuery.withoutProfile(SharedQueries.asLost(query, clock.millis())));
       }
       writer.append(remaining);
       writer.closeSegments();
     }
-    sharedQueries.remove(sharedQueries.ownId());
+    sharedQueries.remove(sharedQueries.ownCoordinatorId());
   }
 }

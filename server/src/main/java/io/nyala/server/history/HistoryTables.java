@@ -5,11 +5,11 @@ import static io.nyala.spi.catalog.SystemDatabase.column;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.server.history.HistoryReader.SegmentState;
-import io.nyala.server.history.HistorySegment.Part;
+import io.nyala.server.history.HistorySegment.FileKind;
 import io.nyala.spi.catalog.Column;
 import io.nyala.storage.metastore.client.SystemTables.PartitionContent;
-import io.nyala.storage.metastore.client.SystemTables.RowRule;
-import io.nyala.storage.metastore.client.SystemTables.Rows;
+import io.nyala.storage.metastore.client.SystemTables.RowStorage;
+import io.nyala.storage.metastore.client.SystemTables.RowVisibilityRule;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -108,30 +108,30 @@ public final class HistoryTables {
    * Returns the access rule of {@code sys.queries}. The rule says which rows are a user's own, and
    * which columns are hidden in the rows of other users.
    */
-  public RowRule queryRule() {
+  public RowVisibilityRule queryRowRule() {
     return ownRowsRule(Set.of("full_statement", "settings", "error_message"));
   }
 
-  /** Returns the access rule of {@code sys.query_operators}; see {@link #queryRule}. */
-  public RowRule operatorRule() {
+  /** Returns the access rule of {@code sys.query_operators}; see {@link #queryRowRule}. */
+  public RowVisibilityRule operatorRowRule() {
     return ownRowsRule(Set.of("detail"));
   }
 
-  private RowRule ownRowsRule(Set<String> columnsWithValues) {
-    boolean showsValues = history.textOfOthers() == StatementRecording.FULL;
-    return new RowRule(OWN_ROW_FILTER, showsValues ? Set.of() : columnsWithValues);
+  private RowVisibilityRule ownRowsRule(Set<String> columnsWithValues) {
+    boolean showsValues = history.redactionForOtherUsers() == StatementRecording.FULL;
+    return new RowVisibilityRule(OWN_ROW_FILTER, showsValues ? Set.of() : columnsWithValues);
   }
 
-  public Rows queryRows() {
-    return rowsOfFiles(Part.QUERIES);
+  public RowStorage queryRows() {
+    return rowsOfFiles(FileKind.QUERIES);
   }
 
-  public Rows operatorRows() {
-    return rowsOfFiles(Part.OPERATORS);
+  public RowStorage operatorRows() {
+    return rowsOfFiles(FileKind.OPERATORS);
   }
 
-  private Rows rowsOfFiles(Part part) {
-    return new Rows.InFilesAndMemory(
+  private RowStorage rowsOfFiles(FileKind part) {
+    return new RowStorage.InFilesAndMemory(
         history.directory().map(HistoryDirectory::location).orElse("/nyala-history-in-memory"),
         DAY,
         this::listDays,
@@ -140,12 +140,12 @@ public final class HistoryTables {
 
   private List<String> listDays() {
     HistorySnapshot snapshot = history.snapshot(false);
-    Set<LocalDate> days = new TreeSet<>(snapshot.daysFrom(0));
+    Set<LocalDate> days = new TreeSet<>(snapshot.daysSince(0));
     days.add(HistorySegment.dayOf(history.recorder().now()));
     return days.stream().map(LocalDate::toString).toList();
   }
 
-  private List<PartitionContent> partitionContents(Part part, List<String> days) {
+  private List<PartitionContent> partitionContents(FileKind part, List<String> days) {
     HistorySnapshot snapshot = history.snapshot(true);
     LocalDate today = HistorySegment.dayOf(history.recorder().now());
     List<PartitionContent> contents = new ArrayList<>();
@@ -154,7 +154,7 @@ public final class HistoryTables {
       Map<String, Long> files = new LinkedHashMap<>();
       for (SegmentState state : snapshot.segments(day)) {
         SegmentIndex index = state.index();
-        long length = part == Part.QUERIES ? index.queryBytes() : index.operatorBytes();
+        long length = part == FileKind.QUERIES ? index.queryBytes() : index.operatorBytes();
         if (length > 0) {
           files.put(
               history.directory().orElseThrow().path(state.segment(), part).toString(), length);
@@ -168,12 +168,14 @@ public final class HistoryTables {
     return contents;
   }
 
-  private List<String> unstoredLines(HistorySnapshot snapshot, Part part) {
+  private List<String> unstoredLines(HistorySnapshot snapshot, FileKind part) {
     List<String> lines = new ArrayList<>();
-    for (LocalQuery statement : snapshot.unstored()) {
+    for (InMemoryQuery statement : snapshot.unstoredStatements()) {
       QueryRecord query = statement.toRecord();
-      if (part == Part.QUERIES) {
-        lines.add(JsonWriter.write(QueryRecordJson.toMembers(query, history.textOfOthers())));
+      if (part == FileKind.QUERIES) {
+        lines.add(
+            JsonWriter.write(
+                QueryRecordJson.toJsonMembers(query, history.redactionForOtherUsers())));
       } else if (query.state().isEnded()) {
         statement
             .profileDocument()

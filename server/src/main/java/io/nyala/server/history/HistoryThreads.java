@@ -46,14 +46,19 @@ public final class HistoryThreads implements AutoCloseable {
         .storage()
         .ifPresent(
             storage -> {
-              repeat("write the query history to HDFS", WRITE_INTERVAL, storage::writeEnded);
-              repeat("report running statements to ZooKeeper", WRITE_INTERVAL, storage::report);
-              repeat("clean up the query history", MAINTENANCE_INTERVAL, storage::maintain);
+              schedulePeriodically(
+                  "write the query history to HDFS", WRITE_INTERVAL, storage::writeEndedStatements);
+              schedulePeriodically(
+                  "report running statements to ZooKeeper", WRITE_INTERVAL, storage::publishReport);
+              schedulePeriodically(
+                  "clean up the query history",
+                  MAINTENANCE_INTERVAL,
+                  storage::runMaintenanceIfLeader);
             });
   }
 
   /** Runs a job periodically, and logs only the first of its consecutive failures. */
-  private void repeat(String description, Duration interval, Job job) {
+  private void schedulePeriodically(String description, Duration interval, Job job) {
     AtomicBoolean isFailing = new AtomicBoolean();
     Runnable attempt =
         () -> {

@@ -65,7 +65,7 @@ public final class HistoryView {
     this.viewer = viewer;
     this.user = viewer.user();
     this.isAdministrator = isAdministrator;
-    this.redactionForOtherUsers = history.textOfOthers();
+    this.redactionForOtherUsers = history.redactionForOtherUsers();
   }
 
   public boolean isAdministrator() {
@@ -73,13 +73,13 @@ public final class HistoryView {
   }
 
   /** Returns whether this view shows the literals, settings and error message of a statement. */
-  public boolean maySeeValues(QueryRecord query) {
+  public boolean maySeeSensitiveValues(QueryRecord query) {
     return query.user().equals(user)
         || (isAdministrator && redactionForOtherUsers == StatementRecording.FULL);
   }
 
   private QueryRecord redact(QueryRecord query) {
-    return maySeeValues(query)
+    return maySeeSensitiveValues(query)
         ? query
         : query.toBuilder()
             .statement(redactionForOtherUsers.textToRecord(query.statement()))
@@ -108,18 +108,18 @@ public final class HistoryView {
     }
     QuerySearch search = isAdministrator ? requested : requested.withUser(user);
     NavigableSet<Match> newest = new TreeSet<>(NEWEST_FIRST);
-    for (LocalQuery statement : snapshot.unstored()) {
+    for (InMemoryQuery statement : snapshot.unstoredStatements()) {
       search =
           addIfMatching(
               new Match(statement.toRecord(), statement::profileDocument), search, newest);
     }
-    for (LocalDate day : snapshot.daysFrom(search.fromMillis())) {
+    for (LocalDate day : snapshot.daysSince(search.fromMillis())) {
       if (day.isBefore(HistorySegment.dayOf(search.fromMillis()))) {
         break;
       }
       for (SegmentState segment : snapshot.segments(day)) {
         if (segment.index().mayMatch(search)) {
-          List<StoredQuery> statements = snapshot.search(segment);
+          List<StoredQuery> statements = snapshot.readWithinSearchLimit(segment);
           for (int i = statements.size() - 1; i >= 0; i--) {
             StoredQuery stored = statements.get(i);
             search =
@@ -149,7 +149,7 @@ public final class HistoryView {
       newest.pollLast();
     }
     return newest.size() > search.limit()
-        ? search.from(newest.last().query().startedAtMillis())
+        ? search.withStartFrom(newest.last().query().startedAtMillis())
         : search;
   }
 
@@ -166,20 +166,20 @@ public final class HistoryView {
       counts.put(state, 0L);
     }
     QuerySearch all = QuerySearch.latest(1).withUser(isAdministrator ? "" : user);
-    QuerySearch recent = all.from(fromMillis);
+    QuerySearch recent = all.withStartFrom(fromMillis);
     HistorySnapshot snapshot = history.snapshot(false);
-    snapshot.unstored().stream()
-        .map(LocalQuery::toRecord)
+    snapshot.unstoredStatements().stream()
+        .map(InMemoryQuery::toRecord)
         .filter(query -> (query.state().isEnded() ? recent : all).matchesFields(query))
         .forEach(query -> counts.merge(query.state(), 1L, Long::sum));
-    for (LocalDate day : snapshot.daysFrom(fromMillis)) {
+    for (LocalDate day : snapshot.daysSince(fromMillis)) {
       for (SegmentState segment : snapshot.segments(day)) {
         if (segment.index().isCountedWhole(fromMillis)) {
           for (Map<StatementState, Long> ofUser : segment.index().countsOf(recent.user())) {
             ofUser.forEach((state, count) -> counts.merge(state, count, Long::sum));
           }
         } else if (segment.index().mayMatch(recent)) {
-          snapshot.search(segment).stream()
+          snapshot.readWithinSearchLimit(segment).stream()
               .map(StoredQuery::query)
               .filter(recent::matchesFields)
               .forEach(query -> counts.merge(query.state(), 1L, Long::sum));
@@ -218,7 +218,9 @@ public final class HistoryView {
                     .get()
                     .map(
                         profile ->
-                            maySeeValues(match.query()) ? profile : profile.withoutValues()));
+                            maySeeSensitiveValues(match.query())
+                                ? profile
+                                : profile.withoutValues()));
   }
 
   private Optional<Match> findLatest(String queryId) {
@@ -227,21 +229,23 @@ public final class HistoryView {
     }
     HistorySnapshot snapshot = history.snapshot(false);
     QuerySearch byId = QuerySearch.latest(1).withQueryId(queryId);
-    OptionalLong idMillis = QueryIds.timeIn(queryId);
+    OptionalLong idMillis = QueryIds.creationTimeMillis(queryId);
     Optional<Match> found;
     if (idMillis.isEmpty()) {
       found = findNewest(snapshot, byId).stream().findFirst();
     } else {
       long from = idMillis.getAsLong();
       found =
-          findNewest(snapshot, byId.from(from).until(from + MAX_START_DELAY_MILLIS)).stream()
+          findNewest(
+                  snapshot, byId.withStartFrom(from).withStartBefore(from + MAX_START_DELAY_MILLIS))
+              .stream()
               .findFirst();
       if (found.isEmpty() || mayHaveBeenTakenOver(found.get().query())) {
         long lastSeen = found.map(match -> match.query().endedAtMillis()).orElse(from);
         QuerySearch later =
             byId.withUser(found.map(match -> match.query().user()).orElse(""))
-                .from(from)
-                .until(lastSeen + MAX_TAKEOVER_DELAY_MILLIS);
+                .withStartFrom(from)
+                .withStartBefore(lastSeen + MAX_TAKEOVER_DELAY_MILLIS);
         Optional<Match> first = found;
         found = findNewest(snapshot, later).stream().findFirst().or(() -> first);
       }

@@ -1,7 +1,7 @@
 package io.nyala.server.history;
 
 import io.nyala.security.audit.StatementRecording;
-import io.nyala.server.history.HistoryDirectory.ReadQueries;
+import io.nyala.server.history.HistoryDirectory.QueryFileContent;
 import io.nyala.server.history.HistorySegment.Kind;
 import io.nyala.server.profile.ProfileDocument;
 import io.nyala.spi.error.RedactedFailure;
@@ -45,7 +45,7 @@ final class HistoryWriter {
   private final long dailyShareBytes;
   private final Map<Kind, SegmentWriter> openSegments = new EnumMap<>(Kind.class);
   private long lastCreationMillis;
-  private final Map<HistorySegment, ReadQueries> flushedQueries = new ConcurrentHashMap<>();
+  private final Map<HistorySegment, QueryFileContent> flushedQueries = new ConcurrentHashMap<>();
   private volatile Consumer<String> pause = pool -> {};
 
   /** The bytes that were written for each user on {@link #countedDay}. */
@@ -64,7 +64,7 @@ final class HistoryWriter {
 
   HistoryWriter(QueryHistory.Stores stores, StatementRecording textRedaction, Clock clock) {
     this.directory = stores.directory();
-    this.writerId = stores.shared().ownId();
+    this.writerId = stores.shared().ownCoordinatorId();
     this.dailyShareBytes = stores.config().dailyShareBytes();
     this.textRedaction = textRedaction;
     this.clock = clock;
@@ -79,7 +79,7 @@ final class HistoryWriter {
    * Returns the statements in the file of a segment, if this writer is appending to that segment.
    * Thread-safe.
    */
-  Optional<ReadQueries> flushedQueriesOf(HistorySegment segment) {
+  Optional<QueryFileContent> flushedQueriesOf(HistorySegment segment) {
     return Optional.ofNullable(flushedQueries.get(segment));
   }
 
@@ -87,7 +87,7 @@ final class HistoryWriter {
    * Stores a batch of statements. After a failure, the caller passes the same statements again.
    * Statements that the failed call has already stored are not stored twice.
    */
-  void append(List<? extends LocalQuery> batch) throws IOException {
+  void append(List<? extends InMemoryQuery> batch) throws IOException {
     findStatementsStoredBeforeFailure();
     try {
       for (SegmentWriter open : List.copyOf(openSegments.values())) {
@@ -96,13 +96,14 @@ final class HistoryWriter {
         }
       }
       long beginNanos = System.nanoTime();
-      for (LocalQuery statement : batch) {
+      for (InMemoryQuery statement : batch) {
         QueryRecord query = statement.toRecord();
         if (System.nanoTime() - beginNanos < MAX_PAUSED_TIME.toNanos()) {
           pause.accept(query.pool());
         }
         if (!storedKeys.contains(query.key())) {
-          long bytes = openSegment(kindFor(query.user())).add(query, profileOf(statement, query));
+          long bytes =
+              writerForNextStatement(kindFor(query.user())).add(query, profileOf(statement, query));
           bytesByUser.merge(query.user(), bytes, Long::sum);
         }
       }
@@ -143,7 +144,7 @@ final class HistoryWriter {
     }
   }
 
-  private static Optional<ProfileDocument> profileOf(LocalQuery statement, QueryRecord query) {
+  private static Optional<ProfileDocument> profileOf(InMemoryQuery statement, QueryRecord query) {
     try {
       return statement.profileDocument();
     } catch (RuntimeException e) {
@@ -152,7 +153,7 @@ final class HistoryWriter {
     }
   }
 
-  private SegmentWriter openSegment(Kind kind) throws IOException {
+  private SegmentWriter writerForNextStatement(Kind kind) throws IOException {
     SegmentWriter current = openSegments.get(kind);
     if (current != null && current.isFull()) {
       close(current);

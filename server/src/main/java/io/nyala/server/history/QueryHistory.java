@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 public final class QueryHistory {
-  private final Viewers viewers;
+  private final AccessRules viewers;
   private final QueryRecorder recorder;
   private final Optional<HistoryStorage> storage;
 
@@ -31,7 +31,8 @@ public final class QueryHistory {
    * @param textOfOthers how much of the text of other users' statements an administrator sees
    * @param audit records that an administrator has opened the statement of another user
    */
-  public record Viewers(MonitoringAccess access, StatementRecording textOfOthers, AuditLog audit) {}
+  public record AccessRules(
+      MonitoringAccess access, StatementRecording textOfOthers, AuditLog audit) {}
 
   /** The places in HDFS and ZooKeeper where all coordinators keep the history. */
   public record Stores(HistoryDirectory directory, SharedQueries shared, HistoryConfig config) {}
@@ -42,7 +43,8 @@ public final class QueryHistory {
    * @param coordinator the name of this coordinator
    * @param stores empty to keep only the recent statements of this coordinator, in memory
    */
-  public QueryHistory(String coordinator, Viewers viewers, Optional<Stores> stores, Clock clock) {
+  public QueryHistory(
+      String coordinator, AccessRules viewers, Optional<Stores> stores, Clock clock) {
     this.viewers = viewers;
     this.recorder = new QueryRecorder(coordinator, clock);
     this.storage =
@@ -123,7 +125,7 @@ public final class QueryHistory {
   HistorySnapshot snapshot(boolean isExact) {
     return storage
         .map(stored -> stored.snapshot(isExact))
-        .orElseGet(() -> HistorySnapshot.ofMemory(recorder.all()));
+        .orElseGet(() -> HistorySnapshot.ofMemory(recorder.allStatements()));
   }
 
   /**
@@ -143,7 +145,7 @@ public final class QueryHistory {
   }
 
   /** Returns how much of the text of other users' statements an administrator sees. */
-  StatementRecording textOfOthers() {
+  StatementRecording redactionForOtherUsers() {
     return viewers.textOfOthers();
   }
 

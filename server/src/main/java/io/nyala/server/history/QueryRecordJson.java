@@ -42,7 +42,7 @@ final class QueryRecordJson {
    * @param recording how to redact the SQL text for the member {@code statement}, which
    *     administrators see
    */
-  static Map<String, Object> toMembers(QueryRecord query, StatementRecording recording) {
+  static Map<String, Object> toJsonMembers(QueryRecord query, StatementRecording recording) {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("version", VERSION);
     row.put("query_id", query.queryId());

@@ -41,7 +41,7 @@ final class QueryRecorder {
    */
   private static final long QUICK_STATEMENT_MILLIS = 100;
 
-  static final int QUICK_PROFILES_PER_SECOND = 20;
+  static final int MAX_QUICK_PROFILES_PER_SECOND = 20;
 
   /**
    * The amounts that one ended statement adds to the totals that this class limits, and the user
@@ -51,10 +51,10 @@ final class QueryRecorder {
 
   /** The ended statements of one user, oldest first, and the total length of their texts. */
   private static final class UserBacklog {
-    final Set<LocalQuery> statements = new LinkedHashSet<>();
+    final Set<InMemoryQuery> statements = new LinkedHashSet<>();
 
     /** The statements that still have their profile, oldest first. */
-    final Set<LocalQuery> withProfile = new LinkedHashSet<>();
+    final Set<InMemoryQuery> withProfile = new LinkedHashSet<>();
 
     long characters;
   }
@@ -63,11 +63,11 @@ final class QueryRecorder {
   private final Clock clock;
 
   @GuardedBy("this")
-  private final Set<LocalQuery> unfinished = new HashSet<>();
+  private final Set<InMemoryQuery> unfinished = new HashSet<>();
 
   /** The ended statements, oldest first. */
   @GuardedBy("this")
-  private final Map<LocalQuery, RetainedSize> ended = new LinkedHashMap<>();
+  private final Map<InMemoryQuery, RetainedSize> ended = new LinkedHashMap<>();
 
   @GuardedBy("this")
   private final Map<String, UserBacklog> backlogsByUser = new HashMap<>();
@@ -106,12 +106,12 @@ final class QueryRecorder {
     return recorded;
   }
 
-  synchronized void addUnfinished(LocalQuery statement) {
+  synchronized void addUnfinished(InMemoryQuery statement) {
     unfinished.add(statement);
   }
 
   /** Decides whether the profile of a statement that has just ended is kept. */
-  synchronized boolean keepsProfile(String user, boolean hasFailed, long elapsedMillis) {
+  synchronized boolean decideToKeepProfile(String user, boolean hasFailed, long elapsedMillis) {
     if (hasFailed || elapsedMillis >= QUICK_STATEMENT_MILLIS) {
       return true;
     }
@@ -122,7 +122,7 @@ final class QueryRecorder {
       usersWithQuickProfileInCurrentSecond.clear();
     }
     boolean isFirstOfUser = usersWithQuickProfileInCurrentSecond.add(user);
-    return ++quickProfilesInCurrentSecond <= QUICK_PROFILES_PER_SECOND || isFirstOfUser;
+    return ++quickProfilesInCurrentSecond <= MAX_QUICK_PROFILES_PER_SECOND || isFirstOfUser;
   }
 
   /**
@@ -131,7 +131,7 @@ final class QueryRecorder {
    * @param characters the total length of the statement's SQL text and error message
    */
   synchronized void addEnded(
-      LocalQuery statement, String user, int characters, boolean hasProfile) {
+      InMemoryQuery statement, String user, int characters, boolean hasProfile) {
     unfinished.remove(statement);
     remove(statement);
     ended.put(statement, new RetainedSize(user, characters));
@@ -158,7 +158,7 @@ final class QueryRecorder {
         Collections.max(
             backlogsByUser.values(),
             Comparator.comparingInt(backlog -> backlog.withProfile.size()));
-    LocalQuery oldest = largest.withProfile.iterator().next();
+    InMemoryQuery oldest = largest.withProfile.iterator().next();
     largest.withProfile.remove(oldest);
     oldest.dropProfile();
     unwrittenProfiles--;
@@ -178,7 +178,7 @@ final class QueryRecorder {
   }
 
   @GuardedBy("this")
-  private void remove(LocalQuery statement) {
+  private void remove(InMemoryQuery statement) {
     RetainedSize size = ended.remove(statement);
     if (size != null) {
       endedCharacters -= size.characters();
@@ -193,19 +193,19 @@ final class QueryRecorder {
   }
 
   /** Returns the unfinished statements, followed by the ended statements. */
-  synchronized List<LocalQuery> all() {
-    List<LocalQuery> all = new ArrayList<>(unfinished);
+  synchronized List<InMemoryQuery> allStatements() {
+    List<InMemoryQuery> all = new ArrayList<>(unfinished);
     all.addAll(ended.keySet());
     return all;
   }
 
   /** Returns the ended statements, oldest first. */
-  synchronized List<LocalQuery> ended() {
+  synchronized List<InMemoryQuery> ended() {
     return new ArrayList<>(ended.keySet());
   }
 
-  synchronized void removeWritten(List<LocalQuery> statements) {
-    for (LocalQuery statement : statements) {
+  synchronized void removeWritten(List<InMemoryQuery> statements) {
+    for (InMemoryQuery statement : statements) {
       remove(statement);
     }
   }

@@ -80,7 +80,7 @@ public record QuerySearch(
    * Returns a copy that matches only statements that started at or after the given epoch
    * millisecond.
    */
-  public QuerySearch from(long value) {
+  public QuerySearch withStartFrom(long value) {
     return new QuerySearch(
         limit, queryId, user, pool, states, text, table, fingerprint, value, untilMillis);
   }
@@ -88,7 +88,7 @@ public record QuerySearch(
   /**
    * Returns a copy that matches only statements that started before the given epoch millisecond.
    */
-  public QuerySearch until(long value) {
+  public QuerySearch withStartBefore(long value) {
     return new QuerySearch(
         limit, queryId, user, pool, states, text, table, fingerprint, fromMillis, value);
   }

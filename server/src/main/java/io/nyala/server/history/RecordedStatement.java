@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * values here. The thread that reads the statement for the history does the expensive work: it
  * redacts the text and builds the profile. Thread-safe.
  */
-final class RecordedStatement implements StatementWatch, LocalQuery {
+final class RecordedStatement implements StatementWatch, InMemoryQuery {
   private static final int MAX_TEXT_LENGTH = 16_384;
   private static final int MAX_ERROR_LENGTH = 2_000;
   private static final int MAX_APPLICATION_LENGTH = 200;
@@ -90,23 +90,23 @@ final class RecordedStatement implements StatementWatch, LocalQuery {
                 statement.queryId(), statement.identity().user(), statement.startedAtMillis())
             .realUser(statement.identity().realUser())
             .application(
-                StoredText.truncate(statement.live().application(), MAX_APPLICATION_LENGTH))
+                StoredText.truncate(statement.live().applicationName(), MAX_APPLICATION_LENGTH))
             .sessionId(statement.live().sessionId())
             .coordinator(coordinator)
             .database(statement.database())
             .statement(StoredText.truncate(statement.text(), MAX_TEXT_LENGTH))
-            .settings(withShortValues(statement.live().settings()))
+            .settings(withTruncatedValues(statement.live().settings()))
             .build();
   }
 
-  private static Map<String, String> withShortValues(Map<String, String> settings) {
+  private static Map<String, String> withTruncatedValues(Map<String, String> settings) {
     Map<String, String> shortened = new HashMap<>(settings);
     shortened.replaceAll((key, value) -> StoredText.truncate(value, MAX_SETTING_LENGTH));
     return shortened;
   }
 
   @Override
-  public void authorized(AccessAction action, TableName table) {
+  public void onAuthorized(AccessAction action, TableName table) {
     if (action == AccessAction.SELECT) {
       tablesRead.add(table);
     } else if (WRITE_ACTIONS.contains(action)) {
@@ -115,28 +115,28 @@ final class RecordedStatement implements StatementWatch, LocalQuery {
   }
 
   @Override
-  public void running(ProfileSource source) {
+  public void onRunStarted(ProfileSource source) {
     profileSource = source;
   }
 
   @Override
-  public void profile(QueryProfile profile) {
+  public void onProfile(QueryProfile profile) {
     usage.addRun(profile);
   }
 
   @Override
-  public void cost(Cost cost, boolean isProtected) {
+  public void onCost(Cost cost, boolean isProtected) {
     usage.setCost(isProtected ? Cost.ZERO : cost);
   }
 
   @Override
-  public void ended(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis) {
+  public void onEnded(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis) {
     LiveStatement statement = liveStatement;
     String message =
         failure
             .map(e -> StoredText.truncate(String.valueOf(e.getMessage()), MAX_ERROR_LENGTH))
             .orElse("");
-    if (!recorder.keepsProfile(
+    if (!recorder.decideToKeepProfile(
         initialRecord.user(),
         failure.isPresent(),
         endedAtMillis - initialRecord.startedAtMillis())) {
@@ -147,7 +147,7 @@ final class RecordedStatement implements StatementWatch, LocalQuery {
             failure.map(NyalaException::code),
             message,
             endedAtMillis,
-            statement.returnedRows(),
+            statement.returnedRowCount(),
             Math.max(0, modifiedRows),
             failure.isEmpty() ? 1 : statement.progress(),
             statement.hasResultSet());
@@ -205,7 +205,9 @@ final class RecordedStatement implements StatementWatch, LocalQuery {
     return record
         .state(StatementState.RUNNING)
         .progress(statement.progress())
-        .usage(usage.whileRunning(statement.returnedRows(), recorder.now(), this::profileDocument));
+        .usage(
+            usage.usageWhileRunning(
+                statement.returnedRowCount(), recorder.now(), this::profileDocument));
   }
 
   private QueryWait toWait(WaitStatus status) {
@@ -221,7 +223,7 @@ final class RecordedStatement implements StatementWatch, LocalQuery {
 
   private synchronized QueryRecord redactedInitialRecord() {
     if (redactedInitialRecord == null) {
-      String text = StatementSecrets.hideWithVariables(initialRecord.statement());
+      String text = StatementSecrets.hideSecretsAndSetValues(initialRecord.statement());
       redactedInitialRecord =
           initialRecord.toBuilder()
               .statement(text)
@@ -267,7 +269,7 @@ final class RecordedStatement implements StatementWatch, LocalQuery {
             usage.budgetWaitMillis(),
             end == null ? Optional.empty() : end.errorCode());
     return Optional.ofNullable(profileSource)
-        .map(source -> source.document(facts))
+        .map(source -> source.buildDocument(facts))
         .map(profile -> hasSecret() ? profile.withoutValues() : profile);
   }
 }

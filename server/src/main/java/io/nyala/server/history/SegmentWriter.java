@@ -3,8 +3,8 @@ package io.nyala.server.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.security.audit.StatementRecording;
-import io.nyala.server.history.HistoryDirectory.ReadQueries;
-import io.nyala.server.history.HistorySegment.Part;
+import io.nyala.server.history.HistoryDirectory.QueryFileContent;
+import io.nyala.server.history.HistorySegment.FileKind;
 import io.nyala.server.profile.ProfileDocument;
 import io.nyala.server.profile.ProfileJson;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class SegmentWriter {
   private final HistoryDirectory directory;
   private final HistorySegment segment;
   private final StatementRecording textRedaction;
-  private final Map<Part, FSDataOutputStream> files = new EnumMap<>(Part.class);
+  private final Map<FileKind, FSDataOutputStream> files = new EnumMap<>(FileKind.class);
   private final List<StoredQuery> statements = new ArrayList<>();
 
   /** The lines of the statements that were added since the last flush. */
@@ -62,13 +62,14 @@ final class SegmentWriter {
   /**
    * Returns what a reader of the file would get. Call this method directly after {@link #flush}.
    */
-  ReadQueries flushedQueries() {
-    return new ReadQueries(List.copyOf(statements), lengthOf(Part.QUERIES));
+  QueryFileContent flushedQueries() {
+    return new QueryFileContent(List.copyOf(statements), lengthOf(FileKind.QUERIES));
   }
 
   boolean isFull() {
-    return lengthOf(Part.QUERIES) + unflushedLines.length() >= MAX_QUERY_BYTES
-        || lengthOf(Part.OPERATORS) + lengthOf(Part.PROFILES) >= MAX_OPERATOR_AND_PROFILE_BYTES;
+    return lengthOf(FileKind.QUERIES) + unflushedLines.length() >= MAX_QUERY_BYTES
+        || lengthOf(FileKind.OPERATORS) + lengthOf(FileKind.PROFILES)
+            >= MAX_OPERATOR_AND_PROFILE_BYTES;
   }
 
   /**
@@ -76,21 +77,21 @@ final class SegmentWriter {
    * statement after {@link #flush}.
    */
   long add(QueryRecord query, Optional<ProfileDocument> profile) throws IOException {
-    open(Part.QUERIES);
-    long operatorsOffset = lengthOf(Part.OPERATORS);
-    long profileOffset = lengthOf(Part.PROFILES);
+    openIfNeeded(FileKind.QUERIES);
+    long operatorsOffset = lengthOf(FileKind.OPERATORS);
+    long profileOffset = lengthOf(FileKind.PROFILES);
     if (profile.isPresent()) {
-      open(Part.PROFILES).write(Gzip.compress(ProfileJson.write(profile.get())));
+      openIfNeeded(FileKind.PROFILES).write(Gzip.compress(ProfileJson.write(profile.get())));
       for (String line : OperatorRows.linesOf(query, profile.get())) {
-        open(Part.OPERATORS).write((line + "\n").getBytes(UTF_8));
+        openIfNeeded(FileKind.OPERATORS).write((line + "\n").getBytes(UTF_8));
       }
     }
     StoredQuery stored =
         new StoredQuery(
             query.toBuilder().hasProfile(profile.isPresent()).build(),
             profileOffset,
-            (int) (lengthOf(Part.PROFILES) - profileOffset),
-            lengthOf(Part.OPERATORS));
+            (int) (lengthOf(FileKind.PROFILES) - profileOffset),
+            lengthOf(FileKind.OPERATORS));
     statements.add(stored);
     String line = stored.toLine(textRedaction);
     unflushedLines.append(line);
@@ -106,20 +107,20 @@ final class SegmentWriter {
     }
     // A statement's line contains offsets into the profile and operator files, so flush those files
     // first.
-    for (Part part : List.of(Part.PROFILES, Part.OPERATORS)) {
+    for (FileKind part : List.of(FileKind.PROFILES, FileKind.OPERATORS)) {
       if (files.containsKey(part)) {
-        open(part).hflush();
+        openIfNeeded(part).hflush();
       }
     }
-    open(Part.QUERIES).write(unflushedLines.toString().getBytes(UTF_8));
-    open(Part.QUERIES).hflush();
+    openIfNeeded(FileKind.QUERIES).write(unflushedLines.toString().getBytes(UTF_8));
+    openIfNeeded(FileKind.QUERIES).hflush();
     unflushedLines.setLength(0);
   }
 
   /** Flushes and closes the files, and writes the index. */
   void close() throws IOException {
     flush();
-    SegmentIndex index = SegmentIndex.of(statements, lengthOf(Part.QUERIES));
+    SegmentIndex index = SegmentIndex.of(statements, lengthOf(FileKind.QUERIES));
     for (FSDataOutputStream file : files.values()) {
       file.close();
     }
@@ -131,7 +132,7 @@ final class SegmentWriter {
     files.values().forEach(file -> IOUtils.cleanupWithLogger(LOG, file));
   }
 
-  private FSDataOutputStream open(Part part) throws IOException {
+  private FSDataOutputStream openIfNeeded(FileKind part) throws IOException {
     FSDataOutputStream file = files.get(part);
     if (file == null) {
       file = directory.create(segment, part);
@@ -140,7 +141,7 @@ final class SegmentWriter {
     return file;
   }
 
-  private long lengthOf(Part part) {
+  private long lengthOf(FileKind part) {
     FSDataOutputStream file = files.get(part);
     return file == null ? 0 : file.getPos();
   }

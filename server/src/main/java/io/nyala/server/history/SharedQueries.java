@@ -31,7 +31,7 @@ public final class SharedQueries {
   private static final int SHORT_TEXT_LENGTH = 200;
 
   private final SharedStore store;
-  private final String ownId;
+  private final String ownCoordinatorId;
   private final Supplier<Set<String>> liveCoordinatorIds;
   private final Object publishLock = new Object();
 
@@ -43,12 +43,14 @@ public final class SharedQueries {
   private int publishedVersion = -1;
 
   /**
-   * @param ownId identifies this run of the coordinator; letters, digits and hyphens only
+   * @param ownCoordinatorId identifies this run of the coordinator; letters, digits and hyphens
+   *     only
    * @param liveCoordinatorIds returns the ids of the coordinators that are registered in ZooKeeper
    */
-  public SharedQueries(SharedStore store, String ownId, Supplier<Set<String>> liveCoordinatorIds) {
+  public SharedQueries(
+      SharedStore store, String ownCoordinatorId, Supplier<Set<String>> liveCoordinatorIds) {
     this.store = store;
-    this.ownId = ownId;
+    this.ownCoordinatorId = ownCoordinatorId;
     this.liveCoordinatorIds = liveCoordinatorIds;
   }
 
@@ -58,8 +60,8 @@ public final class SharedQueries {
    */
   record Report(String coordinatorId, boolean isAlive, List<QueryRecord> queries) {}
 
-  String ownId() {
-    return ownId;
+  String ownCoordinatorId() {
+    return ownCoordinatorId;
   }
 
   /**
@@ -67,7 +69,10 @@ public final class SharedQueries {
    * cleans up the history for the whole cluster.
    */
   boolean isLeader() {
-    return liveCoordinatorIds.get().stream().sorted().findFirst().equals(Optional.of(ownId));
+    return liveCoordinatorIds.get().stream()
+        .sorted()
+        .findFirst()
+        .equals(Optional.of(ownCoordinatorId));
   }
 
   /**
@@ -80,7 +85,7 @@ public final class SharedQueries {
       if (queries.equals(publishedQueries)) {
         return;
       }
-      String name = reportNameOf(ownId);
+      String name = reportNameOf(ownCoordinatorId);
       byte[] content = encodeWithinLimit(queries, nowMillis);
       int version = publishedVersion;
       publishedVersion = -1;
@@ -107,7 +112,7 @@ public final class SharedQueries {
       throws IOException {
     StringBuilder lines = new StringBuilder();
     for (QueryRecord query : queries) {
-      Map<String, Object> members = QueryRecordJson.toMembers(query, StatementRecording.NONE);
+      Map<String, Object> members = QueryRecordJson.toJsonMembers(query, StatementRecording.NONE);
       members.put("full_statement", StoredText.truncate(query.statement(), maxTextLength));
       members.put(REPORTED_AT, nowMillis);
       lines.append(JsonWriter.write(members)).append('\n');
@@ -116,10 +121,10 @@ public final class SharedQueries {
   }
 
   /** Returns the reports of all other coordinators, including dead coordinators. */
-  List<Report> readOthers() throws IOException {
+  List<Report> readOtherCoordinatorsReports() throws IOException {
     Map<String, byte[]> contents = new HashMap<>();
     for (String id : store.list(DIRECTORY)) {
-      if (!id.equals(ownId)) {
+      if (!id.equals(ownCoordinatorId)) {
         store.read(reportNameOf(id)).ifPresent(report -> contents.put(id, report.content()));
       }
     }

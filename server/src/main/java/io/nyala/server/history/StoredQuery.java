@@ -15,7 +15,7 @@ import java.util.Map;
  */
 record StoredQuery(QueryRecord query, long profileOffset, int profileBytes, long operatorsEnd) {
   String toLine(StatementRecording recording) {
-    Map<String, Object> members = QueryRecordJson.toMembers(query, recording);
+    Map<String, Object> members = QueryRecordJson.toJsonMembers(query, recording);
     if (profileBytes > 0) {
       members.put("profile_offset", profileOffset);
       members.put("profile_bytes", profileBytes);

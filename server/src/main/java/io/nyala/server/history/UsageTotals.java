@@ -91,7 +91,7 @@ final class UsageTotals {
   }
 
   /** Returns the figures of the current run. The number of rows read is not known yet. */
-  QueryUsage whileRunning(
+  QueryUsage usageWhileRunning(
       long rowsReturned, long nowMillis, Supplier<Optional<ProfileDocument>> currentProfile) {
     Sample sample = latestSample;
     if (nowMillis - sample.takenAtMillis() >= SAMPLE_REUSE_MILLIS) {

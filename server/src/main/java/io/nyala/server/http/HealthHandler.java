@@ -32,7 +32,7 @@ public final class HealthHandler extends Handler.Abstract.NonBlocking {
   }
 
   /** Sets the condition under which the answer is 503. The condition must not block. */
-  public void failWhile(BooleanSupplier isDraining) {
+  public void reportUnavailableWhile(BooleanSupplier isDraining) {
     this.isDraining = isDraining;
   }
 

@@ -37,7 +37,7 @@ final class MetricsHandler extends Handler.Abstract {
    * The metrics token, as the bytes of its lower-case hexadecimal text; empty if no token file is
    * configured.
    */
-  private final Optional<byte[]> token;
+  private final Optional<byte[]> metricsToken;
 
   private volatile @Nullable ServerMetrics servedMetrics;
 
@@ -49,7 +49,7 @@ final class MetricsHandler extends Handler.Abstract {
       SiteConfiguration configuration, StatusHandler statusHandler, LoginAudit loginAudit) {
     this.statusHandler = statusHandler;
     this.loginAudit = loginAudit;
-    this.token =
+    this.metricsToken =
         Optional.of(configuration.get(HttpKeys.METRICS_TOKEN_FILE))
             .filter(file -> !file.isEmpty())
             .map(file -> KeyFile.read(HttpKeys.METRICS_TOKEN_FILE, Path.of(file)))
@@ -83,7 +83,8 @@ final class MetricsHandler extends Handler.Abstract {
     } else if (!request.getMethod().equals("GET")) {
       refuse(response, callback, HttpStatus.METHOD_NOT_ALLOWED_405, "Only GET is supported");
     } else {
-      ServerMetrics.Scrape scrape = metrics.scrape(request.getHeaders().get(HttpHeader.ACCEPT));
+      ServerMetrics.ScrapeResponse scrape =
+          metrics.scrape(request.getHeaders().get(HttpHeader.ACCEPT));
       response.getHeaders().put(HttpHeader.CONTENT_TYPE, scrape.contentType());
       response.write(true, ByteBuffer.wrap(scrape.body()), callback);
     }
@@ -107,10 +108,11 @@ final class MetricsHandler extends Handler.Abstract {
     }
     byte[] sent =
         header.substring(BEARER.length()).strip().toLowerCase(Locale.ROOT).getBytes(UTF_8);
-    if (token.isPresent() && MessageDigest.isEqual(token.get(), sent)) {
+    if (metricsToken.isPresent() && MessageDigest.isEqual(metricsToken.get(), sent)) {
       return HttpStatus.OK_200;
     }
-    loginAudit.recordRefused(Request.getRemoteAddr(request), "the token for /metrics is wrong");
+    loginAudit.recordRefusedLogin(
+        Request.getRemoteAddr(request), "the token for /metrics is wrong");
     response.getHeaders().add(HttpHeader.WWW_AUTHENTICATE, "Bearer");
     return HttpStatus.UNAUTHORIZED_401;
   }

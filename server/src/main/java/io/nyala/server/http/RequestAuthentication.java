@@ -6,7 +6,7 @@ import io.nyala.security.authentication.DelegationTokens;
 import io.nyala.security.authentication.HttpScheme;
 import io.nyala.security.authentication.HttpScheme.RefusedException;
 import io.nyala.security.authentication.RefusalHint;
-import io.nyala.security.authentication.SessionCookie;
+import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.identity.AuthenticatedName;
 import io.nyala.security.identity.AuthenticatedName.Authority;
 import io.nyala.spi.error.NyalaException;
@@ -50,7 +50,7 @@ public final class RequestAuthentication {
 
   private final List<HttpScheme> schemes;
   private final Optional<DelegationTokens> tokens;
-  private final Optional<SessionCookie> cookieSigner;
+  private final Optional<SessionCookieSigner> cookieSigner;
   private final String cookiePath;
   private final BiConsumer<String, String> onRefusedLogin;
 
@@ -66,7 +66,7 @@ public final class RequestAuthentication {
   public RequestAuthentication(
       List<HttpScheme> schemes,
       Optional<DelegationTokens> tokens,
-      Optional<SessionCookie> cookieSigner,
+      Optional<SessionCookieSigner> cookieSigner,
       String cookiePath,
       BiConsumer<String, String> onRefusedLogin) {
     this.onRefusedLogin = onRefusedLogin;
@@ -113,11 +113,13 @@ public final class RequestAuthentication {
 
   /** Returns a sentence that lists the ways to log in, for use in error responses. */
   public String loginAdvice() {
-    return schemes.stream().map(HttpScheme::loginAdvice).collect(joining("; or ", "Log in ", "."));
+    return schemes.stream()
+        .map(HttpScheme::loginMethodDescription)
+        .collect(joining("; or ", "Log in ", "."));
   }
 
   /** Returns whether the body of a request is a message of HiveServer2's protocol. */
-  public static boolean isThrift(Request request) {
+  public static boolean hasThriftMediaType(Request request) {
     String type = request.getHeaders().get(HttpHeader.CONTENT_TYPE);
     return type != null && type.split(";", 2)[0].strip().equalsIgnoreCase(THRIFT_MEDIA_TYPE);
   }
@@ -125,7 +127,7 @@ public final class RequestAuthentication {
   private Optional<AuthenticatedName> authenticateByCookie(Request request, String clientAddress) {
     boolean mayBeCrossSite =
         !request.getMethod().equals("GET")
-            && !isThrift(request)
+            && !hasThriftMediaType(request)
             && CSRF_HEADERS.stream().noneMatch(name -> request.getHeaders().contains(name));
     if (cookieSigner.isEmpty() || mayBeCrossSite) {
       return Optional.empty();
@@ -156,7 +158,7 @@ public final class RequestAuthentication {
       Response response,
       String clientAddress) {
     try {
-      HttpScheme.Accepted accepted = scheme.authenticate(credentials);
+      HttpScheme.AcceptedLogin accepted = scheme.authenticate(credentials);
       accepted.reply().ifPresent(reply -> addChallenge(response, scheme.name() + " " + reply));
       cookieSigner.ifPresent(
           signer ->
@@ -185,7 +187,7 @@ public final class RequestAuthentication {
           e.getMessage());
       onRefusedLogin.accept(clientAddress, String.valueOf(e.getMessage()));
       schemes.forEach(acceptedScheme -> addChallenge(response, acceptedScheme.challenge()));
-      e.hint().ifPresent(hint -> request.setAttribute(RefusalHint.ATTRIBUTE, hint));
+      e.hint().ifPresent(hint -> request.setAttribute(RefusalHint.REQUEST_ATTRIBUTE, hint));
       return Optional.empty();
     }
   }

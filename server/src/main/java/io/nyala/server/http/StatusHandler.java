@@ -76,7 +76,7 @@ final class StatusHandler extends Handler.Abstract {
     response.getHeaders().put("X-Content-Type-Options", "nosniff");
     Optional<Caller> caller = authenticate(request, response);
     if (caller.isEmpty()) {
-      Object hint = request.getAttribute(RefusalHint.ATTRIBUTE);
+      Object hint = request.getAttribute(RefusalHint.REQUEST_ATTRIBUTE);
       String message = RefusalHint.appendTo("Authentication required", hint);
       sendJson(response, callback, HttpStatus.UNAUTHORIZED_401, errorJson(message));
     } else if (!request.getMethod().equals("GET")) {
@@ -117,7 +117,7 @@ final class StatusHandler extends Handler.Abstract {
           name -> new Caller(name, principalMapping.userOf(name.name()), address));
     } catch (NyalaException e) {
       LOG.info("a login from {} was refused: {}", address, e.getMessage());
-      loginAudit.recordRefused(address, String.valueOf(e.getMessage()));
+      loginAudit.recordRefusedLogin(address, String.valueOf(e.getMessage()));
       return Optional.empty();
     }
   }
@@ -176,7 +176,7 @@ final class StatusHandler extends Handler.Abstract {
   }
 
   private static Map<String, Object> toJsonFields(QueryRecord query, int maxStatementLength) {
-    String statement = StatementSecrets.hideWithVariables(query.statement());
+    String statement = StatementSecrets.hideSecretsAndSetValues(query.statement());
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("queryId", query.queryId());
     row.put("sessionId", query.sessionId());

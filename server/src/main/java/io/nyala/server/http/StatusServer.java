@@ -3,7 +3,7 @@ package io.nyala.server.http;
 import io.nyala.engine.config.Pools;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.NegotiateScheme;
-import io.nyala.security.authentication.SessionCookie;
+import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.SpnegoAcceptor;
 import io.nyala.server.metrics.ServerMetrics;
@@ -111,9 +111,9 @@ public final class StatusServer implements AutoCloseable {
         new RequestAuthentication(
             List.of(new NegotiateScheme(List.of(acceptor))),
             Optional.empty(),
-            Optional.of(new SessionCookie(COOKIE_LIFETIME, Clock.systemUTC())),
+            Optional.of(new SessionCookieSigner(COOKIE_LIFETIME, Clock.systemUTC())),
             "/api",
-            loginAudit::recordRefused);
+            loginAudit::recordRefusedLogin);
     StatusHandler api =
         new StatusHandler(
             authentication,
@@ -145,7 +145,7 @@ public final class StatusServer implements AutoCloseable {
   }
 
   /** Returns the handler of {@code /health}. */
-  public HealthHandler health() {
+  public HealthHandler healthHandler() {
     return HealthHandler.of(server);
   }
 

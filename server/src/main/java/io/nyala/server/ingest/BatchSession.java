@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 record BatchSession(StatementSession session, UnaryOperator<PlannerContext> inputs)
     implements SessionWrapper {
   @Override
-  public PlannerContext addInputs(PlannerContext context) {
+  public PlannerContext withStatementInputTables(PlannerContext context) {
     return inputs.apply(context);
   }
 }

@@ -4,7 +4,7 @@ import static io.nyala.spi.catalog.Identifiers.quoteName;
 
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.server.access.FilesAsTable;
-import io.nyala.server.ingest.rows.CheckedRows;
+import io.nyala.server.ingest.rows.PostedRowValidator;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.InsertRules;
@@ -66,18 +66,18 @@ record BatchTarget(TableSnapshot table, InsertRules rules) {
    *
    * @param file the path of the file with the validated rows
    */
-  BatchInsert insertOf(CheckedRows rows, String file) {
+  BatchInsert buildInsert(PostedRowValidator rows, String file) {
     List<Column> all = table.allColumns();
     List<Column> sourceColumns = new ArrayList<>();
     StringJoiner names = new StringJoiner(", ");
     StringJoiner values = new StringJoiner(", ");
     for (int i = 0; i < all.size(); i++) {
       Column column = all.get(i);
-      if (rows.isGiven(i) || i >= table.columns().size()) {
+      if (rows.isColumnGiven(i) || i >= table.columns().size()) {
         // Hive's JSON format cannot read TIMESTAMP WITH LOCAL TIME ZONE, so read a string and cast
         // it.
         boolean isCast = column.type().equals(DataType.TIMESTAMPLOCALTZ);
-        String fieldName = CheckedRows.memberName(i);
+        String fieldName = PostedRowValidator.jsonFieldName(i);
         sourceColumns.add(new Column(fieldName, isCast ? DataType.STRING : column.type(), ""));
         names.add(quoteName(column.name()));
         values.add(

@@ -80,7 +80,7 @@ final class IdempotencyKeys {
   }
 
   private static String digest(String text) {
-    return encodeDigest(BatchBody.sha256().digest(text.getBytes(UTF_8)));
+    return encodeDigest(BatchBody.newSha256Digest().digest(text.getBytes(UTF_8)));
   }
 
   /**
@@ -107,7 +107,7 @@ final class IdempotencyKeys {
    * then removes many keys at once. If the table as a whole has too many keys, keys are evicted
    * from the user who has the most.
    */
-  WriteMarks add(String key, String bodyDigest, long rows, int keysPerUser) {
+  WriteMarks changesToAddKey(String key, String bodyDigest, long rows, int keysPerUser) {
     long sequence = entries.isEmpty() ? 1 : entries.get(entries.size() - 1).sequence() + 1;
     Entry added = new Entry(userPrefix + digest(key), sequence, bodyDigest, rows);
     Map<String, Deque<Entry>> entriesByUser = new TreeMap<>();

@@ -5,7 +5,7 @@ import io.nyala.server.batch.CommitListener;
 import io.nyala.server.ingest.BatchTarget.BatchInsert;
 import io.nyala.server.ingest.rows.BatchBody;
 import io.nyala.server.ingest.rows.BatchRefusal;
-import io.nyala.server.ingest.rows.CheckedRows;
+import io.nyala.server.ingest.rows.PostedRowValidator;
 import io.nyala.server.operation.Operation;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.OperationState;
@@ -107,7 +107,7 @@ public final class RowIngest {
   }
 
   public int runningBatchCount() {
-    return uploadSlots.count();
+    return uploadSlots.runningUploads();
   }
 
   public IngestConfig config() {
@@ -146,16 +146,17 @@ public final class RowIngest {
   }
 
   private Receipt write(PostedBatch batch, BatchBody body, Session session) throws IOException {
-    TableState state = loadTableState(batch, session);
+    TargetAndKeys state = loadTargetAndKeys(batch, session);
     Optional<IdempotencyKeys.Entry> earlier = batch.key().flatMap(state.keys()::find);
     if (earlier.isPresent()) {
-      return answerRepeatedKey(earlier.get(), IdempotencyKeys.encodeDigest(body.finish()));
+      return answerRepeatedKey(
+          earlier.get(), IdempotencyKeys.encodeDigest(body.readToEndAndDigest()));
     }
     BatchTarget target = state.target();
     try (UploadDirectory directory = storage.uploads().beginWithoutLimits(batch.user().user())) {
       directory.beginFile("rows.json");
-      CheckedRows rows =
-          new CheckedRows(
+      PostedRowValidator rows =
+          new PostedRowValidator(
               target.table(),
               target.rules(),
               batch.format(),
@@ -166,24 +167,24 @@ public final class RowIngest {
       if (rows.rowCount() == 0) {
         return new Receipt(0, false);
       }
-      BatchInsert insert = target.insertOf(rows, directory.files().get(0).path());
+      BatchInsert insert = target.buildInsert(rows, directory.files().get(0).path());
       if (!batch.isKeyed()) {
         runInsert(insert, session, WriteMarks.NONE);
         return new Receipt(rows.rowCount(), false);
       }
-      String digest = IdempotencyKeys.encodeDigest(body.finish());
+      String digest = IdempotencyKeys.encodeDigest(body.readToEndAndDigest());
       return writeWithIdempotencyKey(
           batch, session, new CheckedBatch(insert, digest, rows.rowCount()), state);
     }
   }
 
   /** The definition of the target table, and the idempotency keys that the table remembers. */
-  private record TableState(BatchTarget target, IdempotencyKeys keys) {}
+  private record TargetAndKeys(BatchTarget target, IdempotencyKeys keys) {}
 
   private record CheckedBatch(BatchInsert insert, String digest, long rows) {}
 
-  private TableState loadTableState(PostedBatch batch, Session session) {
-    return driver.inspect(
+  private TargetAndKeys loadTargetAndKeys(PostedBatch batch, Session session) {
+    return driver.runWithStatementContext(
         session,
         "ingest_" + UUID.randomUUID(),
         statementTextForAuditLog(batch.table()),
@@ -193,15 +194,15 @@ public final class RowIngest {
               batch.isKeyed()
                   ? storage
                       .tableMarks()
-                      .read(
+                      .readMarks(
                           target.table(), context.hdfsUser(batch.table()), new CancellationToken())
                   : Map.of();
-          return new TableState(target, new IdempotencyKeys(marks, context.user()));
+          return new TargetAndKeys(target, new IdempotencyKeys(marks, context.user()));
         });
   }
 
   private Receipt writeWithIdempotencyKey(
-      PostedBatch batch, Session session, CheckedBatch checked, TableState firstState) {
+      PostedBatch batch, Session session, CheckedBatch checked, TargetAndKeys firstState) {
     // Without a client's key, use the body's digest. The leading line break keeps such a key
     // distinct from all keys of clients, because an HTTP header cannot contain a line break.
     String key = batch.key().orElse("\n" + checked.digest());
@@ -215,14 +216,14 @@ public final class RowIngest {
         runInsert(
             checked.insert(),
             session,
-            keys.add(key, checked.digest(), checked.rows(), config.keysPerUser()));
+            keys.changesToAddKey(key, checked.digest(), checked.rows(), config.keysPerUser()));
         return new Receipt(checked.rows(), false);
       } catch (NyalaException e) {
         if (e.code() != ErrorCode.MARK_CONFLICT || attempt == MAX_ATTEMPTS) {
           throw e;
         }
       }
-      keys = loadTableState(batch, session).keys();
+      keys = loadTargetAndKeys(batch, session).keys();
     }
   }
 

@@ -38,8 +38,8 @@ record Landing(TableName source, TableName target, Map<String, String> marks, To
   }
 
   /** Returns how many times the position has been committed; 0 before the first batch. */
-  long commits() {
-    return position().map(LandingPosition::commits).orElse(0L);
+  long commitCount() {
+    return position().map(LandingPosition::commitCount).orElse(0L);
   }
 
   /** Returns whether the position was stored for a different topic than the source now reads. */
@@ -143,7 +143,7 @@ record Landing(TableName source, TableName target, Map<String, String> marks, To
    * @param runEnd the offsets at which the LAND statement stops; partitions without an entry are
    *     left out
    */
-  static Map<Integer, Long> batchEnd(
+  static Map<Integer, Long> batchEndOffsets(
       Map<Integer, Long> start, Map<Integer, Long> runEnd, long batchSize) {
     Map<Integer, Long> backlogs = new TreeMap<>();
     start.forEach(
@@ -168,7 +168,7 @@ record Landing(TableName source, TableName target, Map<String, String> marks, To
   }
 
   /** Returns the offsets that ALTER LANDING requests. Does not handle START AT TIMESTAMP. */
-  Map<Integer, Long> offsetsOf(LandingStart start) {
+  Map<Integer, Long> requestedOffsets(LandingStart start) {
     if (start instanceof StartAtOffsets given) {
       Map<Integer, Long> offsets =
           new TreeMap<>(isTopicReplaced() ? bounds.earliest() : nextOffsets());
@@ -199,8 +199,8 @@ record Landing(TableName source, TableName target, Map<String, String> marks, To
   }
 
   /** Returns the update of the target's mark that stores the given offsets as the new position. */
-  WriteMarks moveTo(Map<Integer, Long> offsets) {
-    LandingPosition next = new LandingPosition(bounds.topicNameAndId(), commits() + 1, offsets);
+  WriteMarks markUpdateFor(Map<Integer, Long> offsets) {
+    LandingPosition next = new LandingPosition(bounds.topicNameAndId(), commitCount() + 1, offsets);
     return WriteMarks.set(markName(source), storedPosition(), next.encode());
   }
 }

@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
  * 1;topic;commits;0=12,1=7}.
  *
  * @param topic the topic's name and id. A topic that is deleted and created again has another id
- * @param commits the number of times that the position was committed. This count makes the stored
- *     text differ after every commit, even if the offsets return to earlier values
+ * @param commitCount the number of times that the position was committed. This count makes the
+ *     stored text differ after every commit, even if the offsets return to earlier values
  * @param offsets the first offset that has not been copied, by partition
  */
-record LandingPosition(String topic, long commits, Map<Integer, Long> offsets) {
+record LandingPosition(String topic, long commitCount, Map<Integer, Long> offsets) {
   private static final String FORMAT_VERSION = "1";
 
   LandingPosition {
@@ -25,7 +25,7 @@ record LandingPosition(String topic, long commits, Map<Integer, Long> offsets) {
   }
 
   String encode() {
-    return String.join(";", FORMAT_VERSION, topic, Long.toString(commits), offsetsText(","));
+    return String.join(";", FORMAT_VERSION, topic, Long.toString(commitCount), offsetsText(","));
   }
 
   /** Returns the offsets as {@code partition=offset}, joined by a separator. */

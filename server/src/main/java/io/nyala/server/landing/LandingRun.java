@@ -40,7 +40,7 @@ final class LandingRun implements CompiledStatement {
   private static final String QUERY_ID_SUFFIX = "-land";
 
   private final LandingSources sources;
-  private final LandingWrites insertCompiler;
+  private final LandingInsertCompiler insertCompiler;
   private final BatchFileMerger fileMerger;
   private final StatementScope statementScope;
   private final Land landStatement;
@@ -64,15 +64,16 @@ final class LandingRun implements CompiledStatement {
    *
    * @param number the sequence number of the batch among all commits from this source to this
    *     target
-   * @param offsets the size of the batch's offset ranges, summed over all partitions
-   * @param backlog the number of offsets that the run must still land after the batch
+   * @param offsetCount the size of the batch's offset ranges, summed over all partitions
+   * @param remainingOffsetCount the number of offsets that the run must still land after the batch
    */
-  private record Batch(TableName target, long number, long offsets, long backlog) {}
+  private record Batch(
+      TableName target, long number, long offsetCount, long remainingOffsetCount) {}
 
   /** Checks the statement and the user's privileges. */
   LandingRun(
       LandingSources sources,
-      LandingWrites insertCompiler,
+      LandingInsertCompiler insertCompiler,
       BatchFileMerger fileMerger,
       StatementScope statementScope,
       Land landStatement) {
@@ -87,7 +88,7 @@ final class LandingRun implements CompiledStatement {
     TableName source =
         LandingSources.authorizedSource(statementScope, landStatement.source()).name();
     var unused =
-        insertCompiler.insert(
+        insertCompiler.compileInsert(
             statementScope,
             landStatement.insert(),
             analysis -> requireSourceReadDirectly(source, analysis));
@@ -98,9 +99,9 @@ final class LandingRun implements CompiledStatement {
    * current batch of the source, and could then reveal rows that it otherwise hides.
    */
   private static void requireSourceReadDirectly(TableName source, Analysis analysis) {
-    if (!contains(analysis.tables(), source)
-        || contains(analysis.tablesReadThroughViews(), source)
-        || contains(analysis.tablesReadByPolicies(), source)) {
+    if (!containsTable(analysis.tables(), source)
+        || containsTable(analysis.tablesReadThroughViews(), source)
+        || containsTable(analysis.tablesReadByPolicies(), source)) {
       throw new NyalaException(
           ErrorCode.SEMANTIC_ERROR,
           "The INSERT of LAND must read "
@@ -109,7 +110,7 @@ final class LandingRun implements CompiledStatement {
     }
   }
 
-  private static boolean contains(List<ReadTable> tables, TableName name) {
+  private static boolean containsTable(List<ReadTable> tables, TableName name) {
     return tables.stream().anyMatch(table -> table.name().equals(name));
   }
 
@@ -147,7 +148,12 @@ final class LandingRun implements CompiledStatement {
       }
       statementScope
           .listener()
-          .log("Landed " + landed.offsets() + " offsets; " + landed.backlog() + " remain");
+          .log(
+              "Landed "
+                  + landed.offsetCount()
+                  + " offsets; "
+                  + landed.remainingOffsetCount()
+                  + " remain");
       fileMerger.merge(
           statementScope.context().session(),
           new BatchFileMerger.CommittedBatch(
@@ -159,7 +165,7 @@ final class LandingRun implements CompiledStatement {
               committedFiles),
           statementScope.listener(),
           cancellation);
-      if (landed.backlog() == 0) {
+      if (landed.remainingOffsetCount() == 0) {
         return rows;
       }
     }
@@ -199,7 +205,7 @@ final class LandingRun implements CompiledStatement {
   private CompiledStatement compileBatch(StatementScope scope, CancellationToken cancellation) {
     TableSnapshot target = LandingSources.writableTarget(scope, landStatement.insert().target());
     TableSnapshot source = LandingSources.authorizedSource(scope, landStatement.source());
-    Landing landing = sources.read(scope, source, target, cancellation);
+    Landing landing = sources.readLanding(scope, source, target, cancellation);
     Map<Integer, Long> start = landing.checkedNextOffsets();
     if (boundsAtStart == null
         || !boundsAtStart.topicNameAndId().equals(landing.bounds().topicNameAndId())) {
@@ -209,22 +215,22 @@ final class LandingRun implements CompiledStatement {
     last.replaceAll(
         (partition, offset) ->
             Math.min(offset, landing.bounds().end().getOrDefault(partition, 0L)));
-    Map<Integer, Long> end = Landing.batchEnd(start, last, landStatement.batchSize());
+    Map<Integer, Long> end = Landing.batchEndOffsets(start, last, landStatement.batchSize());
     if (end.equals(start) && landing.position().isPresent()) {
       lastCompiledBatch = null;
-      return CatalogStatementFactory.cancellable(unused -> {});
+      return CatalogStatementFactory.cancellableAction(unused -> {});
     }
     // The first run commits its position even if there are no records. Otherwise a later run could
     // not detect that retention has removed records in between.
     lastCompiledBatch =
         new Batch(
             target.name(),
-            landing.commits() + 1,
+            landing.commitCount() + 1,
             countOffsetsBetween(start, end),
             countOffsetsBetween(end, last));
-    LandingSources.restrict(scope, landing, start, end);
-    return insertCompiler.insert(
-        scope.withMarks(landing.moveTo(end)),
+    LandingSources.restrictSourceToOffsets(scope, landing, start, end);
+    return insertCompiler.compileInsert(
+        scope.withMarks(landing.markUpdateFor(end)),
         landStatement.insert(),
         analysis -> requireSourceReadDirectly(source.name(), analysis));
   }

@@ -5,8 +5,8 @@ import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -55,7 +55,7 @@ final class LandingSources {
     StatementContext context = scope.context();
     TableSnapshot target = context.authorizedTable(AccessAction.UPDATE, context.resolve(name));
     context.requireNoRowFilterOrMask(AccessAction.UPDATE, target);
-    TableMarks.requireSupported(target);
+    TableMarks.requireTableSupportsMarks(target);
     context.snapshot().requireWritable(target);
     return target;
   }
@@ -77,7 +77,7 @@ final class LandingSources {
                 .toList());
     TableSnapshot source =
         context.snapshot().table(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
-    if (source.remoteKind().orElse(null) != RemoteKind.KAFKA) {
+    if (source.remoteKind().orElse(null) != RemoteTableKind.KAFKA) {
       throw new NyalaException(
           ErrorCode.SEMANTIC_ERROR,
           "Cannot land " + written + ", because it is not a table STORED BY KAFKA. Use INSERT");
@@ -101,15 +101,15 @@ final class LandingSources {
    * afterwards. In the opposite order, a concurrent batch could move the position beyond the end
    * offsets that were read.
    */
-  Landing read(
+  Landing readLanding(
       StatementScope scope,
       TableSnapshot source,
       TableSnapshot target,
       CancellationToken cancellation) {
     Map<String, String> current =
-        tableMarks.read(target, scope.context().hdfsUser(target.name()), cancellation);
+        tableMarks.readMarks(target, scope.context().hdfsUser(target.name()), cancellation);
     RemoteTable table = RemoteTable.of(source);
-    TopicOffsets offsets = authorizedKafkaHandler(scope, table).offsets(table);
+    TopicOffsets offsets = authorizedKafkaHandler(scope, table).committedOffsetRanges(table);
     Map<Integer, Long> earliest = new HashMap<>();
     Map<Integer, Long> end = new HashMap<>();
     offsets
@@ -142,13 +142,13 @@ final class LandingSources {
   /**
    * Makes the queries that are compiled in {@code scope} see only the given offsets of the source.
    */
-  static void restrict(
+  static void restrictSourceToOffsets(
       StatementScope scope, Landing landing, Map<Integer, Long> start, Map<Integer, Long> end) {
     Map<Integer, Range> ranges = new HashMap<>();
     start.forEach(
         (partition, first) -> ranges.put(partition, new Range(first, end.get(partition))));
     new TopicOffsets(landing.bounds().topicId(), ranges)
-        .pin(scope.snapshot().remoteState(landing.source()));
+        .pin(scope.snapshot().remoteScanState(landing.source()));
   }
 
   private KafkaHandler authorizedKafkaHandler(StatementScope scope, RemoteTable table) {

@@ -59,11 +59,13 @@ public final class LandingStatements {
 
   private final TableMarks tableMarks;
   private final LandingSources sources;
-  private final LandingWrites insertCompiler;
+  private final LandingInsertCompiler insertCompiler;
   private final BatchFileMerger fileMerger;
 
   public LandingStatements(
-      CoordinatorStorage storage, LandingWrites insertCompiler, BatchFileMerger fileMerger) {
+      CoordinatorStorage storage,
+      LandingInsertCompiler insertCompiler,
+      BatchFileMerger fileMerger) {
     this.tableMarks = storage.tableMarks();
     this.sources = new LandingSources(storage);
     this.insertCompiler = insertCompiler;
@@ -88,7 +90,7 @@ public final class LandingStatements {
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(SELECT, TableObject.class)
         .handlerRequires(UPDATE, TableObject.class)
-        .handleInScope(this::show);
+        .handleInScope(this::compileShow);
     section
         .on(
             AlterLanding.class,
@@ -100,33 +102,34 @@ public final class LandingStatements {
         .allowUnderImpersonation()
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(UPDATE, TableObject.class)
-        .handleInScope(this::alter);
+        .handleInScope(this::compileAlter);
     section
         .on(DropLanding.class, "DROP LANDING FROM … INTO …", "drop landing from topic into u")
         .allowUnderImpersonation()
         .handlerRequires(UPDATE, TableObject.class)
-        .handleInScope(this::drop);
+        .handleInScope(this::compileDrop);
   }
 
   /** Compiles SHOW LANDING, which both the writers and the readers of the target may run. */
-  private CompiledStatement show(StatementScope scope, ShowLanding show) {
+  private CompiledStatement compileShow(StatementScope scope, ShowLanding show) {
     StatementContext context = scope.context();
     TableName name = context.resolve(show.target());
     AccessRequest write = new AccessRequest(UPDATE, new TableObject(name.database(), name.table()));
     var action = context.accessControl().isAllowed(context.access(), write) ? UPDATE : SELECT;
     TableSnapshot target = context.authorizedTable(action, name);
     context.requireNoRowFilterOrMask(action, target);
-    TableMarks.requireSupported(target);
+    TableMarks.requireTableSupportsMarks(target);
     TableSnapshot source = LandingSources.authorizedSource(scope, show.source());
     return CatalogStatementFactory.rows(
         SHOW_SCHEMA,
         rows ->
-            addRows(
-                sources.read(scope, source, target, CancellationToken.checkingThreadInterrupt()),
+            addPartitionRows(
+                sources.readLanding(
+                    scope, source, target, CancellationToken.checkingThreadInterrupt()),
                 rows));
   }
 
-  private static void addRows(Landing landing, TextRows rows) {
+  private static void addPartitionRows(Landing landing, TextRows rows) {
     boolean isStarted = landing.position().isPresent();
     boolean isReplaced = landing.isTopicReplaced();
     landing
@@ -152,37 +155,38 @@ public final class LandingStatements {
             });
   }
 
-  private CompiledStatement alter(StatementScope scope, AlterLanding alter) {
+  private CompiledStatement compileAlter(StatementScope scope, AlterLanding alter) {
     TableSnapshot target = LandingSources.writableTarget(scope, alter.target());
     TableSnapshot source = LandingSources.authorizedSource(scope, alter.source());
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation ->
             commitMarkChange(
                 scope,
                 target,
                 cancellation,
                 () -> {
-                  Landing landing = sources.read(scope, source, target, cancellation);
-                  return landing.moveTo(
+                  Landing landing = sources.readLanding(scope, source, target, cancellation);
+                  return landing.markUpdateFor(
                       alter.start() instanceof StartAtTime at
                           ? sources.offsetsAt(scope, source, at.time(), landing.bounds())
-                          : landing.offsetsOf(alter.start()));
+                          : landing.requestedOffsets(alter.start()));
                 }));
   }
 
   /** Compiles DROP LANDING. The source table is not looked up, because it may have been dropped. */
-  private CompiledStatement drop(StatementScope scope, DropLanding drop) {
+  private CompiledStatement compileDrop(StatementScope scope, DropLanding drop) {
     TableSnapshot target = LandingSources.writableTarget(scope, drop.target());
     String name = Landing.markName(scope.context().qualify(drop.source()));
     String hdfsUser = scope.context().hdfsUser(target.name());
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation ->
             commitMarkChange(
                 scope,
                 target,
                 cancellation,
                 () -> {
-                  Map<String, String> current = tableMarks.read(target, hdfsUser, cancellation);
+                  Map<String, String> current =
+                      tableMarks.readMarks(target, hdfsUser, cancellation);
                   return current.containsKey(name)
                       ? WriteMarks.NONE.andRemove(name, current.get(name))
                       : WriteMarks.NONE;
@@ -206,7 +210,7 @@ public final class LandingStatements {
       try {
         WriteMarks changed = cancellation.runInterruptibly(change);
         if (!changed.isEmpty()) {
-          tableMarks.change(target, changed, caller);
+          tableMarks.changeMarks(target, changed, caller);
         }
         return;
       } catch (NyalaException e) {

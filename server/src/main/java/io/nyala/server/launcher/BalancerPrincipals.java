@@ -63,7 +63,7 @@ final class BalancerPrincipals {
               + CoordinatorKeys.BALANCER_KEYTAB.name()
               + " to a readable keytab with that key.");
     }
-    return KerberosLogin.acceptor(principal, Path.of(keytab));
+    return KerberosLogin.logInAsAcceptor(principal, Path.of(keytab));
   }
 
   /** Returns the principals in the order of the configuration. */

@@ -206,7 +206,8 @@ final class ClientPorts implements AutoCloseable {
     acceptors.add(balancerPrincipals.saslAcceptor(login, protections));
     tokens.ifPresent(
         delegationTokens ->
-            acceptors.add(new DigestAcceptor(new TokenLogins(delegationTokens), protections)));
+            acceptors.add(
+                new DigestAcceptor(new DelegationTokenLookup(delegationTokens), protections)));
     SaslFrameServer server =
         SaslFrameServer.start(
             serverOptions(configuration.get(CoordinatorKeys.THRIFT_PORT)),
@@ -291,7 +292,7 @@ final class ClientPorts implements AutoCloseable {
     ports.push(server);
     listeners.add(describeHttpPort(server.port()));
     connectionCountsByListener.put("thrift-http", server::connectionCount);
-    healthHandler = Optional.of(server.health());
+    healthHandler = Optional.of(server.healthHandler());
   }
 
   private ClientListener describeHttpPort(int port) {

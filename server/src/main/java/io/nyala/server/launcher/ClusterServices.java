@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  * nodes when it drains. To drain is to refuse new work, finish the running work, and exit. A
  * discovery node is the ZooKeeper node through which JDBC drivers find the coordinator.
  *
- * <p>Call {@link #check}, {@link #register}, {@link #watch} and {@link #acceptDrainRequests} in
- * this order.
+ * <p>Call {@link #checkCompatibility}, {@link #register}, {@link #watchDiscoveryNode} and {@link
+ * #acceptDrainRequests} in this order.
  */
 final class ClusterServices implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterServices.class);
@@ -87,7 +87,7 @@ final class ClusterServices implements AutoCloseable {
     this.execution = execution;
     this.drain = drain;
     this.audit = audit;
-    this.plannedDiscoveryNodes = SharedSettings.plannedNodes(configuration, discovery);
+    this.plannedDiscoveryNodes = SharedSettings.plannedDiscoveryNodes(configuration, discovery);
     this.self =
         new RegisteredCoordinator(
             UUID.randomUUID().toString(),
@@ -103,18 +103,18 @@ final class ClusterServices implements AutoCloseable {
    * @throws io.nyala.spi.error.NyalaException INVALID_CONFIGURATION if the coordinator must not
    *     start
    */
-  void check() throws InterruptedException {
+  void checkCompatibility() throws InterruptedException {
     execution
         .clockComparison()
-        .problem(Duration.ofMillis(configuration.get(ClusterKeys.CLOCK_TOLERANCE)))
+        .clockSkewError(Duration.ofMillis(configuration.get(ClusterKeys.CLOCK_TOLERANCE)))
         .ifPresent(LOG::error);
     coordinators = closeOnShutdown(new ZooKeeperCoordinators(execution.zooKeeper()));
     coordinators.awaitLoaded(MEMBER_LIST_TIMEOUT);
     execution.membership().awaitLoaded(MEMBER_LIST_TIMEOUT);
-    startCheck(configuration, self)
+    createStartCheck(configuration, self)
         .runWithRetries(
             this::coordinators,
-            execution.membership()::registered,
+            execution.membership()::allRegisteredExecutors,
             SESSION_EXPIRY_DELAY.plusMillis(configuration.get(ZooKeeperConfig.SESSION_TIMEOUT)));
     AclUpdate.addConfiguredPrincipals(
         execution.zooKeeper(),
@@ -122,9 +122,9 @@ final class ClusterServices implements AutoCloseable {
   }
 
   /** Returns the check that compares the settings of a coordinator with the running cluster. */
-  static StartCheck startCheck(SiteConfiguration site, RegisteredCoordinator coordinator) {
+  static StartCheck createStartCheck(SiteConfiguration site, RegisteredCoordinator coordinator) {
     Set<String> accepted =
-        Stream.of(site.get(ClusterKeys.ACCEPTED_DIFFERENCES).split(",", -1))
+        Stream.of(site.get(ClusterKeys.ACCEPTED_SETTING_DIFFERENCES).split(",", -1))
             .map(String::strip)
             .collect(Collectors.toSet());
     return new StartCheck(coordinator, accepted, Path.of(site.get(SecurityKeys.WORK_DIR)));
@@ -178,9 +178,9 @@ final class ClusterServices implements AutoCloseable {
    * Watches a published discovery node. If another process or an administrator removes the node,
    * the coordinator drains.
    */
-  void watch(PublishedServer server) {
+  void watchDiscoveryNode(PublishedServer server) {
     publishedServers.add(server);
-    server.onRemoval(
+    server.runOnExternalRemoval(
         () -> {
           if (!drain.isDraining()) {
             LOG.warn(
@@ -215,12 +215,12 @@ final class ClusterServices implements AutoCloseable {
    * Removes the ZooKeeper nodes through which clients find this coordinator, and tells the other
    * processes that this coordinator is draining. Does not block.
    */
-  void withdraw() {
+  void withdrawFromDiscovery() {
     requireNonNull(registration).markDraining();
-    DaemonThreads.create(this::unpublish, "nyala-withdraw").start();
+    DaemonThreads.create(this::removeDiscoveryNodes, "nyala-withdraw").start();
   }
 
-  private void unpublish() {
+  private void removeDiscoveryNodes() {
     for (PublishedServer server : List.copyOf(publishedServers)) {
       closeQuietly(server);
       publishedServers.remove(server);
@@ -244,8 +244,8 @@ final class ClusterServices implements AutoCloseable {
     return new ClusterSources(
         self,
         this::coordinators,
-        execution.membership()::registered,
-        execution.coordinator()::usageOf,
+        execution.membership()::allRegisteredExecutors,
+        execution.coordinator()::requestUsage,
         hdfs::read);
   }
 
@@ -254,7 +254,7 @@ final class ClusterServices implements AutoCloseable {
     return ClusterStatus.of(
         drain.isDraining() ? self.draining() : self,
         coordinators(),
-        execution.membership().registered());
+        execution.membership().allRegisteredExecutors());
   }
 
   private <T extends AutoCloseable> T closeOnShutdown(T component) {

@@ -47,7 +47,7 @@ import io.nyala.server.metrics.ServerMetrics;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.ShutdownNotice;
-import io.nyala.server.operation.SlowClients;
+import io.nyala.server.operation.SlowClientMonitor;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.server.replay.PlannerWarmUp;
 import io.nyala.server.schedule.ScheduleRunner;
@@ -89,7 +89,7 @@ import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.cost.CountingRpcEngine;
 import io.nyala.storage.hdfs.FileDigests;
 import io.nyala.storage.metastore.MetastoreCatalog;
-import io.nyala.storage.metastore.Owners;
+import io.nyala.storage.metastore.OwnerLookup;
 import io.nyala.transport.sasl.ServicePrincipal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -219,7 +219,7 @@ public final class Coordinator implements AutoCloseable {
                 Duration.ofMillis(configuration.get(CoordinatorKeys.WARM_UP_TIME))));
     String principal = configuration.get(SecurityKeys.KERBEROS_PRINCIPAL);
     Path keytab = Path.of(configuration.get(SecurityKeys.KERBEROS_KEYTAB));
-    KerberosLogin login = closeOnShutdown(KerberosLogin.initiator(principal, keytab));
+    KerberosLogin login = closeOnShutdown(KerberosLogin.logInAsInitiator(principal, keytab));
     org.apache.hadoop.conf.Configuration hadoopConfig = new org.apache.hadoop.conf.Configuration();
     HADOOP_CONFIG_FILES.forEach(hadoopConfig::addResource);
     CountingRpcEngine.install(hadoopConfig);
@@ -263,7 +263,7 @@ public final class Coordinator implements AutoCloseable {
     ClusterServices cluster =
         closeOnShutdown(
             new ClusterServices(configuration, execution, discovery, name, drain, drainAudit));
-    cluster.check();
+    cluster.checkCompatibility();
     SharedStore sharedStore =
         new SharedStore(
             new ZooKeeperRecords(execution.zooKeeper()),
@@ -274,9 +274,9 @@ public final class Coordinator implements AutoCloseable {
     LOG.info("this run of the coordinator has the id {}", sharedStore.instanceId());
     WarehouseCheck.start(configuration, storage, hdfsUser, exposed -> exposedDirectories = exposed);
 
-    Owners owners = storage.catalog().metastore().owners();
+    OwnerLookup owners = storage.catalog().metastore().owners();
     AccessControl accessControl = new OwnerAwareAccess(policies.accessControl(), owners);
-    RemoteTableAccess.serveRemoteDatabases(storage, accessControl);
+    RemoteTableAccess.installRemoteTableSource(storage, accessControl);
     FunctionRegistry functions = BuiltInFunctions.registry();
     UserFunctions userFunctions =
         new UserFunctions(
@@ -334,9 +334,9 @@ public final class Coordinator implements AutoCloseable {
                 pools.pools(),
                 ledger.costs(),
                 clock));
-    ServerMetrics metrics = monitoring.observe(operations.observers());
+    ServerMetrics metrics = monitoring.registerObservers(operations.observers());
     operations.observers().add(history::watch);
-    operations.scheduler().onStatementOfLightPool(execution.coordinator()::announceStatement);
+    operations.scheduler().setLightPoolListener(execution.coordinator()::announceStatement);
     history.pauseWritesWith(operations.scheduler().processorGate()::pause);
     ledger.costs().addListener(metrics::addCost);
     runningQueries.set(cluster.queriesOfCluster(operations));
@@ -353,7 +353,7 @@ public final class Coordinator implements AutoCloseable {
             functions.functions().stream().map(FunctionDefinition::name).sorted().toList());
     KerberosLogin httpLogin =
         closeOnShutdown(
-            KerberosLogin.acceptor(
+            KerberosLogin.logInAsAcceptor(
                 configuration.get(SecurityKeys.HTTP_PRINCIPAL),
                 Path.of(configuration.get(SecurityKeys.HTTP_KEYTAB))));
     SessionRegistry sessions =
@@ -370,7 +370,7 @@ public final class Coordinator implements AutoCloseable {
         closeOnShutdown(
             SessionTakeover.start(
                 TakeoverConfig.from(configuration),
-                new SessionTakeover.TakeoverParts(
+                new SessionTakeover.TakeoverServices(
                     sharedStore,
                     new HdfsSessionStorage(storage),
                     sessions,
@@ -388,16 +388,17 @@ public final class Coordinator implements AutoCloseable {
     ChangeTakeover changes =
         new ChangeTakeover(
             operations, statements, storage, sharedStore, TakeoverTimeLimits.DEFAULT);
-    operations.addTakeover(changes);
-    operations.addTakeover(new ReadTakeover(operations, statements, metadata, results, clock));
+    operations.addTakeoverHandler(changes);
+    operations.addTakeoverHandler(
+        new ReadTakeover(operations, statements, metadata, results, clock));
     Optional<DelegationTokens> tokens = createDelegationTokens(execution);
     ThriftEndpoint endpoint =
         new ThriftEndpoint(
                 sessions, operations, metadata, identities, tokens, policies.loginAudit())
-            .withTakeover(takeover);
+            .enableTakeover(takeover);
     ClientPorts ports =
         ClientPorts.open(configuration, login, httpLogin, identities, tokens, endpoint, rowIngest);
-    metrics.registerClientGauges(() -> sessions.all().size(), ports::connectionCounts);
+    metrics.registerClientGauges(() -> sessions.openSessions().size(), ports::connectionCounts);
     registerThriftPorts(ports, sessions, operations, identities);
     cluster.register(startupTimeout);
     startWriteRecovery(storage);
@@ -414,7 +415,7 @@ public final class Coordinator implements AutoCloseable {
     web.addMainPages(cluster, storage, statements, operations, history);
     web.addConnectPage(ports.addresses(login, httpLogin, cluster.coordinatorNames()));
     new QueryProfileRoutes(history, Clock.systemUTC()).addTo(web.routes());
-    pools.publish(web.routes(), storage.catalog().metastore(), monitoringAccess);
+    pools.addRoutesAndTable(web.routes(), storage.catalog().metastore(), monitoringAccess);
     ledger.addRoutesTo(web.routes(), monitoringAccess);
     web.serveOn(
         openStatusPort(
@@ -436,18 +437,19 @@ public final class Coordinator implements AutoCloseable {
             sessions,
             operations,
             backgroundWork(cluster, schedules, storage.compactionWorkers(), sessions),
-            Duration.ofMillis(configuration.get(ClusterKeys.DRAIN_NOTICE)),
+            Duration.ofMillis(configuration.get(ClusterKeys.DRAIN_NOTICE_PERIOD)),
             takeover::handOver);
     policies.serveStatementEvaluations(
         (draftPolicies, identity, database, sql) ->
-            statements.compileWithPolicies(
+            statements.compileWithTrialPolicies(
                 new OwnerAwareAccess(draftPolicies, owners),
                 Session.withoutClient(identity, database, clock),
                 sql));
     publishPorts(execution.zooKeeper(), discovery, cluster, startupTimeout);
     cluster.acceptDrainRequests();
     warmUp.continueUnless(
-        () -> operations.all().stream().anyMatch(each -> !each.state().isTerminal()));
+        () ->
+            operations.unclosedOperations().stream().anyMatch(each -> !each.state().isTerminal()));
   }
 
   /** Lists the kinds of work outside client sessions that a drain must stop and wait for. */
@@ -462,7 +464,10 @@ public final class Coordinator implements AutoCloseable {
                 rows -> rows.setAdmissionCheck(sessions.drainGate()::checkNewClient));
     return List.of(
         new BackgroundWork(
-            "discovery node", "discovery nodes", cluster::withdraw, cluster::publishedNodeCount),
+            "discovery node",
+            "discovery nodes",
+            cluster::withdrawFromDiscovery,
+            cluster::publishedNodeCount),
         new BackgroundWork(
             "scheduled query",
             "scheduled queries",
@@ -494,7 +499,7 @@ public final class Coordinator implements AutoCloseable {
         (name, address) ->
             ports.put(name, Integer.valueOf(address.substring(address.lastIndexOf(':') + 1))));
     for (ServerDiscovery.DiscoveryNode entry : discovery.discoveryNodes(ports)) {
-      cluster.watch(
+      cluster.watchDiscoveryNode(
           closeOnShutdown(
               PublishedServer.publish(
                   zooKeeper,
@@ -566,7 +571,7 @@ public final class Coordinator implements AutoCloseable {
   private void awaitPolicies(PolicyEnforcement policies, Duration startupTimeout)
       throws InterruptedException {
     try {
-      policies.ready().get(startupTimeout.toMillis(), TimeUnit.MILLISECONDS);
+      policies.whenPoliciesAvailable().get(startupTimeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new NyalaException(
           ErrorCode.POLICY_UNAVAILABLE,
@@ -610,8 +615,11 @@ public final class Coordinator implements AutoCloseable {
       SessionRegistry sessions,
       OperationService operations,
       IdentityResolver identities) {
-    closeOnShutdown(ports).health().ifPresent(health -> health.failWhile(drain::isDraining));
-    closeOnShutdown(() -> ShutdownNotice.send(operations, ShutdownNotice.DELIVERY_TIME));
+    closeOnShutdown(ports)
+        .health()
+        .ifPresent(health -> health.reportUnavailableWhile(drain::isDraining));
+    closeOnShutdown(
+        () -> ShutdownNotice.failRunningStatements(operations, ShutdownNotice.DELIVERY_TIME));
     runPeriodically(
         "nyala-rights-watch",
         PRIVILEGE_CHECK_INTERVAL_MILLIS,
@@ -647,7 +655,7 @@ public final class Coordinator implements AutoCloseable {
                 status,
                 policies.loginAudit()));
     server.serveMetrics(metrics);
-    server.health().failWhile(drain::isDraining);
+    server.healthHandler().reportUnavailableWhile(drain::isDraining);
     String host = localhostIfWildcard(configuration.get(ProcessKeys.BIND_HOST));
     endpoints.put("http", server.scheme() + "://" + host + ":" + server.port());
     return server;
@@ -661,10 +669,12 @@ public final class Coordinator implements AutoCloseable {
     Map<String, Object> status = new LinkedHashMap<>();
     status.put("name", "coordinator");
     status.put("startedAt", startedAtMillis);
-    status.put("sessions", sessions.all().size());
+    status.put("sessions", sessions.openSessions().size());
     status.put(
         "running",
-        operations.all().stream().filter(operation -> !operation.state().isTerminal()).count());
+        operations.unclosedOperations().stream()
+            .filter(operation -> !operation.state().isTerminal())
+            .count());
     status.put(StatusServer.HDFS_USER_FIELD, hdfsUser);
     status.put(StatusServer.IMPERSONATION_FIELD, impersonatesHdfsUsers);
     status.putAll(policies.status());
@@ -683,16 +693,18 @@ public final class Coordinator implements AutoCloseable {
     MetastoreCatalog metastore = storage.catalog().metastore();
     status.put(
         "waiting",
-        operations.all().stream().filter(operation -> operation.workload().isWaiting()).count());
+        operations.unclosedOperations().stream()
+            .filter(operation -> operation.workload().isWaiting())
+            .count());
     status.put("refused", operations.scheduler().refusedCount());
     status.put("catalogUpdates", metastore.usesNotifications() ? "notifications" : "expiry");
-    status.put("catalogMaxDelayMillis", metastore.maxDelayMillis());
+    status.put("catalogMaxDelayMillis", metastore.maxStalenessMillis());
     return status;
   }
 
   /**
    * Starts the periodic check for clients that have stopped fetching their results; see {@link
-   * SlowClients}.
+   * SlowClientMonitor}.
    */
   private void watchSlowClients(
       OperationService operations, ExecutionServices execution, PoolQueues poolQueues) {
@@ -700,12 +712,12 @@ public final class Coordinator implements AutoCloseable {
         "nyala-slow-clients",
         SLOW_CLIENT_CHECK_INTERVAL_MILLIS,
         SLOW_CLIENT_CHECK_INTERVAL_MILLIS,
-        new SlowClients(
+        new SlowClientMonitor(
             operations,
             execution.resultMemory(),
             execution::waitingQueryCount,
             pool -> poolQueues.occupancyOf(pool).waiting(),
-            Duration.ofMillis(configuration.get(SlowClients.STALL_TIMEOUT))));
+            Duration.ofMillis(configuration.get(SlowClientMonitor.STALL_TIMEOUT))));
   }
 
   private static String localhostIfWildcard(String host) {

@@ -34,7 +34,7 @@ public final class CoordinatorMain {
     }
     try {
       SiteConfiguration configuration = SiteFile.read(Path.of(arguments[1], "nyala-site.xml"));
-      configuration.requireKnownAndValidKeys(KnownKeys.acceptedBy(KnownKeys.COORDINATOR));
+      configuration.requireKnownAndValidKeys(KnownKeys.keysAcceptedBy(KnownKeys.COORDINATOR));
       Coordinator coordinator = Coordinator.start(configuration, STARTUP_TIMEOUT);
       Runtime.getRuntime()
           .addShutdownHook(new Thread(coordinator::close, "nyala-coordinator-stop"));

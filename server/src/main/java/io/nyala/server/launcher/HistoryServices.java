@@ -41,7 +41,7 @@ final class HistoryServices implements AutoCloseable {
     this.history =
         new QueryHistory(
             CoordinatorName.of(configuration),
-            new QueryHistory.Viewers(access, StatementRecording.from(configuration), audit),
+            new QueryHistory.AccessRules(access, StatementRecording.from(configuration), audit),
             reserveDirectory(configuration, storage)
                 .map(
                     directory ->
@@ -78,10 +78,11 @@ final class HistoryServices implements AutoCloseable {
     new ReplayStatement(history, new Planner(), execution.runner()::executorCount)
         .addTo(statements.statements());
     ActivityTables tables = new ActivityTables(storage.catalog().metastore());
-    tables.addHistory(history);
-    tables.addTables(statements, clock);
-    tables.addExecutors(
-        new ExecutorTable(execution.membership()::registered, execution.coordinator()::usageOf));
+    tables.addHistoryTables(history);
+    tables.addSysTablesTable(statements, clock);
+    tables.addExecutorsTable(
+        new ExecutorTable(
+            execution.membership()::allRegisteredExecutors, execution.coordinator()::requestUsage));
   }
 
   @Override

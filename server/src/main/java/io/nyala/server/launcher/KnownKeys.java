@@ -122,7 +122,7 @@ final class KnownKeys {
   }
 
   /** Returns the keys that a process reads. */
-  static List<ConfigKey<?>> readBy(String process) {
+  static List<ConfigKey<?>> keysReadBy(String process) {
     return SECTIONS.stream()
         .filter(section -> section.processes().contains(process))
         .flatMap(section -> section.keys().stream())
@@ -133,9 +133,9 @@ final class KnownKeys {
    * Returns the keys that the {@code nyala-site.xml} of a process may contain. These are the keys
    * that the process reads, and all {@link SecurityKeys}, which every process accepts.
    */
-  static Collection<ConfigKey<?>> acceptedBy(String process) {
+  static Collection<ConfigKey<?>> keysAcceptedBy(String process) {
     Set<ConfigKey<?>> keys = new LinkedHashSet<>(SecurityKeys.all());
-    keys.addAll(readBy(process));
+    keys.addAll(keysReadBy(process));
     return keys;
   }
 }

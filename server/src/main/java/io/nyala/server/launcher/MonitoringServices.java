@@ -31,17 +31,17 @@ final class MonitoringServices implements AutoCloseable {
     this.metrics =
         new ServerMetrics(
             pools.pools(),
-            pools.queues()::ownWaitingCounts,
+            pools.queues()::localWaitingCounts,
             new ServerMetrics.Sources(
                 execution.resultMemory().memory()::reservedBytes,
                 storage.catalog().metastore()::totalCallCount,
-                CountingRpcEngine::callsOfProcess,
+                CountingRpcEngine::processCallCount,
                 execution.coordinator(),
                 lineage.queues()));
   }
 
   /** Registers metrics and lineage as observers of all statements, and returns the metrics. */
-  ServerMetrics observe(StatementObservers statements) {
+  ServerMetrics registerObservers(StatementObservers statements) {
     statements.add(metrics::watch);
     statements.add(lineage::watch);
     return metrics;

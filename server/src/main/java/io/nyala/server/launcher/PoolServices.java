@@ -21,7 +21,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.storage.metastore.MetastoreCatalog;
-import io.nyala.storage.metastore.client.SystemTables.Rows;
+import io.nyala.storage.metastore.client.SystemTables.RowStorage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -93,7 +93,7 @@ final class PoolServices implements AutoCloseable {
   private void loadAtStartup() {
     try {
       store.refresh();
-      poolFile.ifPresent(PoolFile::check);
+      poolFile.ifPresent(PoolFile::applyIfChanged);
     } catch (StoreUnavailableException e) {
       logRefreshFailure(e);
     }
@@ -105,7 +105,7 @@ final class PoolServices implements AutoCloseable {
   private void refresh() {
     try {
       store.refresh();
-      poolFile.ifPresent(PoolFile::check);
+      poolFile.ifPresent(PoolFile::applyIfChanged);
       queues.applyChangedDefinitions();
       isRefreshFailing = false;
     } catch (RuntimeException e) { // an uncaught failure would cancel the periodic runs
@@ -140,18 +140,18 @@ final class PoolServices implements AutoCloseable {
   }
 
   /** Adds the REST routes and the table {@code sys.pools}. */
-  void publish(WebRoutes routes, MetastoreCatalog metastore, MonitoringAccess access) {
+  void addRoutesAndTable(WebRoutes routes, MetastoreCatalog metastore, MonitoringAccess access) {
     new PoolRoutes(store, report, access, audit, this::poolFileError).addTo(routes);
     if (!new ActivityTables(metastore).isNameFree(PoolReport.TABLE_NAME)) {
       return;
     }
     metastore
         .systemTables()
-        .add(
+        .register(
             PoolReport.TABLE_NAME,
             "Resource pools with their limits and their running and waiting queries",
             PoolReport.TABLE_COLUMNS,
-            new Rows.InMemory(report::tableRows));
+            new RowStorage.InMemory(report::tableRows));
   }
 
   @Override

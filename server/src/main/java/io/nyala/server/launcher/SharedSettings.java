@@ -40,7 +40,7 @@ final class SharedSettings {
    * Returns the ZooKeeper nodes through which clients will find this coordinator. Uses the
    * configured port numbers, because the ports are not bound yet.
    */
-  static List<ServerDiscovery.DiscoveryNode> plannedNodes(
+  static List<ServerDiscovery.DiscoveryNode> plannedDiscoveryNodes(
       SiteConfiguration configuration, ServerDiscovery discovery) {
     Map<String, Integer> ports = new HashMap<>();
     ports.put("thrift", configuration.get(CoordinatorKeys.THRIFT_PORT));

@@ -6,7 +6,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.hdfs.DirectoryExposure;
+import io.nyala.storage.hdfs.DirectoryAccessAudit;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -113,15 +113,16 @@ final class WarehouseCheck {
    */
   static List<String> run(
       SiteConfiguration configuration, CoordinatorStorage storage, String serviceUser) {
-    DirectoryExposure exposure =
-        new DirectoryExposure(
+    DirectoryAccessAudit exposure =
+        new DirectoryAccessAudit(
             storage.hdfs(), serviceUser, parseList(configuration, TRUSTED_GROUPS));
     Set<String> databaseDirectories = databaseLocations(storage);
-    List<String> exposedDirectories = new ArrayList<>(exposure.findExposed(databaseDirectories));
+    List<String> exposedDirectories =
+        new ArrayList<>(exposure.findExposedDirectories(databaseDirectories));
     Set<String> skippedDirectories = parseList(configuration, PUBLIC_DIRECTORIES);
     skippedDirectories.addAll(databaseDirectories);
     Set<String> tableLocations =
-        storage.catalog().metastore().tablesByLocation().locationsOutside(skippedDirectories);
+        storage.catalog().metastore().tablesByLocation().tableLocationsOutside(skippedDirectories);
     if (tableLocations.size() > MAX_TABLES) {
       LOG.warn(
           "{} tables are stored outside of all database directories; HDFS permissions are checked"
@@ -171,9 +172,9 @@ final class WarehouseCheck {
    * other tables.
    */
   private static List<String> exposedDirectoriesOfTable(
-      DirectoryExposure exposure, String location) {
+      DirectoryAccessAudit exposure, String location) {
     try {
-      return exposure.findExposed(List.of(location));
+      return exposure.findExposedDirectories(List.of(location));
     } catch (RuntimeException e) {
       LOG.warn("Cannot check who may read {}", location, e);
       return List.of(location + ": cannot be checked");
@@ -186,7 +187,7 @@ final class WarehouseCheck {
     for (String key : WAREHOUSE_DIRECTORY_KEYS) {
       locations.add(storage.hdfs().configuration().getTrimmed(key, ""));
     }
-    locations.addAll(metastore.externalCatalogs().directories());
+    locations.addAll(metastore.externalCatalogs().tableRootDirectories());
     metastore.metastoreDatabases().stream()
         .limit(MAX_DATABASES)
         .flatMap(name -> metastore.database(name).stream())

@@ -37,7 +37,7 @@ final class ZooKeeperTokenStore implements DelegationTokens.TokenStore {
    * expired tokens of all owners.
    */
   @Override
-  public int count(String ownerId) {
+  public int countTokensOf(String ownerId) {
     if (claimSweepIfDue()) {
       keyValueStore.childNames().forEach(this::removeExpiredTokens);
     }

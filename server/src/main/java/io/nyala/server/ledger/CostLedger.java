@@ -64,17 +64,18 @@ public final class CostLedger implements AutoCloseable {
   public void start() {
     long millis = config.interval().toMillis();
     var unused =
-        saveThread.scheduleWithFixedDelay(this::saveOrLog, millis, millis, TimeUnit.MILLISECONDS);
+        saveThread.scheduleWithFixedDelay(
+            this::saveOrLogFailure, millis, millis, TimeUnit.MILLISECONDS);
   }
 
-  private void saveOrLog() {
+  private void saveOrLogFailure() {
     try {
       save();
     } catch (IOException | RuntimeException e) {
       LOG.warn(
           "Cannot store the cost ledger in {}; the costs stay in memory until the next attempt: {}",
           config.directory(),
-          HdfsAccess.firstLine(e));
+          HdfsAccess.firstLineOfMessage(e));
     }
   }
 
@@ -89,7 +90,7 @@ public final class CostLedger implements AutoCloseable {
     for (var day : costs.totals().snapshot().entrySet()) {
       files.write(day.getKey(), day.getValue());
       if (day.getKey().isBefore(today)) {
-        costs.totals().forget(day.getKey());
+        costs.totals().removeDay(day.getKey());
       }
     }
     files.deleteOutdated(firstKeptDay());
@@ -129,7 +130,10 @@ public final class CostLedger implements AutoCloseable {
     } catch (IOException e) {
       throw new NyalaException(
           ErrorCode.STORAGE_ERROR,
-          "Cannot read the cost ledger in " + config.directory() + ": " + HdfsAccess.firstLine(e),
+          "Cannot read the cost ledger in "
+              + config.directory()
+              + ": "
+              + HdfsAccess.firstLineOfMessage(e),
           e);
     }
     own.keySet().removeIf(day -> day.isBefore(firstDay));
@@ -144,7 +148,7 @@ public final class CostLedger implements AutoCloseable {
     if (saveThread.isShutdown()) {
       return;
     }
-    saveThread.execute(this::saveOrLog);
+    saveThread.execute(this::saveOrLogFailure);
     saveThread.shutdown();
     try {
       if (!saveThread.awaitTermination(LAST_SAVE_WAIT_SECONDS, TimeUnit.SECONDS)) {

@@ -46,7 +46,7 @@ public final class CostRoutes {
   }
 
   public void addTo(WebRoutes routes) {
-    routes.get("/api/ui/costs", this::summarize);
+    routes.addGet("/api/ui/costs", this::summarize);
   }
 
   private CostSummary summarize(WebRequest request) {

@@ -53,15 +53,16 @@ public final class CostTable {
    */
   public static void addTo(SystemTables tables, CostLedger ledger, AccessControl accessControl) {
     OwnRowsAccess access = new OwnRowsAccess(accessControl, tables);
-    tables.add(
+    tables.register(
         NAME,
         "Resources that the cluster has used, by day, resource pool and user",
         COLUMNS,
-        new SystemTables.Rows.PerUser(
-            (reader, columns) -> jsonLines(ledger, rowsFor(reader, access), columns)));
+        new SystemTables.RowStorage.PerUser(
+            (reader, columns) -> jsonLines(ledger, rowFilterFor(reader, access), columns)));
     tables.openToAllUsers(
         NAME,
-        new SystemTables.RowRule("`user_name` = current_user() AND NOT `protected`", Set.of()));
+        new SystemTables.RowVisibilityRule(
+            "`user_name` = current_user() AND NOT `protected`", Set.of()));
   }
 
   /**
@@ -69,7 +70,7 @@ public final class CostTable {
    * remove the other rows anyway, but only on the executors. Filtering here keeps those rows from
    * counting toward the size limit for the data that a scan sends to the executors.
    */
-  private static Predicate<LedgerKey> rowsFor(UserIdentity reader, OwnRowsAccess access) {
+  private static Predicate<LedgerKey> rowFilterFor(UserIdentity reader, OwnRowsAccess access) {
     TableObject table = new TableObject(SystemDatabase.NAME, NAME);
     return access.mayReadAllRows(new AccessContext(reader, "", ""), table)
         ? key -> true

@@ -73,7 +73,7 @@ final class LedgerFiles {
    * day has succeeded. Otherwise the only complete revision could be deleted.
    */
   void deleteOutdated(LocalDate firstDay) throws IOException {
-    for (List<LedgerFile> revisions : listRevisions()) {
+    for (List<LedgerFile> revisions : listRevisionGroups()) {
       for (int i = 0; i < revisions.size(); i++) {
         LedgerFile file = revisions.get(i);
         if (file.day().isBefore(firstDay) || (i > 0 && file.process().equals(ownProcessId))) {
@@ -103,7 +103,7 @@ final class LedgerFiles {
 
   private Map<LedgerKey, LedgerAmount> readOnce(LocalDate firstDay, Set<LocalDate> skippedOwnDays)
       throws IOException {
-    List<List<LedgerFile>> listed = listRevisions();
+    List<List<LedgerFile>> listed = listRevisionGroups();
     cache.keySet().retainAll(Set.copyOf(listed.stream().flatMap(List::stream).toList()));
     int cachedRows = cache.values().stream().mapToInt(Map::size).sum();
     Map<LedgerKey, LedgerAmount> sums = new HashMap<>();
@@ -138,7 +138,7 @@ final class LedgerFiles {
   }
 
   /** Returns one list of files for each process and day, with the highest revision first. */
-  private List<List<LedgerFile>> listRevisions() throws IOException {
+  private List<List<LedgerFile>> listRevisionGroups() throws IOException {
     Map<String, List<LedgerFile>> groups = new HashMap<>();
     for (String name : files.list()) {
       parseName(name)

@@ -74,21 +74,22 @@ final class LedgerFormat {
     for (JsonNode row : document.path("rows")) {
       for (Category category : Category.values()) {
         if (category.label().equals(row.path("category").asText())) {
-          rows.merge(new LedgerKey(day, category, account(row)), amount(row), LedgerAmount::plus);
+          rows.merge(
+              new LedgerKey(day, category, readAccount(row)), readAmount(row), LedgerAmount::plus);
         }
       }
     }
     return Optional.of(rows);
   }
 
-  private static CostAccount account(JsonNode row) {
+  private static CostAccount readAccount(JsonNode row) {
     return new CostAccount(
         row.path("pool").asText(),
         row.path("user").asText(),
         row.path("protected").asBoolean(true));
   }
 
-  private static LedgerAmount amount(JsonNode row) {
+  private static LedgerAmount readAmount(JsonNode row) {
     return new LedgerAmount(
         row.path("statements").asLong(),
         new Cost(

@@ -68,7 +68,9 @@ final class HiveLineageLine {
 
   private static void addEdges(StatementLineage part, List<Edge> edges) {
     String prefix =
-        part.target().map(target -> OpenLineageFormat.name(target.dataset()) + ".").orElse("");
+        part.target()
+            .map(target -> OpenLineageFormat.datasetName(target.dataset()) + ".")
+            .orElse("");
     List<Vertex> targets = new ArrayList<>();
     for (OutputField field : part.fields()) {
       Vertex target = new Vertex("COLUMN", prefix + field.name());
@@ -92,7 +94,7 @@ final class HiveLineageLine {
   }
 
   private static Vertex vertex(Origin origin) {
-    String table = OpenLineageFormat.name(origin.dataset());
+    String table = OpenLineageFormat.datasetName(origin.dataset());
     return origin.column().isEmpty()
         ? new Vertex("TABLE", table)
         : new Vertex("COLUMN", table + "." + origin.column());

@@ -37,7 +37,7 @@ public final class LineageEvents implements AutoCloseable {
   private static final int MAX_TEXT_LENGTH = 4_096;
 
   private final StatementRecording textRedaction;
-  private final boolean includesQueries;
+  private final boolean includesReadOnlyQueries;
   private final List<LineageQueue> openLineageQueues = new ArrayList<>();
   private final List<LineageQueue> hiveQueues = new ArrayList<>();
 
@@ -70,7 +70,7 @@ public final class LineageEvents implements AutoCloseable {
       Consumer<String> openLineageLog,
       Consumer<String> hiveLog) {
     this.textRedaction = StatementRecording.from(configuration);
-    this.includesQueries = configuration.get(LineageKeys.STATEMENTS).equals("all");
+    this.includesReadOnlyQueries = configuration.get(LineageKeys.STATEMENTS).equals("all");
     String tables = configuration.get(LineageKeys.TABLE_NAMESPACE);
     OpenLineageFormat format =
         new OpenLineageFormat(
@@ -80,11 +80,12 @@ public final class LineageEvents implements AutoCloseable {
     if (!configuration.get(LineageKeys.OPENLINEAGE_URL).isEmpty()) {
       OpenLineageEndpoint endpoint = new OpenLineageEndpoint(configuration);
       openLineageQueues.add(
-          new LineageQueue("openlineage-url", run -> endpoint.post(format.event(run))));
+          new LineageQueue("openlineage-url", run -> endpoint.post(format.formatEvent(run))));
     }
     if (configuration.get(LineageKeys.OPENLINEAGE_LOG)) {
       openLineageQueues.add(
-          new LineageQueue("openlineage-log", run -> openLineageLog.accept(format.event(run))));
+          new LineageQueue(
+              "openlineage-log", run -> openLineageLog.accept(format.formatEvent(run))));
     }
     if (configuration.get(LineageKeys.HIVE_LOG)) {
       hiveQueues.add(new LineageQueue("hive-log", run -> hiveLog.accept(HiveLineageLine.of(run))));
@@ -145,11 +146,11 @@ public final class LineageEvents implements AutoCloseable {
 
     @Override
     public boolean wantsLineage(boolean isWrite) {
-      return isWrite || includesQueries;
+      return isWrite || includesReadOnlyQueries;
     }
 
     @Override
-    public synchronized void lineage(StatementLineage lineage) {
+    public synchronized void onLineage(StatementLineage lineage) {
       boolean isWrite = lineage.target().isPresent();
       if (wantsLineage(isWrite)
           && (isWrite || !lineage.inputs().isEmpty())
@@ -161,7 +162,7 @@ public final class LineageEvents implements AutoCloseable {
     }
 
     @Override
-    public synchronized void ended(
+    public synchronized void onEnded(
         Optional<NyalaException> failure, long modifiedRows, long endedAtMillis) {
       if (lineageParts.isEmpty()) {
         return;
@@ -180,7 +181,7 @@ public final class LineageEvents implements AutoCloseable {
           statement.queryId(),
           statement.identity().user(),
           statement.database(),
-          textRedaction.textToRecord(StatementSecrets.hide(statement.text())),
+          textRedaction.textToRecord(StatementSecrets.hideSecrets(statement.text())),
           List.copyOf(lineageParts),
           statement.startedAtMillis(),
           endedAtMillis,

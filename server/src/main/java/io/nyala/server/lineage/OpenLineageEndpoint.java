@@ -26,8 +26,8 @@ import java.util.concurrent.TimeoutException;
 final class OpenLineageEndpoint {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_ATTEMPTS = 5;
-  private static final long FIRST_PAUSE_MILLIS = 100;
-  private static final int PAUSE_FACTOR = 4;
+  private static final long FIRST_RETRY_DELAY_MILLIS = 100;
+  private static final int RETRY_BACKOFF_FACTOR = 4;
 
   private final URI url;
   private final String tokenFile;
@@ -82,7 +82,7 @@ final class OpenLineageEndpoint {
 
   /** Posts an event. Tries again for some seconds if the server is unavailable or overloaded. */
   void post(String event) throws IOException, InterruptedException {
-    long pause = FIRST_PAUSE_MILLIS;
+    long pause = FIRST_RETRY_DELAY_MILLIS;
     for (int attempt = 1; ; attempt++) {
       CompletableFuture<HttpResponse<Void>> response =
           client.sendAsync(createRequest(event), HttpResponse.BodyHandlers.discarding());
@@ -106,7 +106,7 @@ final class OpenLineageEndpoint {
         throw new IOException("the OpenLineage server " + url.getHost() + " " + problem);
       }
       TimeUnit.MILLISECONDS.sleep(pause);
-      pause *= PAUSE_FACTOR;
+      pause *= RETRY_BACKOFF_FACTOR;
     }
   }
 

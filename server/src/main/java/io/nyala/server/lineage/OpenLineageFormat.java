@@ -40,7 +40,7 @@ record OpenLineageFormat(String jobNamespace, String tableNamespace, String vers
   private static final Pattern LOCATION =
       Pattern.compile("([^:/]+):(//[^/]*)?(/.*)?", Pattern.DOTALL);
 
-  String event(LineageRun run) {
+  String formatEvent(LineageRun run) {
     ObjectNode event = JsonNodeFactory.instance.objectNode();
     event.put("eventType", eventType(run));
     long time = run.hasEnded() ? run.endedAtMillis() : run.startedAtMillis();
@@ -119,11 +119,11 @@ record OpenLineageFormat(String jobNamespace, String tableNamespace, String vers
     StatementLineage first = run.parts().get(0);
     String inputs =
         first.inputs().stream()
-            .map(OpenLineageFormat::name)
+            .map(OpenLineageFormat::datasetName)
             .sorted()
             .collect(Collectors.joining(","));
     String subject =
-        first.target().map(target -> "write." + name(target.dataset())).orElse("query");
+        first.target().map(target -> "write." + datasetName(target.dataset())).orElse("query");
     node.put("namespace", jobNamespace)
         .put("name", subject + "." + nameBasedUuid(inputs).substring(0, 8));
     ObjectNode facets = node.putObject("facets");
@@ -204,9 +204,9 @@ record OpenLineageFormat(String jobNamespace, String tableNamespace, String vers
 
   /** Names a dataset by OpenLineage's conventions ({@code website/docs/spec/naming.md}). */
   private ObjectNode putDatasetName(ObjectNode node, Dataset dataset) {
-    Matcher location = LOCATION.matcher(name(dataset));
+    Matcher location = LOCATION.matcher(datasetName(dataset));
     if (!(dataset instanceof PathDataset) || !location.matches()) {
-      return node.put("namespace", tableNamespace).put("name", name(dataset));
+      return node.put("namespace", tableNamespace).put("name", datasetName(dataset));
     }
     String scheme = location.group(1).equals("s3a") ? "s3" : location.group(1);
     String path = location.group(3) == null ? "/" : location.group(3);
@@ -217,7 +217,7 @@ record OpenLineageFormat(String jobNamespace, String tableNamespace, String vers
   }
 
   /** Returns {@code database.table} for a table, and the location for a file or directory. */
-  static String name(Dataset dataset) {
+  static String datasetName(Dataset dataset) {
     return dataset instanceof TableDataset table
         ? table.name().database() + "." + table.name().table()
         : ((PathDataset) dataset).location();

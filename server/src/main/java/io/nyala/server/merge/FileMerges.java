@@ -76,9 +76,9 @@ public final class FileMerges {
   public void requireConcatenable(TableSnapshot table, SessionSettings settings) {
     if (table.isView()
         || table.isMaterializedView()
-        || !(CatalogEditor.ownsData(table)
+        || !(CatalogEditor.isManagedOrPurged(table)
             || isEnabled(settings, SessionSetting.CONCATENATE_EXTERNAL))) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.CONCATENATE_NOT_MANAGED,
           "Concatenate/Merge can only be performed on managed tables. To merge the files of an"
               + " external table, set "
@@ -184,7 +184,7 @@ public final class FileMerges {
    * @param namePart a substring that identifies the files of the series; it occurs in the query id
    *     of each write, and thus in the file names
    */
-  public void mergeNamedFiles(
+  public void mergeFilesOfWriteSeries(
       CommittedWrite write,
       String namePart,
       SessionSettings settings,
@@ -215,7 +215,7 @@ public final class FileMerges {
           || !permitsAutomaticMerges(table)
           || table.transactionalType() != TransactionalType.NONE
           || table.isMaterializedView()
-          || DirectoryTarget.isDirectory(table.name())
+          || DirectoryTarget.isDirectoryTarget(table.name())
           || merger.whyNotMergeable(table).isPresent()) {
         return;
       }
@@ -225,7 +225,7 @@ public final class FileMerges {
       if (mergesNewFiles) {
         mergeNewFiles(write, partitions, smallFileBytes, settings);
       }
-      if (property.equalsIgnoreCase("true") && CatalogEditor.ownsData(table)) {
+      if (property.equalsIgnoreCase("true") && CatalogEditor.isManagedOrPurged(table)) {
         merge(
             autoMergeRequest(
                 write, file -> file.length() < smallFileBytes, AUTO_MERGE_MIN_FILES, settings),

@@ -95,7 +95,7 @@ final class JdbcTypes {
    * case without parameters, such as {@code DECIMAL}. A complex type includes its element types,
    * such as {@code array<int>}.
    */
-  static String name(DataType type) {
+  static String jdbcTypeName(DataType type) {
     return switch (type.kind()) {
       case DECIMAL, VARCHAR, CHAR -> type.kind().name();
       case ARRAY, MAP, STRUCT, UNION, UNSUPPORTED -> type.hiveName();

@@ -49,11 +49,11 @@ final class KeyConstraintListing {
   void appendPrimaryKeyRows(TableName table, RowBatchBuilder rows) {
     TableName storedName = session.temporaryTables().resolve(table);
     primaryKey(storedName)
-        .filter(key -> isVisible(table, storedName, key.columns()))
+        .filter(key -> areColumnsVisible(table, storedName, key.columns()))
         .ifPresent(
             key -> {
               for (int i = 0; i < key.columns().size(); i++) {
-                rows.add(
+                rows.addRow(
                     null, table.database(), table.table(), key.columns().get(i), i + 1, key.name());
               }
             });
@@ -75,14 +75,14 @@ final class KeyConstraintListing {
         if (key.kind() != Constraint.Kind.FOREIGN_KEY) {
           continue;
         }
-        TableName parentName = key.parent().orElseThrow();
+        TableName parentName = key.referencedTable().orElseThrow();
         // Resolve the parent among the session's temporary tables only if the child is temporary
         // too, because a permanent table cannot refer to a temporary one.
         TableName parentStoredName =
             storedName.equals(table) ? parentName : session.temporaryTables().resolve(parentName);
         if (parent.map(parentName::equals).orElse(true)
-            && isVisible(table, storedName, key.columns())
-            && isVisible(parentName, parentStoredName, key.parentColumns())) {
+            && areColumnsVisible(table, storedName, key.columns())
+            && areColumnsVisible(parentName, parentStoredName, key.referencedColumns())) {
           appendRowsOfForeignKey(table, key, primaryKey(parentStoredName), rows);
         }
       }
@@ -104,19 +104,20 @@ final class KeyConstraintListing {
 
   private static void appendRowsOfForeignKey(
       TableName table, Constraint key, Optional<Constraint> primaryKey, RowBatchBuilder rows) {
-    TableName parent = key.parent().orElseThrow();
+    TableName parent = key.referencedTable().orElseThrow();
     String primaryKeyName =
         primaryKey
             .filter(
-                primary -> Set.copyOf(primary.columns()).equals(Set.copyOf(key.parentColumns())))
+                primary ->
+                    Set.copyOf(primary.columns()).equals(Set.copyOf(key.referencedColumns())))
             .map(Constraint::name)
             .orElse(null); // null if the foreign key refers to a unique constraint
     for (int i = 0; i < key.columns().size(); i++) {
-      rows.add(
+      rows.addRow(
           null,
           parent.database(),
           parent.table(),
-          key.parentColumns().get(i),
+          key.referencedColumns().get(i),
           null,
           table.database(),
           table.table(),
@@ -148,7 +149,7 @@ final class KeyConstraintListing {
    *     for a temporary table. A temporary table is stored under a generated name and is always
    *     visible to its session
    */
-  private boolean isVisible(TableName table, TableName storedName, List<String> columns) {
+  private boolean areColumnsVisible(TableName table, TableName storedName, List<String> columns) {
     if (!storedName.equals(table)) {
       return true;
     }

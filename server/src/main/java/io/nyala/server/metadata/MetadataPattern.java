@@ -76,7 +76,7 @@ public final class MetadataPattern implements Predicate<String> {
     }
     List<Predicate<String>> matchers = new ArrayList<>();
     matchers.add(WildcardPattern.of(text, "%*", "_", ignoreCase)::matches);
-    NameRegex.of(toRegularExpression(text), ignoreCase).ifPresent(matchers::add);
+    NameRegex.tryCompile(toRegularExpression(text), ignoreCase).ifPresent(matchers::add);
     return new MetadataPattern(matchers);
   }
 

@@ -59,7 +59,7 @@ public final class MetadataService {
    *
    * @throws NyalaException DDL_FAILED if the database does not exist or the user may not see it
    */
-  public void requireDatabase(Session session, String database) {
+  public void requireUsableDatabase(Session session, String database) {
     String name = database.toLowerCase(Locale.ROOT);
     if (name.equals("default")) {
       return;
@@ -74,7 +74,7 @@ public final class MetadataService {
   public MetadataResult typeInfo() {
     RowBatchBuilder rows = new RowBatchBuilder(MetadataResultSchemas.TYPE_INFO);
     for (JdbcTypes.TypeInfoRow type : JdbcTypes.TYPES) {
-      rows.add(
+      rows.addRow(
           type.name(),
           type.code(),
           type.precision(),
@@ -109,18 +109,18 @@ public final class MetadataService {
    */
   public MetadataResult tableTypes() {
     RowBatchBuilder rows = new RowBatchBuilder(MetadataResultSchemas.TABLE_TYPES);
-    rows.add("TABLE");
-    rows.add("TABLE");
-    rows.add("VIEW");
-    rows.add("INDEX_TABLE");
-    rows.add("MATERIALIZED_VIEW");
+    rows.addRow("TABLE");
+    rows.addRow("TABLE");
+    rows.addRow("VIEW");
+    rows.addRow("INDEX_TABLE");
+    rows.addRow("MATERIALIZED_VIEW");
     return buildResult(MetadataResultSchemas.TABLE_TYPES, rows);
   }
 
   public MetadataResult schemas(Session session, @Nullable String pattern) {
     RowBatchBuilder rows = new RowBatchBuilder(MetadataResultSchemas.SCHEMAS);
     for (String database : visibleDatabases(session, pattern)) {
-      rows.add(database, "");
+      rows.addRow(database, "");
     }
     return buildResult(MetadataResultSchemas.SCHEMAS, rows);
   }
@@ -143,7 +143,7 @@ public final class MetadataService {
     Set<TableKind> kinds = tableKinds(types);
     for (CatalogListing.ListedTable table : visibleTables(session, schemaPattern, tablePattern)) {
       if (kinds.contains(table.kind())) {
-        rows.add(
+        rows.addRow(
             "",
             table.name().database(),
             table.name().table(),
@@ -256,13 +256,13 @@ public final class MetadataService {
       }
       position++; // number only the visible columns: a gap would reveal a hidden column
       if (namePattern.test(column.name())) {
-        rows.add(
+        rows.addRow(
             null,
             table.database(),
             table.table(),
             column.name(),
             JdbcTypes.sqlTypeCode(column.type()),
-            JdbcTypes.name(column.type()),
+            JdbcTypes.jdbcTypeName(column.type()),
             JdbcTypes.columnSize(column.type()),
             null,
             JdbcTypes.decimalDigits(column.type()),
@@ -289,7 +289,7 @@ public final class MetadataService {
     MetadataPattern namePattern = MetadataPattern.ofFunctions(pattern);
     for (String function : functionNames) {
       if (namePattern.test(function)) {
-        rows.add(null, null, function, "", DatabaseMetaData.functionResultUnknown, "");
+        rows.addRow(null, null, function, "", DatabaseMetaData.functionResultUnknown, "");
       }
     }
     return buildResult(MetadataResultSchemas.FUNCTIONS, rows);

@@ -30,7 +30,7 @@ public final class RowBatchBuilder {
    *
    * @param values one value for each column; null for NULL
    */
-  public void add(@Nullable Object... values) {
+  public void addRow(@Nullable Object... values) {
     if (values.length != schema.columns().size()) {
       throw new IllegalArgumentException(
           "A row has "

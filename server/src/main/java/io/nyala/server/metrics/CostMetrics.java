@@ -49,7 +49,7 @@ final class CostMetrics {
         .labelNames("pool")
         .callback(
             values -> {
-              for (String pool : labels.all()) {
+              for (String pool : labels.allLabels()) {
                 values.call(value.applyAsDouble(costsByLabel.getOrDefault(pool, Cost.ZERO)), pool);
               }
             })
@@ -57,6 +57,6 @@ final class CostMetrics {
   }
 
   void add(CostAccount account, Cost cost) {
-    costsByLabel.merge(labels.of(account.pool()), cost, Cost::plus);
+    costsByLabel.merge(labels.labelOf(account.pool()), cost, Cost::plus);
   }
 }

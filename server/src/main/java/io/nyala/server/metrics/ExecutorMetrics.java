@@ -28,7 +28,7 @@ import java.util.function.ToLongFunction;
  * value 0.
  */
 final class ExecutorMetrics implements MultiCollector {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration EXECUTOR_REPLY_TIMEOUT = Duration.ofSeconds(2);
 
   private record GaugeDefinition(String name, String help, ToLongFunction<ExecutorUsage> value) {}
 
@@ -98,10 +98,11 @@ final class ExecutorMetrics implements MultiCollector {
 
   private CompletableFuture<Optional<ExecutorUsage>> requestUsage(ExecutorNode node) {
     return coordinator
-        .usageOf(node)
+        .requestUsage(node)
         .thenApply(Optional::of)
         .exceptionally(failure -> Optional.empty())
-        .completeOnTimeout(Optional.empty(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        .completeOnTimeout(
+            Optional.empty(), EXECUTOR_REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private static GaugeDataPointSnapshot gaugeDataPoint(Labels labels, long value) {

@@ -16,22 +16,22 @@ import java.util.function.ToIntFunction;
 record PoolLabels(ActivePools pools) {
   private static final String DEFAULT = "default";
 
-  Set<String> all() {
+  Set<String> allLabels() {
     Set<String> labels = new TreeSet<>();
     pools.namedPools().forEach(pool -> labels.add(pool.name()));
     labels.add(DEFAULT);
     return labels;
   }
 
-  String of(String pool) {
+  String labelOf(String pool) {
     return pools.isNamedPool(pool) ? pool : DEFAULT;
   }
 
   /** Adds up counts by label. The result has all labels, so that no time series has gaps. */
-  Map<String, Integer> sum(Map<String, PoolLoad> loads, ToIntFunction<PoolLoad> count) {
+  Map<String, Integer> sumByLabel(Map<String, PoolLoad> loads, ToIntFunction<PoolLoad> count) {
     Map<String, Integer> sums = new TreeMap<>();
-    all().forEach(label -> sums.put(label, 0));
-    loads.forEach((pool, load) -> sums.merge(of(pool), count.applyAsInt(load), Integer::sum));
+    allLabels().forEach(label -> sums.put(label, 0));
+    loads.forEach((pool, load) -> sums.merge(labelOf(pool), count.applyAsInt(load), Integer::sum));
     return sums;
   }
 }

@@ -35,13 +35,13 @@ public final class ServerMetrics {
       LongSupplier metastoreCalls,
       LongSupplier nameNodeCalls,
       QueryCoordinator queries,
-      List<LineageQueue> lineage) {}
+      List<LineageQueue> lineageQueues) {}
 
   /** The HTTP response to a request for {@code /metrics}. */
   @SuppressWarnings(
       "ArrayRecordComponent") // equals() is never called on this record, so an array component is
   // harmless
-  public record Scrape(String contentType, byte[] body) {}
+  public record ScrapeResponse(String contentType, byte[] body) {}
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final StatementMetrics statements;
@@ -57,32 +57,32 @@ public final class ServerMetrics {
     this.costs = new CostMetrics(labels, registry);
     JvmMetrics.builder().register(registry);
     registry.register(new ExecutorMetrics(sources.queries()));
-    gauge(
+    registerGauge(
         "nyala_queries_running",
         "Queries that hold a slot on the executors.",
         "pool",
-        () -> labels.sum(sources.queries().loadByPool(), PoolLoad::running));
-    gauge(
+        () -> labels.sumByLabel(sources.queries().loadByPool(), PoolLoad::running));
+    registerGauge(
         "nyala_queries_queued",
         "Queries that wait for a slot or for their pool.",
         "pool",
         () -> {
           Map<String, Integer> counts =
-              labels.sum(sources.queries().loadByPool(), PoolLoad::waiting);
+              labels.sumByLabel(sources.queries().loadByPool(), PoolLoad::waiting);
           waitingInPools
               .get()
-              .forEach((pool, count) -> counts.merge(labels.of(pool), count, Integer::sum));
+              .forEach((pool, count) -> counts.merge(labels.labelOf(pool), count, Integer::sum));
           return counts;
         });
-    gauge(
+    registerGauge(
         "nyala_result_memory_bytes",
         "Memory of the coordinator that holds rows until clients fetch them.",
         sources.resultMemoryBytes());
-    counter(
+    registerCounter(
         "nyala_metastore_calls_total",
         "Calls of the coordinator to the metastore.",
         sources.metastoreCalls());
-    counter(
+    registerCounter(
         "nyala_namenode_calls_total",
         "Calls of the coordinator to the NameNode.",
         sources.nameNodeCalls());
@@ -92,7 +92,7 @@ public final class ServerMetrics {
         .labelNames("destination", "outcome")
         .callback(
             values -> {
-              for (LineageQueue queue : sources.lineage()) {
+              for (LineageQueue queue : sources.lineageQueues()) {
                 values.call((double) queue.sentCount(), queue.name(), "sent");
                 values.call((double) queue.lostCount(), queue.name(), "lost");
               }
@@ -108,12 +108,12 @@ public final class ServerMetrics {
    */
   public void registerClientGauges(
       LongSupplier sessions, Supplier<Map<String, Integer>> connections) {
-    gauge("nyala_sessions", "Open sessions.", sessions);
-    gauge("nyala_connections", "Open connections of clients.", "port", connections);
+    registerGauge("nyala_sessions", "Open sessions.", sessions);
+    registerGauge("nyala_connections", "Open connections of clients.", "port", connections);
   }
 
   /** Declares a metric whose value can rise and fall. */
-  public void gauge(String name, String help, LongSupplier value) {
+  public void registerGauge(String name, String help, LongSupplier value) {
     GaugeWithCallback.builder()
         .name(name)
         .help(help)
@@ -121,7 +121,7 @@ public final class ServerMetrics {
         .register(registry);
   }
 
-  private void gauge(
+  private void registerGauge(
       String name, String help, String label, Supplier<Map<String, Integer>> counts) {
     GaugeWithCallback.builder()
         .name(name)
@@ -132,7 +132,7 @@ public final class ServerMetrics {
   }
 
   /** Declares a metric whose value only rises. Its name ends with {@code _total}. */
-  public void counter(String name, String help, LongSupplier value) {
+  public void registerCounter(String name, String help, LongSupplier value) {
     CounterWithCallback.builder()
         .name(name)
         .help(help)
@@ -156,7 +156,7 @@ public final class ServerMetrics {
    *
    * @param accept the request's header {@code Accept}, which chooses the format
    */
-  public Scrape scrape(@Nullable String accept) {
+  public ScrapeResponse scrape(@Nullable String accept) {
     ExpositionFormatWriter openMetrics = OpenMetricsTextFormatWriter.create();
     ExpositionFormatWriter writer =
         openMetrics.accepts(accept) ? openMetrics : PrometheusTextFormatWriter.create();
@@ -166,6 +166,6 @@ public final class ServerMetrics {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new Scrape(writer.getContentType(), body.toByteArray());
+    return new ScrapeResponse(writer.getContentType(), body.toByteArray());
   }
 }

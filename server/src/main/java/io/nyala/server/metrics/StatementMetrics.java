@@ -57,12 +57,13 @@ final class StatementMetrics {
 
   /** The totals of one pool. */
   private static final class PoolTotals {
-    private final LongAdder active = new LongAdder();
+    private final LongAdder activeStatements = new LongAdder();
     private final LongAdder rowsRead = new LongAdder();
     private final LongAdder rowsWritten = new LongAdder();
-    private final Map<EndState, LongAdder> ended =
+    private final Map<EndState, LongAdder> endedStatementsByState =
         createAdders(EndState.class, List.of(EndState.values()));
-    private final Map<Counter, LongAdder> sums = createAdders(Counter.class, SUMMED_COUNTERS);
+    private final Map<Counter, LongAdder> profileCounterSums =
+        createAdders(Counter.class, SUMMED_COUNTERS);
   }
 
   private final PoolLabels labels;
@@ -84,12 +85,12 @@ final class StatementMetrics {
             .classicUpperBounds(DURATION_BOUNDS_SECONDS)
             .withoutExemplars()
             .register(registry);
-    for (String pool : labels.all()) {
+    for (String pool : labels.allLabels()) {
       totalsByPool.put(pool, new PoolTotals());
       durations.initLabelValues(pool);
     }
     declareStatementCounts();
-    declareProfileSums();
+    declareProfileCounterSums();
   }
 
   private static <K extends Enum<K>> Map<K, LongAdder> createAdders(Class<K> type, List<K> keys) {
@@ -110,7 +111,7 @@ final class StatementMetrics {
         .callback(
             values ->
                 totalsByPool.forEach(
-                    (pool, totals) -> values.call(totals.active.doubleValue(), pool)))
+                    (pool, totals) -> values.call(totals.activeStatements.doubleValue(), pool)))
         .register(registry);
     CounterWithCallback.builder()
         .name("nyala_statements_total")
@@ -120,7 +121,7 @@ final class StatementMetrics {
             values ->
                 totalsByPool.forEach(
                     (pool, totals) ->
-                        totals.ended.forEach(
+                        totals.endedStatementsByState.forEach(
                             (state, count) ->
                                 values.call(count.doubleValue(), pool, label(state)))))
         .register(registry);
@@ -138,23 +139,23 @@ final class StatementMetrics {
         .register(registry);
   }
 
-  private void declareProfileSums() {
+  private void declareProfileCounterSums() {
     declareCounter(
         "nyala_query_cpu_seconds_total",
         "Processor time of operators.",
-        totals -> totals.sums.get(Counter.CPU_NANOS).doubleValue() / 1e9);
+        totals -> totals.profileCounterSums.get(Counter.CPU_NANOS).doubleValue() / 1e9);
     declareCounter(
         "nyala_spilled_bytes_total",
         "Bytes that operators have spilled to disk.",
-        totals -> totals.sums.get(Counter.SPILLED_BYTES).doubleValue());
+        totals -> totals.profileCounterSums.get(Counter.SPILLED_BYTES).doubleValue());
     declareCounter(
         "nyala_read_bytes_total",
         "Bytes that scans have read from files, before decompression.",
-        totals -> totals.sums.get(Counter.PHYSICAL_BYTES).doubleValue());
+        totals -> totals.profileCounterSums.get(Counter.PHYSICAL_BYTES).doubleValue());
     declareCounter(
         "nyala_cached_bytes_total",
         "Read bytes that came from the file cache of an executor.",
-        totals -> totals.sums.get(Counter.CACHED_BYTES).doubleValue());
+        totals -> totals.profileCounterSums.get(Counter.CACHED_BYTES).doubleValue());
     declareCounter(
         "nyala_read_rows_total",
         "Rows that scans have returned.",
@@ -174,7 +175,9 @@ final class StatementMetrics {
                         BYTE_COUNTERS_BY_LOCALITY.forEach(
                             (locality, counter) ->
                                 values.call(
-                                    totals.sums.get(counter).doubleValue(), pool, locality))))
+                                    totals.profileCounterSums.get(counter).doubleValue(),
+                                    pool,
+                                    locality))))
         .register(registry);
   }
 
@@ -190,28 +193,28 @@ final class StatementMetrics {
   }
 
   StatementWatch watch(WatchedStatement statement) {
-    String pool = labels.of(statement.workload().poolName());
+    String pool = labels.labelOf(statement.workload().poolName());
     PoolTotals totals = totalsByPool.computeIfAbsent(pool, newPool -> new PoolTotals());
     long startedAtMillis = statement.startedAtMillis();
-    totals.active.increment();
+    totals.activeStatements.increment();
     return new StatementWatch() {
       @Override
-      public void profile(QueryProfile profile) {
+      public void onProfile(QueryProfile profile) {
         for (List<TaskProfile> tasks : profile.tasksByExecutor().values()) {
           tasks.forEach(task -> task.operators().forEach(operator -> add(operator, totals)));
         }
       }
 
       @Override
-      public void ended(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis) {
+      public void onEnded(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis) {
         EndState state = failure.map(error -> endState(error.code())).orElse(EndState.FINISHED);
         if (state == EndState.FAILED) {
           errors.get(failure.orElseThrow().code()).increment();
         }
         totals.rowsWritten.add(Math.max(0, modifiedRows));
         durations.labelValues(pool).observe(Math.max(0, endedAtMillis - startedAtMillis) / 1e3);
-        totals.ended.get(state).increment();
-        totals.active.decrement();
+        totals.endedStatementsByState.get(state).increment();
+        totals.activeStatements.decrement();
       }
     };
   }
@@ -228,7 +231,7 @@ final class StatementMetrics {
     for (Counter counter : SUMMED_COUNTERS) {
       long value = operator.get(counter);
       if (value != 0) {
-        totals.sums.get(counter).add(value);
+        totals.profileCounterSums.get(counter).add(value);
       }
     }
     if (operator.name().startsWith("TableScan ")) {

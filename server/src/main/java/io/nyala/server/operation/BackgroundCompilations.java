@@ -26,7 +26,7 @@ final class BackgroundCompilations {
    * How long an asynchronous request waits for its compilation before the handle is returned
    * anyway.
    */
-  private final Duration handleDelay;
+  private final Duration maxHandleDelay;
 
   /**
    * For each session, the compilation that was still running when its operation handle was returned
@@ -35,7 +35,7 @@ final class BackgroundCompilations {
   private final Map<Session, CompletableFuture<?>> runningCompilations = new ConcurrentHashMap<>();
 
   BackgroundCompilations(OperationLimits limits) {
-    this.handleDelay = limits.handleDelay();
+    this.maxHandleDelay = limits.handleDelay();
   }
 
   /**
@@ -48,7 +48,7 @@ final class BackgroundCompilations {
    */
   void allowCompilationAfterPrevious(Operation operation) {
     CompletableFuture<?> previousCompilation = runningCompilations.get(operation.session());
-    if (previousCompilation == null || StatementOutline.isKill(operation.statement())) {
+    if (previousCompilation == null || StatementOutline.isKillQuery(operation.statement())) {
       operation.whenAllowedToCompile().complete(null);
       return;
     }
@@ -74,7 +74,7 @@ final class BackgroundCompilations {
     }
     return operation
         .whenAllowedToCompile()
-        .thenCompose(turn -> eventOrTimeout(compilation, handleDelay))
+        .thenCompose(turn -> eventOrTimeout(compilation, maxHandleDelay))
         .thenCompose(
             waited ->
                 compilation.isDone()
@@ -138,7 +138,7 @@ final class BackgroundCompilations {
   /**
    * Waits at most {@code nanos} nanoseconds for a compilation, and returns whether it has ended.
    */
-  static boolean await(CompletableFuture<?> compilation, long nanos) {
+  static boolean awaitCompilation(CompletableFuture<?> compilation, long nanos) {
     try {
       compilation.get(nanos, TimeUnit.NANOSECONDS);
       return true;

@@ -30,8 +30,8 @@ final class EndedOperations {
   /** Maximum total size, in characters, of the ended operations of one session. */
   private static final long MAX_SESSION_CHARACTERS = 16L << 20;
 
-  private final int maxPerSession;
-  private final long maxCharacters;
+  private final int maxOperationsPerSession;
+  private final long maxTotalCharacters;
 
   @GuardedBy("this")
   private final Map<Session, SessionOperations> operationsBySession = new HashMap<>();
@@ -48,12 +48,13 @@ final class EndedOperations {
   }
 
   /**
-   * @param maxPerSession maximum number of ended operations that one session may keep
-   * @param maxCharacters maximum total size, in characters, of the ended operations of all sessions
+   * @param maxOperationsPerSession maximum number of ended operations that one session may keep
+   * @param maxTotalCharacters maximum total size, in characters, of the ended operations of all
+   *     sessions
    */
-  EndedOperations(int maxPerSession, long maxCharacters) {
-    this.maxPerSession = maxPerSession;
-    this.maxCharacters = maxCharacters;
+  EndedOperations(int maxOperationsPerSession, long maxTotalCharacters) {
+    this.maxOperationsPerSession = maxOperationsPerSession;
+    this.maxTotalCharacters = maxTotalCharacters;
   }
 
   /**
@@ -70,13 +71,13 @@ final class EndedOperations {
     totalCharacters += size;
     List<Operation> toClose = new ArrayList<>();
     while (sessionOperations.sizeByOperation.size() > 1
-        && (sessionOperations.sizeByOperation.size() > maxPerSession
+        && (sessionOperations.sizeByOperation.size() > maxOperationsPerSession
             || sessionOperations.sessionCharacters > MAX_SESSION_CHARACTERS)) {
       Operation evictedOperation = sessionOperations.sizeByOperation.keySet().iterator().next();
       remove(evictedOperation);
       toClose.add(evictedOperation);
     }
-    while (totalCharacters > maxCharacters) {
+    while (totalCharacters > maxTotalCharacters) {
       SessionOperations largestSession =
           operationsBySession.values().stream()
               .max(

@@ -20,7 +20,7 @@ record LiveOperation(Operation operation, SessionSettings statementSettings)
   }
 
   @Override
-  public String application() {
+  public String applicationName() {
     return operation.session().poolRequest(statementSettings).application();
   }
 
@@ -47,11 +47,11 @@ record LiveOperation(Operation operation, SessionSettings statementSettings)
 
   @Override
   public double progress() {
-    return operation.progress().fraction();
+    return operation.progress().completedFraction();
   }
 
   @Override
-  public long returnedRows() {
+  public long returnedRowCount() {
     return operation.resultSpool().map(ResultSpool::producedRows).orElse(0L);
   }
 }

@@ -185,7 +185,7 @@ public final class Operation {
    * hashes identify the rows that the client already has, so that no row is sent twice. The seed
    * comes from the handle, so every coordinator computes the same hashes.
    */
-  public long hashSeed() {
+  public long rowHashSeed() {
     return id.guid().getLeastSignificantBits();
   }
 
@@ -325,12 +325,12 @@ public final class Operation {
    * Starts to measure the operation's cost (its resource usage). Call this method after {@link
    * #selectPool}.
    */
-  void startMeter(CoordinatorCosts costs) {
-    cost = costs.open(session.identity().user(), workload(), cancellation);
+  void startCostMeter(CoordinatorCosts costs) {
+    cost = costs.startMeasuringStatement(session.identity().user(), workload(), cancellation);
   }
 
   /** Returns the meter that measures the resource usage of the operation's work. */
-  public CostMeter meter() {
+  public CostMeter costMeter() {
     StatementCost current = cost;
     return current == null ? CostMeter.NONE : current.meter();
   }
@@ -396,7 +396,7 @@ public final class Operation {
    */
   public Optional<ResultSchema> awaitSchema() {
     if (kind == OperationKind.STATEMENT) {
-      boolean unused = BackgroundCompilations.await(compilation, Long.MAX_VALUE);
+      boolean unused = BackgroundCompilations.awaitCompilation(compilation, Long.MAX_VALUE);
       compilation
           .join()
           .ifPresent(
@@ -502,7 +502,7 @@ public final class Operation {
   }
 
   /** Opens an upload, through which the client can send local files until the operation ends. */
-  void expectFiles() {
+  void openFileUpload() {
     StatementUpload files = new StatementUpload();
     upload = files;
     onEnd(files::close);
@@ -565,12 +565,12 @@ public final class Operation {
    * Truncates a long statement text to save memory. The full text is not needed after compilation.
    */
   void shortenStatement() {
-    statement = QueryJournal.shorten(statement);
+    statement = QueryJournal.truncateStatement(statement);
   }
 
   /** Drops the log and the profile of an ended operation. Its state and rows stay available. */
   void dropLogAndProfile() {
-    log.drop();
+    log.discardAllLines();
     profile = null;
   }
 
@@ -641,13 +641,13 @@ public final class Operation {
       }
 
       @Override
-      public void authorized(AccessAction action, TableName table) {
-        observer.authorized(action, table);
+      public void onAuthorized(AccessAction action, TableName table) {
+        observer.onAuthorized(action, table);
       }
 
       @Override
-      public void running(ProfileSource source) {
-        observer.running(source);
+      public void onRunStarted(ProfileSource source) {
+        observer.onRunStarted(source);
       }
 
       @Override
@@ -658,7 +658,7 @@ public final class Operation {
       @Override
       public void profile(QueryProfile latest) {
         profile = latest;
-        observer.profile(latest);
+        observer.onProfile(latest);
       }
 
       @Override
@@ -668,7 +668,7 @@ public final class Operation {
 
       @Override
       public void lineage(StatementLineage lineage) {
-        observer.lineage(lineage);
+        observer.onLineage(lineage);
       }
     };
   }
@@ -676,11 +676,11 @@ public final class Operation {
   /**
    * Reports the statement's start to the observers, which are the components that record metrics
    * and data lineage. The observers then receive the statement's profile and lineage until {@link
-   * #endWatch} is called.
+   * #reportEndToObservers} is called.
    */
-  void startWatch(StatementObservers observers, SessionSettings settings) {
+  void reportStartToObservers(StatementObservers observers, SessionSettings settings) {
     observer =
-        observers.watch(
+        observers.createListenerFor(
             new WatchedStatement(
                 queryId,
                 session.identity(),
@@ -693,16 +693,16 @@ public final class Operation {
 
   /**
    * Reports the statement's outcome and cost to the observers that were passed to {@link
-   * #startWatch}. Called after the statement's work has ended.
+   * #reportStartToObservers}. Called after the statement's work has ended.
    */
-  void endWatch() {
+  void reportEndToObservers() {
     StatementWatch endedWatch = observer;
     observer = StatementWatch.NONE;
     StatementCost statementCost = cost;
     if (statementCost != null) {
-      statementCost.countStatement();
-      endedWatch.cost(meter().cost(), meter().isProtected());
+      statementCost.recordStatementEnd();
+      endedWatch.onCost(costMeter().cost(), costMeter().isHiddenFromUser());
     }
-    endedWatch.ended(failure(), modifiedRows, endedAtMillis());
+    endedWatch.onEnded(failure(), modifiedRows, endedAtMillis());
   }
 }

@@ -10,12 +10,13 @@ import java.util.List;
 /**
  * Limits for operations (statements and metadata calls).
  *
- * @param spoolBytes maximum bytes of one result that are buffered in memory until the client
+ * @param resultBufferBytes maximum bytes of one result that are buffered in memory until the client
  *     fetches them
  * @param pageBytes approximate maximum bytes of rows in one reply to a fetch. A limit is needed
  *     because client drivers fail on replies above 100 MB
- * @param maxRunning maximum number of statements that run at the same time
- * @param maxWaiting maximum number of statements that are queued until a running statement ends
+ * @param maxRunningStatements maximum number of statements that run at the same time
+ * @param maxWaitingStatements maximum number of statements that are queued until a running
+ *     statement ends
  * @param maxEndedPerSession maximum number of ended operations that one session may leave open
  * @param handleDelay how long an asynchronous request waits for its statement to compile before the
  *     operation handle is returned anyway
@@ -24,10 +25,10 @@ import java.util.List;
  *     ProcessorShares#RESERVED_PROCESSORS}, which is passed to the statement scheduler
  */
 public record OperationLimits(
-    long spoolBytes,
+    long resultBufferBytes,
     long pageBytes,
-    int maxRunning,
-    int maxWaiting,
+    int maxRunningStatements,
+    int maxWaitingStatements,
     int maxEndedPerSession,
     Duration handleDelay,
     Pools pools,
@@ -41,7 +42,8 @@ public record OperationLimits(
           1L << 16,
           1L << 34,
           "bytes",
-          "Memory for rows of one result that the client has not fetched yet. When this memory is full, the query waits for the client to fetch rows.");
+          "Memory for rows of one result that the client has not fetched yet. When this memory is"
+              + " full, the query waits for the client to fetch rows.");
   public static final ConfigKey<Long> PAGE_BYTES =
       ConfigKey.longInteger(
           "nyala.result.page.bytes",
@@ -76,7 +78,8 @@ public record OperationLimits(
           1_000_000,
           "statements",
           "Maximum number of ended statements and metadata calls that one session may leave open."
-              + " The server closes the oldest ones if a session exceeds this number, or if their SQL texts and logs together exceed 16 million characters.");
+              + " The server closes the oldest ones if a session exceeds this number, or if their"
+              + " SQL texts and logs together exceed 16 million characters.");
 
   public static final ConfigKey<Integer> HANDLE_DELAY =
       ConfigKey.integer(
@@ -86,7 +89,9 @@ public record OperationLimits(
           3_600_000,
           "milliseconds",
           "How long ExecuteStatement waits for the compilation of an asynchronous statement. After"
-              + " this time the client gets the operation handle, so that it can cancel the statement. If the compilation fails after that, GetOperationStatus reports the error.");
+              + " this time the client gets the operation handle, so that it can cancel the"
+              + " statement. If the compilation fails after that, GetOperationStatus reports the"
+              + " error.");
 
   public static final List<ConfigKey<?>> KEYS =
       List.of(
@@ -96,36 +101,37 @@ public record OperationLimits(
           MAX_WAITING,
           MAX_ENDED_PER_SESSION,
           HANDLE_DELAY,
-          SlowClients.STALL_TIMEOUT);
+          SlowClientMonitor.STALL_TIMEOUT);
 
   /**
    * Creates limits with the default value for {@code maxEndedPerSession}. The handle delay is set
    * to one day, so in practice an operation handle is returned only after its statement is
    * compiled.
    */
-  public OperationLimits(long spoolBytes, long pageBytes, int maxRunning, int maxWaiting) {
+  public OperationLimits(
+      long resultBufferBytes, long pageBytes, int maxRunningStatements, int maxWaitingStatements) {
     this(
-        spoolBytes,
+        resultBufferBytes,
         pageBytes,
-        maxRunning,
-        maxWaiting,
+        maxRunningStatements,
+        maxWaitingStatements,
         DEFAULT_MAX_ENDED_PER_SESSION,
         Duration.ofDays(1));
   }
 
   /** Creates limits under which all users have equal shares, and nobody is an administrator. */
   public OperationLimits(
-      long spoolBytes,
+      long resultBufferBytes,
       long pageBytes,
-      int maxRunning,
-      int maxWaiting,
+      int maxRunningStatements,
+      int maxWaitingStatements,
       int maxEndedPerSession,
       Duration handleDelay) {
     this(
-        spoolBytes,
+        resultBufferBytes,
         pageBytes,
-        maxRunning,
-        maxWaiting,
+        maxRunningStatements,
+        maxWaitingStatements,
         maxEndedPerSession,
         handleDelay,
         Pools.ONE_PER_USER,

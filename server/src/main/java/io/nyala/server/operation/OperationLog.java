@@ -19,7 +19,7 @@ public final class OperationLog {
   private int characterCount;
 
   @GuardedBy("this")
-  private boolean full;
+  private boolean isFull;
 
   @GuardedBy("this")
   private final List<String> lines = new ArrayList<>();
@@ -38,12 +38,12 @@ public final class OperationLog {
   }
 
   private synchronized void add(String line) {
-    if (full) {
+    if (isFull) {
       return;
     }
-    full = lines.size() == MAX_LINES || characterCount > MAX_CHARACTERS;
+    isFull = lines.size() == MAX_LINES || characterCount > MAX_CHARACTERS;
     String added =
-        full
+        isFull
             ? "WARN  : The operation log has reached its size limit; further lines are left out"
             : line.substring(0, Math.min(line.length(), MAX_LINE_LENGTH));
     lines.add(added);
@@ -51,10 +51,10 @@ public final class OperationLog {
   }
 
   /** Drops all lines and ignores lines that are added later. */
-  synchronized void drop() {
+  synchronized void discardAllLines() {
     lines.clear();
     characterCount = 0;
-    full = true;
+    isFull = true;
   }
 
   synchronized int characterCount() {

@@ -65,7 +65,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   private final Map<UUID, Operation> operations = new ConcurrentHashMap<>();
   private final Map<Session, Set<Operation>> operationsBySession = new ConcurrentHashMap<>();
   private final RetriedStatements retriedStatements = new RetriedStatements();
-  private final OperationTakeovers takeovers = new OperationTakeovers(this);
+  private final TakeoverDispatcher takeovers = new TakeoverDispatcher(this);
   private final QueryJournal recentQueries = new QueryJournal();
   private final StatementObservers observers = new StatementObservers();
   private final EndedOperations endedOperations;
@@ -113,22 +113,28 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     this.compilations = new BackgroundCompilations(limits);
     this.scheduler =
         new StatementScheduler(
-            limits.maxRunning(), limits.maxWaiting(), pools, limits.reservedProcessors());
+            limits.maxRunningStatements(),
+            limits.maxWaitingStatements(),
+            pools,
+            limits.reservedProcessors());
   }
 
   /**
    * Registers a handler that continues operations of other coordinators. The handlers are tried in
    * the order of registration.
    */
-  public void addTakeover(OperationTakeover takeover) {
+  public void addTakeoverHandler(OperationTakeover takeover) {
     takeovers.add(takeover);
   }
 
-  public OperationTakeovers takeovers() {
+  public TakeoverDispatcher takeovers() {
     return takeovers;
   }
 
-  /** Returns an open operation. The caller must still verify the handle with {@link #require}. */
+  /**
+   * Returns an open operation. The caller must still verify the handle with {@link
+   * #requireOperation}.
+   */
   public Optional<Operation> find(UUID guid) {
     return Optional.ofNullable(operations.get(guid));
   }
@@ -173,23 +179,25 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    * default one. The server uses this method for statements that it generates itself.
    */
   public Operation execute(Session session, StatementRequest request, SqlCompiler compiler) {
-    return executeAs(session.newOperationId(randomness), session, request, compiler);
+    return executeWithHandle(session.newOperationId(randomness), session, request, compiler);
   }
 
   /**
    * Runs a statement under an existing handle, which another coordinator has issued to the client.
    */
-  public Operation executeAs(HandleId id, Session session, StatementRequest request) {
-    return executeAs(id, session, request, defaultCompiler);
+  public Operation executeWithHandle(HandleId id, Session session, StatementRequest request) {
+    return executeWithHandle(id, session, request, defaultCompiler);
   }
 
-  /** Like {@link #executeAs(HandleId, Session, StatementRequest)}, with another compiler. */
-  public Operation executeAs(
+  /**
+   * Like {@link #executeWithHandle(HandleId, Session, StatementRequest)}, with another compiler.
+   */
+  public Operation executeWithHandle(
       HandleId id, Session session, StatementRequest request, SqlCompiler compiler) {
-    Operation operation = startAs(id, session, request, compiler);
+    Operation operation = startWithHandle(id, session, request, compiler);
     try {
       boolean unused =
-          BackgroundCompilations.await(
+          BackgroundCompilations.awaitCompilation(
               whenReplyIsReady(operation, request, Runnable::run), Long.MAX_VALUE);
     } catch (NyalaException interrupted) {
       cancel(operation);
@@ -208,13 +216,15 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     return takeovers
         .start(session, request)
         .orElseGet(
-            () -> startAs(session.newOperationId(randomness), session, request, defaultCompiler));
+            () ->
+                startWithHandle(
+                    session.newOperationId(randomness), session, request, defaultCompiler));
   }
 
   /** Like {@link #start}, with a given handle and compiler. */
-  public Operation startAs(
+  public Operation startWithHandle(
       HandleId id, Session session, StatementRequest request, SqlCompiler compiler) {
-    return startAs(id, session, request, compiler, operation -> {});
+    return startWithHandle(id, session, request, compiler, operation -> {});
   }
 
   /**
@@ -223,7 +233,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    * @param preparation initializes the new operation before any other thread can find the
    *     operation. If this callback throws, the statement does not start
    */
-  public Operation startAs(
+  public Operation startWithHandle(
       HandleId id,
       Session session,
       StatementRequest request,
@@ -232,7 +242,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     SessionSettings settings = session.settings().withOverrides(request.sessionSettings());
     Operation operation = newOperation(id, session, OperationKind.STATEMENT, request.text());
     if (request.announcesFiles()) {
-      operation.expectFiles();
+      operation.openFileUpload();
     }
     SessionWithSettings statementSession =
         new SessionWithSettings(session, settings, operation.upload());
@@ -271,8 +281,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       SqlCompiler compiler) {
     Session session = operation.session();
     operation.selectPool(scheduler.pools(), statementSession.settings());
-    operation.startMeter(costs);
-    operation.startWatch(observers, statementSession.settings());
+    operation.startCostMeter(costs);
+    operation.reportStartToObservers(observers, statementSession.settings());
     LOG.info("query {} of {} has started", operation.queryId(), session.identity().user());
     stopper.scheduleTimeout(operation, statementSession.settings(), timeout);
     stopper.enforceRunTimeOfPool(operation);
@@ -287,13 +297,14 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     Runnable compilation =
         () ->
             operation
-                .meter()
+                .costMeter()
                 .run(() -> compileAndStart(operation, accepted, statementSession, compiler));
     var unused =
         operation
             .whenAllowedToCompile()
-            .thenCompose(previousCompiled -> accepted.whenWithinNameNodeBudget(operation.meter()))
-            .thenCompose(withinBudget -> accepted.compile(compilation))
+            .thenCompose(
+                previousCompiled -> accepted.whenWithinNameNodeBudget(operation.costMeter()))
+            .thenCompose(withinBudget -> accepted.submitCompilation(compilation))
             .exceptionally(
                 stopped -> {
                   failBeforeStart(operation, serverIsStoppingError(stopped));
@@ -303,12 +314,12 @@ public final class OperationService implements RunningQueries, AutoCloseable {
 
   /**
    * Registers a statement that began on another coordinator. The statement keeps its original
-   * handle and query id. The statement does not run until {@link #begin} is called.
+   * handle and query id. The statement does not run until {@link #startAdopted} is called.
    *
    * @param attachment creates the state that the caller keeps with the operation. Called before any
    *     other thread can find the operation
    */
-  public Operation adopt(
+  public Operation adoptStatement(
       HandleId id,
       Session session,
       String queryId,
@@ -321,10 +332,10 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   }
 
   /**
-   * Compiles and runs a statement that {@link #adopt} has registered. Returns without waiting. This
-   * method never throws. If an error occurs, the operation fails with that error.
+   * Compiles and runs a statement that {@link #adoptStatement} has registered. Returns without
+   * waiting. This method never throws. If an error occurs, the operation fails with that error.
    */
-  public void begin(
+  public void startAdopted(
       Operation operation,
       Supplier<SessionWithSettings> session,
       Duration timeout,
@@ -342,7 +353,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    *
    * @param failure empty if the statement has succeeded
    */
-  public Operation restoreEnded(
+  public Operation restoreEndedStatement(
       HandleId id,
       Session session,
       String text,
@@ -354,7 +365,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     if (failure.isPresent()) {
       operation.stateMachine().fail(failure.get());
     } else {
-      operation.stateMachine().advance(OperationState.FINISHED);
+      operation.stateMachine().advanceTo(OperationState.FINISHED);
     }
     operation.whenAllowedToCompile().complete(null);
     operation.compilation().complete(Optional.empty());
@@ -418,7 +429,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       operation.shortenStatement();
       Runnable execution =
           () -> statementRunner.run(operation, compiled, scheduler.processorGate());
-      accepted.run(() -> operation.meter().run(execution));
+      accepted.submitExecution(() -> operation.costMeter().run(execution));
       operation.compilation().complete(Optional.empty());
     } catch (RejectedExecutionException e) {
       failBeforeStart(operation, serverIsStoppingError(e));
@@ -455,7 +466,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   public List<QueryJournal.QueryRecord> queries() {
     List<QueryJournal.QueryRecord> queries = new ArrayList<>();
     Set<String> listedQueryIds = new HashSet<>();
-    for (Operation operation : all()) {
+    for (Operation operation : unclosedOperations()) {
       if (operation.kind() == OperationKind.STATEMENT) {
         queries.add(QueryJournal.QueryRecord.of(operation));
         listedQueryIds.add(operation.queryId());
@@ -471,7 +482,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
 
   private void journalAndLogEnd(Operation operation) {
     recentQueries.add(QueryJournal.QueryRecord.of(operation));
-    operation.endWatch();
+    operation.reportEndToObservers();
     LOG.info(
         "query {} of {}: {}{}, {} ms",
         operation.queryId(),
@@ -492,12 +503,12 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       Session session, OperationKind kind, Supplier<MetadataService.MetadataResult> call) {
     Operation operation = newOperation(session.newOperationId(randomness), session, kind, "");
     operation.selectPool(scheduler.pools(), session.settings());
-    operation.startMeter(costs);
+    operation.startCostMeter(costs);
     registerOperation(operation);
     try {
       stopper.scheduleTimeout(operation, session.settings(), Duration.ZERO);
       operation
-          .meter()
+          .costMeter()
           .run(
               () ->
                   storeMetadataResult(operation, operation.cancellation().runInterruptibly(call)));
@@ -551,7 +562,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     if (!isOpen(operation)) {
       spool.close(); // the operation was closed meanwhile, so nobody else closes the spool
     }
-    operation.stateMachine().advance(OperationState.FINISHED);
+    operation.stateMachine().advanceTo(OperationState.FINISHED);
   }
 
   private boolean isOpen(Operation operation) {
@@ -596,7 +607,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    * @throws NyalaException INVALID_HANDLE. The error is the same whether the handle is unknown or
    *     closed, has a wrong secret, or belongs to another user
    */
-  public Operation require(UUID guid, byte[] secret, UserIdentity caller) {
+  public Operation requireOperation(UUID guid, byte[] secret, UserIdentity caller) {
     Operation operation = operations.get(guid);
     if (operation == null
         || !operation.id().secretMatches(secret)
@@ -614,7 +625,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    *
    * @throws NyalaException INVALID_HANDLE, also if the operation belongs to another session
    */
-  public Operation require(UUID guid, Session session) {
+  public Operation requireOperation(UUID guid, Session session) {
     Operation operation = operations.get(guid);
     if (operation == null || operation.session() != session) {
       throw new NyalaException(ErrorCode.INVALID_HANDLE, "Invalid OperationHandle: " + guid);
@@ -636,7 +647,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    *     function throws, the session keeps its previous groups
    */
   public void recheckPrivileges(UnaryOperator<UserIdentity> refreshGroups) {
-    for (Operation operation : all()) {
+    for (Operation operation : unclosedOperations()) {
       if (!operation.state().isTerminal()) {
         recheckPrivileges(operation, refreshGroups);
       }
@@ -663,7 +674,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   }
 
   private Optional<Operation> findRunning(String queryId) {
-    return all().stream()
+    return unclosedOperations().stream()
         .filter(operation -> operation.queryId().equals(queryId))
         .filter(operation -> !operation.state().isTerminal())
         .findFirst();
@@ -713,7 +724,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
           failure -> failure); // another coordinator may still finish the operation for the client
     }
     stopper.stop(operation, new NyalaException(ErrorCode.CANCELED, "The operation was closed"));
-    operation.stateMachine().advance(OperationState.CLOSED);
+    operation.stateMachine().advanceTo(OperationState.CLOSED);
     operation.attachment(OperationAttachment.class).ifPresent(state -> state.close(isFinal));
     operation.resultSpool().ifPresent(ResultSpool::close);
     operation.markEnded();
@@ -753,14 +764,14 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   }
 
   /** Returns all operations that have not been closed yet, whether running or ended. */
-  public List<Operation> all() {
+  public List<Operation> unclosedOperations() {
     return List.copyOf(operations.values());
   }
 
   /** Closes all operations and stops the threads. */
   @Override
   public void close() {
-    all().forEach(this::close);
+    unclosedOperations().forEach(this::close);
     scheduler.close();
     stopper.close();
   }

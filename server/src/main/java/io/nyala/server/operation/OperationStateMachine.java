@@ -68,7 +68,7 @@ final class OperationStateMachine {
    *
    * @return whether the state has changed
    */
-  boolean advance(OperationState next) {
+  boolean advanceTo(OperationState next) {
     synchronized (lock) {
       if (state == OperationState.CLOSED
           || (state.isTerminal() && next != OperationState.CLOSED)

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * Continues operations of one kind that another coordinator has started, after their session has
  * moved to this coordinator. This is called a takeover. Register an implementation with {@link
- * OperationService#addTakeover}.
+ * OperationService#addTakeoverHandler}.
  *
  * <p>The methods with a {@link HandleId} parameter are called only when all of the following hold:
  *
@@ -34,7 +34,7 @@ public interface OperationTakeover {
    * Starts a client's statement if this implementation handles that kind of statement, and returns
    * empty otherwise. May block.
    */
-  default Optional<Operation> start(Session session, StatementRequest request) {
+  default Optional<Operation> startIfHandled(Session session, StatementRequest request) {
     return Optional.empty();
   }
 

@@ -21,7 +21,7 @@ public final class QueryJournal {
   private static final int MAX_PROFILES = 50;
 
   /** Maximum number of characters of a statement's text that a record keeps. */
-  private static final int MAX_CHARACTERS = 4_096;
+  private static final int MAX_STATEMENT_CHARACTERS = 4_096;
 
   /** The newest records, with their profiles. */
   @GuardedBy("this")
@@ -36,7 +36,7 @@ public final class QueryJournal {
    *
    * @param realUser the authenticated user. Differs from {@code user} if the authenticated user
    *     impersonates another user, see {@link io.nyala.spi.security.UserIdentity}
-   * @param statement the first {@value #MAX_CHARACTERS} characters of the text
+   * @param statement the first {@value #MAX_STATEMENT_CHARACTERS} characters of the text
    * @param endedAtMillis 0 while the statement runs
    * @param progress the completed fraction of the work, from 0 to 1
    * @param modifiedRows number of rows that the statement changed; -1 if the statement has no such
@@ -64,11 +64,13 @@ public final class QueryJournal {
           operation.session().sessionId(),
           operation.session().identity().user(),
           operation.session().identity().realUser(),
-          StatementSecrets.hide(shorten(operation.statement())),
+          StatementSecrets.hideSecrets(truncateStatement(operation.statement())),
           operation.state(),
           operation.startedAtMillis(),
           operation.endedAtMillis(),
-          operation.state() == OperationState.FINISHED ? 1 : operation.progress().fraction(),
+          operation.state() == OperationState.FINISHED
+              ? 1
+              : operation.progress().completedFraction(),
           operation.modifiedRows(),
           operation.failure().map(failure -> failure.code().name()).orElse(""),
           operation.profile());
@@ -92,10 +94,10 @@ public final class QueryJournal {
   }
 
   /** Truncates a statement's text to the maximum length that the journal keeps. */
-  static String shorten(String statement) {
-    return statement.length() <= MAX_CHARACTERS
+  static String truncateStatement(String statement) {
+    return statement.length() <= MAX_STATEMENT_CHARACTERS
         ? statement
-        : statement.substring(0, MAX_CHARACTERS - 3) + "...";
+        : statement.substring(0, MAX_STATEMENT_CHARACTERS - 3) + "...";
   }
 
   synchronized void add(QueryRecord query) {

@@ -133,8 +133,8 @@ public final class ResultSpool implements ResultConsumer {
   private long acknowledgedOffset;
 
   /**
-   * Rows from this offset on are withheld from the client until {@link #filter} has found all
-   * fetched rows in the second run.
+   * Rows from this offset on are withheld from the client until {@link #deliveredRowFilter} has
+   * found all fetched rows in the second run.
    */
   @GuardedBy("lock")
   private long withheldOffset = Long.MAX_VALUE;
@@ -144,10 +144,10 @@ public final class ResultSpool implements ResultConsumer {
    * another coordinator can continue the result.
    */
   @GuardedBy("lock")
-  private boolean reportsPositions;
+  private boolean tracksPositions;
 
   /** Removes the delivered rows from a second run. Only the producer uses this field. */
-  private @Nullable DeliveredRowFilter filter;
+  private @Nullable DeliveredRowFilter deliveredRowFilter;
 
   /**
    * Whether the hashing of rows is postponed until the buffer is full; see {@link
@@ -156,7 +156,7 @@ public final class ResultSpool implements ResultConsumer {
   private boolean postponesHashes;
 
   @GuardedBy("lock")
-  private boolean complete;
+  private boolean isProducerDone;
 
   @GuardedBy("lock")
   private boolean closed;
@@ -192,7 +192,7 @@ public final class ResultSpool implements ResultConsumer {
       ResultMemory resultMemory,
       String memoryContextName) {
     this(
-        new Layout(schema, PromisedOrder.FIXED, 0),
+        new ResultDescription(schema, PromisedOrder.FIXED, 0),
         limitBytes,
         cancellation,
         onRowsReady,
@@ -205,7 +205,7 @@ public final class ResultSpool implements ResultConsumer {
    *
    * @param hashSeed the seed of the row hashes; the same at all coordinators that serve the result
    */
-  public record Layout(ResultSchema schema, PromisedOrder order, long hashSeed) {}
+  public record ResultDescription(ResultSchema schema, PromisedOrder order, long hashSeed) {}
 
   /**
    * @param limitBytes the buffer is full when its rows take this many bytes of memory
@@ -214,13 +214,13 @@ public final class ResultSpool implements ResultConsumer {
    * @param memoryContextName name under which the buffer's memory use is tracked
    */
   public ResultSpool(
-      Layout layout,
+      ResultDescription layout,
       long limitBytes,
       CancellationToken cancellation,
       Runnable onRowsReady,
       ResultMemory resultMemory,
       String memoryContextName) {
-    this.memory = resultMemory.memory().child(memoryContextName);
+    this.memory = resultMemory.memory().createChild(memoryContextName);
     this.disk = resultMemory.createDiskStorage();
     this.slowClientTimeoutNanos = resultMemory.slowClientTimeout().toNanos();
     this.schema = layout.schema();
@@ -251,7 +251,7 @@ public final class ResultSpool implements ResultConsumer {
   @Override
   public void accept(VectorBatch batch) {
     VectorBatch loadedBatch = Selection.loadAllColumns(batch);
-    DeliveredRowFilter currentFilter = filter;
+    DeliveredRowFilter currentFilter = deliveredRowFilter;
     if (currentFilter == null) {
       append(loadedBatch);
       return;
@@ -259,7 +259,7 @@ public final class ResultSpool implements ResultConsumer {
     cancellation.check();
     VectorBatch newRows = currentFilter.filter(loadedBatch);
     if (currentFilter.hasFoundAllDeliveredRows()) {
-      filter = null;
+      deliveredRowFilter = null;
       synchronized (lock) {
         withheldOffset = Long.MAX_VALUE;
         signalChange();
@@ -274,14 +274,16 @@ public final class ResultSpool implements ResultConsumer {
       return;
     }
     if (!postponesHashes) {
-      deliveredRows.addProduced(producedRows(), batch);
+      deliveredRows.recordProducedRows(producedRows(), batch);
     }
     long size = batch.retainedBytes();
     CancellationToken.Registration registration = cancellation.onCancel(this::wakeWaiters);
     try {
       synchronized (lock) {
         batches.add(
-            filter == null ? storeWhenSpaceIsFree(batch, size) : storeWithheldBatch(batch, size));
+            deliveredRowFilter == null
+                ? storeWhenSpaceIsFree(batch, size)
+                : storeWithheldBatch(batch, size));
         producedRows += batch.size();
         signalChange();
       }
@@ -300,9 +302,9 @@ public final class ResultSpool implements ResultConsumer {
   }
 
   /**
-   * Stores a batch of a second run while {@link #filter} is still looking for the rows that the
-   * client already has. The client cannot fetch new rows during that time, so no memory would
-   * become free. This method therefore fails instead of waiting for space.
+   * Stores a batch of a second run while {@link #deliveredRowFilter} is still looking for the rows
+   * that the client already has. The client cannot fetch new rows during that time, so no memory
+   * would become free. This method therefore fails instead of waiting for space.
    */
   @GuardedBy("lock")
   private SpooledBatch storeWithheldBatch(VectorBatch batch, long size) {
@@ -316,7 +318,7 @@ public final class ResultSpool implements ResultConsumer {
       return new SpooledBatch(producedRows, batch.size(), null, 0, diskLocation);
     }
     if (memory.isNearLimit() || !memory.tryReserve(size)) {
-      throw requireNonNull(filter).noRoomError();
+      throw requireNonNull(deliveredRowFilter).noBufferSpaceError();
     }
     return storeInMemory(batch, size);
   }
@@ -378,16 +380,16 @@ public final class ResultSpool implements ResultConsumer {
     if (postponesHashes) {
       postponesHashes = false;
       for (SpooledBatch entry : batches) {
-        deliveredRows.addProduced(entry.offset(), readBatch(entry));
+        deliveredRows.recordProducedRows(entry.offset(), readBatch(entry));
       }
-      deliveredRows.addProduced(producedRows, next);
+      deliveredRows.recordProducedRows(producedRows, next);
     }
   }
 
   @GuardedBy("lock")
   private SpooledBatch storeInMemory(VectorBatch batch, long size) {
     bytesInMemory += size;
-    memoryOverTime.change(size);
+    memoryOverTime.recordChange(size);
     return new SpooledBatch(producedRows, batch.size(), batch, size, null);
   }
 
@@ -426,7 +428,7 @@ public final class ResultSpool implements ResultConsumer {
    * waiting. The waits are added up because a client that occasionally fetches a few rows keeps
    * each single wait below the timeout.
    */
-  void stopWaitingForSlowClient() {
+  void stopWaitingIfClientIsSlow() {
     synchronized (lock) {
       long now = System.nanoTime();
       long stalledNanos = earlierStallNanos + now - stallStartNanos.orElse(now);
@@ -497,7 +499,7 @@ public final class ResultSpool implements ResultConsumer {
       disk.drop(entry.diskLocation());
     }
     bytesInMemory -= entry.bytesInMemory();
-    memoryOverTime.change(-entry.bytesInMemory());
+    memoryOverTime.recordChange(-entry.bytesInMemory());
     memory.release(entry.bytesInMemory());
   }
 
@@ -507,10 +509,10 @@ public final class ResultSpool implements ResultConsumer {
    * false if the spool is closed, or if it has no record of which rows were fetched.
    */
   @Override
-  public boolean retract() {
+  public boolean prepareForRerun() {
     RowPosition fetched;
     synchronized (lock) {
-      fetched = deliveredRows.furthest().orElse(null);
+      fetched = deliveredRows.furthestPosition().orElse(null);
       if (fetched == null || closed) {
         return false;
       }
@@ -537,14 +539,14 @@ public final class ResultSpool implements ResultConsumer {
   }
 
   private void startFilter(RowPosition fetched) {
-    if (filter != null) {
-      filter.release();
+    if (deliveredRowFilter != null) {
+      deliveredRowFilter.release();
     }
     DeliveredRowFilter newFilter = deliveredRows.newFilter(fetched, memory);
     if (newFilter.hasFoundAllDeliveredRows()) {
       newFilter.release();
     }
-    filter = newFilter.hasFoundAllDeliveredRows() ? null : newFilter;
+    deliveredRowFilter = newFilter.hasFoundAllDeliveredRows() ? null : newFilter;
   }
 
   /**
@@ -571,16 +573,16 @@ public final class ResultSpool implements ResultConsumer {
 
   /** Returns the hashes of the rows produced so far. */
   public RowHashLog hashLog() {
-    return deliveredRows.log();
+    return deliveredRows.hashLog();
   }
 
   /**
    * Turns on the tracking of positions, so that {@link #pageStart} and {@link #pageEnd} return a
    * value for every later page.
    */
-  public void reportPositions() {
+  public void enablePositionTracking() {
     synchronized (lock) {
-      reportsPositions = true;
+      tracksPositions = true;
     }
   }
 
@@ -621,7 +623,7 @@ public final class ResultSpool implements ResultConsumer {
       List<VectorBatch> rows = new ArrayList<>();
       for (SpooledBatch entry : entries) {
         int from = (int) Math.max(0, offset - entry.offset());
-        rows.add(Selection.range(readBatch(entry), from, entry.rowCount() - from));
+        rows.add(Selection.selectRange(readBatch(entry), from, entry.rowCount() - from));
       }
       return Optional.of(rows);
     }
@@ -632,7 +634,7 @@ public final class ResultSpool implements ResultConsumer {
    */
   public boolean isEndOfResult(long offset) {
     synchronized (lock) {
-      return complete && failure == null && offset >= producedRows;
+      return isProducerDone && failure == null && offset >= producedRows;
     }
   }
 
@@ -643,11 +645,11 @@ public final class ResultSpool implements ResultConsumer {
    *     fetched
    */
   public void finish() {
-    if (filter != null) {
-      throw filter.differentRowsError();
+    if (deliveredRowFilter != null) {
+      throw deliveredRowFilter.differentRowsError();
     }
     synchronized (lock) {
-      complete = true;
+      isProducerDone = true;
       signalChange();
     }
   }
@@ -659,7 +661,7 @@ public final class ResultSpool implements ResultConsumer {
   public void fail(NyalaException reason) {
     synchronized (lock) {
       failure = reason;
-      complete = true;
+      isProducerDone = true;
       signalChange();
     }
   }
@@ -673,7 +675,7 @@ public final class ResultSpool implements ResultConsumer {
       closed = true;
       batches.clear();
       bytesInMemory = 0;
-      deliveredRows.log().close();
+      deliveredRows.hashLog().close();
       memory.close();
       if (disk != null) {
         disk.close();
@@ -693,7 +695,7 @@ public final class ResultSpool implements ResultConsumer {
     synchronized (lock) {
       acknowledge(offset);
       try {
-        while (offset >= fetchableRows() && !complete && !closed) {
+        while (offset >= fetchableRows() && !isProducerDone && !closed) {
           lock.wait();
         }
       } catch (InterruptedException e) {
@@ -718,7 +720,7 @@ public final class ResultSpool implements ResultConsumer {
                 + " read these rows, run the statement again.");
       }
       List<ResultPage.Slice> slices = slicesForPage(offset, maxRows, maxBytes);
-      if (complete && !reportsPositions) {
+      if (isProducerDone && !tracksPositions) {
         deliveredRows.stopRecording();
       }
       deliveredRows.beginPage(offset);
@@ -735,7 +737,7 @@ public final class ResultSpool implements ResultConsumer {
    */
   CompletableFuture<?> whenFetchable(long offset) {
     synchronized (lock) {
-      if (offset < fetchableRows() || complete || closed) {
+      if (offset < fetchableRows() || isProducerDone || closed) {
         return CompletableFuture.completedFuture(null);
       }
       acknowledge(offset);

@@ -24,10 +24,10 @@ public final class ShutdownNotice {
    * there are such statements, waits for {@code deliveryTime}, so that their clients can read the
    * error. Call this method before the ports are closed.
    */
-  public static void send(OperationService operations, Duration deliveryTime)
+  public static void failRunningStatements(OperationService operations, Duration deliveryTime)
       throws InterruptedException {
     List<Operation> ending =
-        operations.all().stream()
+        operations.unclosedOperations().stream()
             .filter(operation -> !operation.state().isTerminal())
             .filter(operation -> !operation.session().canBeTakenOver())
             .toList();

@@ -49,7 +49,7 @@ final class StatementCompilerAndRunner {
     OperationLog log = operation.log();
     String text = operation.statement();
     String queryId = operation.queryId();
-    log.info("Compiling command(queryId=" + queryId + "): " + StatementSecrets.hide(text));
+    log.info("Compiling command(queryId=" + queryId + "): " + StatementSecrets.hideSecrets(text));
     long start = System.nanoTime();
     CompiledStatement compiled =
         compiler.compile(
@@ -74,10 +74,10 @@ final class StatementCompilerAndRunner {
             .map(
                 schema ->
                     new ResultSpool(
-                        new ResultSpool.Layout(schema, order, operation.hashSeed()),
-                        limits.spoolBytes(),
+                        new ResultSpool.ResultDescription(schema, order, operation.rowHashSeed()),
+                        limits.resultBufferBytes(),
                         operation.cancellation(),
-                        () -> operation.stateMachine().advance(OperationState.ROWS_READY),
+                        () -> operation.stateMachine().advanceTo(OperationState.ROWS_READY),
                         resultMemory,
                         "rows of " + operation.queryId()))
             .orElse(null);
@@ -88,7 +88,7 @@ final class StatementCompilerAndRunner {
     if (spool != null && !isOpen.test(operation)) {
       spool.close(); // the operation was closed during compilation, so nobody else closes the spool
     }
-    operation.stateMachine().advance(OperationState.RUNNING);
+    operation.stateMachine().advanceTo(OperationState.RUNNING);
     return compiled;
   }
 
@@ -130,7 +130,7 @@ final class StatementCompilerAndRunner {
           "Executing command(queryId="
               + queryId
               + "): "
-              + StatementSecrets.hide(operation.statement()));
+              + StatementSecrets.hideSecrets(operation.statement()));
       long modifiedRows = compiled.run(resultConsumer(operation, gate), operation.cancellation());
       operation.cancellation().check();
       operation.session().storeChanges(operation.id().guid());
@@ -141,10 +141,10 @@ final class StatementCompilerAndRunner {
               + "); Time taken: "
               + formatElapsedSeconds(start)
               + " seconds");
-      logBudgetWait(operation);
+      logNameNodeBudgetWait(operation);
       log.info("OK");
       operation.resultSpool().ifPresent(ResultSpool::finish);
-      operation.stateMachine().advance(OperationState.FINISHED);
+      operation.stateMachine().advanceTo(OperationState.FINISHED);
     } catch (Throwable e) {
       NyalaException cause =
           operation
@@ -167,13 +167,13 @@ final class StatementCompilerAndRunner {
     }
   }
 
-  private static void logBudgetWait(Operation operation) {
-    Cost cost = operation.meter().cost();
+  private static void logNameNodeBudgetWait(Operation operation) {
+    Cost cost = operation.costMeter().cost();
     if (cost.budgetWaitNanos() > 0) {
       // Omit the numbers if access policies hide data from the statement. The number of NameNode
       // calls would reveal how many files a table with a row filter has.
       String figures =
-          operation.meter().isProtected()
+          operation.costMeter().isHiddenFromUser()
               ? ""
               : String.format(
                   Locale.ROOT,
@@ -203,8 +203,8 @@ final class StatementCompilerAndRunner {
       }
 
       @Override
-      public boolean retract() {
-        return spool.retract();
+      public boolean prepareForRerun() {
+        return spool.prepareForRerun();
       }
     };
   }

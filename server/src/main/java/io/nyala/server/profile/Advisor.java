@@ -27,13 +27,13 @@ final class Advisor {
    */
   private static final List<BiFunction<MeasuredPlan, Node, Optional<Advice>>> NODE_RULES =
       List.of(
-          OperatorAdvice::onJoinSize,
-          PruningAdvice::onUnprunedScan,
-          ScanAdvice::onSmallFiles,
-          OperatorAdvice::onSkew,
-          StatisticsAdvice::onScan,
-          OperatorAdvice::onSpill,
-          ScanAdvice::onRemoteReads);
+          OperatorAdvice::checkJoinSize,
+          PruningAdvice::checkUnprunedScan,
+          ScanAdvice::checkSmallFiles,
+          OperatorAdvice::checkSkew,
+          StatisticsAdvice::checkScanStatistics,
+          OperatorAdvice::checkSpill,
+          ScanAdvice::checkRemoteReads);
 
   private Advisor() {}
 

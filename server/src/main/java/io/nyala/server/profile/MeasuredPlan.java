@@ -68,7 +68,7 @@ final class MeasuredPlan {
     this.plan = plan;
     this.measurements = measurements;
     this.outline = PlanOutline.of(plan.query());
-    this.metrics = OperatorMetrics.byNode(measurements.counters());
+    this.metrics = OperatorMetrics.metricsByPlanNode(measurements.counters());
     outline.forEach(entry -> consecutiveIds.put(entry.node().id(), consecutiveIds.size()));
     for (List<TaskProfile> tasks : measurements.counters().tasksByExecutor().values()) {
       for (TaskProfile task : tasks) {
@@ -131,7 +131,7 @@ final class MeasuredPlan {
    * column is computed, comes from several tables, or comes from a table that an access policy
    * protects.
    */
-  Optional<TableColumn> originOf(Node node, int column) {
+  Optional<TableColumn> sourceColumnOf(Node node, int column) {
     PlanNode operator = outlineOf(node).node();
     if (operator instanceof PlanNode.TableScan) {
       String name = outlineOf(node).columnNames().get(column);
@@ -145,13 +145,13 @@ final class MeasuredPlan {
     Node input = nodes.get(node.inputs().get(0));
     if (operator instanceof PlanNode.Project project
         && project.expressions().get(column) instanceof ColumnReference reference) {
-      return originOf(input, reference.index());
+      return sourceColumnOf(input, reference.index());
     }
     if (operator instanceof PlanNode.Aggregate aggregate && column < aggregate.groupKeys().size()) {
-      return originOf(input, aggregate.groupKeys().get(column));
+      return sourceColumnOf(input, aggregate.groupKeys().get(column));
     }
     return operator instanceof PlanNode.Filter || operator instanceof PlanNode.ExchangeSource
-        ? originOf(input, column)
+        ? sourceColumnOf(input, column)
         : Optional.empty();
   }
 
@@ -181,7 +181,7 @@ final class MeasuredPlan {
         entry.inputs().stream().map(consecutiveIds::get).toList(),
         entry.estimatedRows().isPresent() ? entry.estimatedRows().getAsLong() : null,
         outputRowCountOf(entry),
-        sums == null ? null : OperatorMetrics.usage(sums::get),
+        sums == null ? null : OperatorMetrics.usageFromCounters(sums::get),
         counters,
         scanOf(entry.node().id()),
         skewOf(entry),
@@ -293,7 +293,7 @@ final class MeasuredPlan {
         }
       }
       OperatorProfile sums = counterSums.get(outline.get(id).node().id());
-      pathNanos[id] += sums == null ? 0 : OperatorMetrics.usage(sums::get).workNanos();
+      pathNanos[id] += sums == null ? 0 : OperatorMetrics.usageFromCounters(sums::get).workNanos();
     }
     BitSet path = new BitSet();
     for (int id = 0; id >= 0 && !outline.isEmpty() && pathNanos[0] > 0; id = slowestInput[id]) {

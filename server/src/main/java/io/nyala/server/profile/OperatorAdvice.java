@@ -1,7 +1,7 @@
 package io.nyala.server.profile;
 
-import static io.nyala.server.profile.Figures.count;
-import static io.nyala.server.profile.Figures.percent;
+import static io.nyala.server.profile.AdviceNumberFormat.count;
+import static io.nyala.server.profile.AdviceNumberFormat.percent;
 import static io.nyala.spi.catalog.Identifiers.quoteName;
 import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
@@ -43,7 +43,7 @@ final class OperatorAdvice {
   private OperatorAdvice() {}
 
   /** Reports a join that returns, or compares, far more rows than it receives. */
-  static Optional<Advice> onJoinSize(MeasuredPlan plan, Node node) {
+  static Optional<Advice> checkJoinSize(MeasuredPlan plan, Node node) {
     if (!(plan.outlineOf(node).node() instanceof PlanNode.Join join) || node.rows() == null) {
       return Optional.empty();
     }
@@ -127,7 +127,7 @@ final class OperatorAdvice {
   }
 
   /** Reports an exchange that has sent most rows to one task because one key is very frequent. */
-  static Optional<Advice> onSkew(MeasuredPlan plan, Node node) {
+  static Optional<Advice> checkSkew(MeasuredPlan plan, Node node) {
     Skew skew = node.skew();
     if (skew == null
         || node.rows() == null
@@ -161,7 +161,7 @@ final class OperatorAdvice {
    */
   private static Optional<String> frequentValuesQuery(
       MeasuredPlan plan, Node node, List<Integer> keys) {
-    return plan.originOf(node, keys.get(0))
+    return plan.sourceColumnOf(node, keys.get(0))
         .filter(column -> keys.size() == 1)
         .map(
             column ->
@@ -174,7 +174,7 @@ final class OperatorAdvice {
     return String.join(", ", columns.stream().map(names::get).toList());
   }
 
-  static Optional<Advice> onSpill(MeasuredPlan plan, Node node) {
+  static Optional<Advice> checkSpill(MeasuredPlan plan, Node node) {
     if (node.usage() == null || node.usage().spilledBytes() < MIN_SPILLED_BYTES) {
       return Optional.empty();
     }
@@ -195,7 +195,7 @@ final class OperatorAdvice {
             remedy
                 + " If the session has its own memory limit, the statement below removes that"
                 + " limit.",
-            StatementAdvice.REMOVE_MEMORY_LIMIT,
+            StatementAdvice.REMOVE_MEMORY_LIMIT_SQL,
             node.id()));
   }
 }

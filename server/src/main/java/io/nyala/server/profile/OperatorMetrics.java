@@ -43,7 +43,7 @@ public final class OperatorMetrics {
    * ignores two groups of operators: those that only forward rows between pipelines or tasks, and
    * those that build a data structure for another operator, such as the hash table of a join.
    */
-  public static Map<Integer, NodeMetrics> byNode(QueryProfile profile) {
+  public static Map<Integer, NodeMetrics> metricsByPlanNode(QueryProfile profile) {
     Map<Integer, NodeMetrics> metricsByNode = new HashMap<>();
     for (List<OperatorProfile> operators : profile.operatorsByFragment().values()) {
       for (OperatorProfile operator : operators) {
@@ -85,7 +85,7 @@ public final class OperatorMetrics {
    * Builds the summary of CPU time, memory and I/O from a function that returns each counter's
    * value.
    */
-  static Usage usage(ToLongFunction<Counter> counters) {
+  static Usage usageFromCounters(ToLongFunction<Counter> counters) {
     return new Usage(
         counters.applyAsLong(Counter.CPU_NANOS),
         counters.applyAsLong(Counter.WALL_NANOS),

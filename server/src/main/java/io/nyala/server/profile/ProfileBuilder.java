@@ -35,7 +35,7 @@ final class ProfileBuilder {
   private ProfileBuilder() {}
 
   /** Builds the document of a statement that has not run on executors. */
-  static ProfileDocument withoutRun(StatementFacts facts) {
+  static ProfileDocument buildWithoutRun(StatementFacts facts) {
     Phases phases = phases(facts, 0, 0);
     return new ProfileDocument(
         ProfileDocument.VERSION,
@@ -80,7 +80,7 @@ final class ProfileBuilder {
     return new ProfileDocument(
         ProfileDocument.VERSION,
         phases,
-        OperatorMetrics.usage(counter -> sum(run.counters(), counter)),
+        OperatorMetrics.usageFromCounters(counter -> sum(run.counters(), counter)),
         nodes,
         tasks,
         advice,

@@ -8,8 +8,8 @@ package io.nyala.server.profile;
  */
 public interface ProfileSource {
   /** The source for a statement that has not run on executors. Its documents have no plan. */
-  ProfileSource NONE = ProfileBuilder::withoutRun;
+  ProfileSource NONE = ProfileBuilder::buildWithoutRun;
 
   /** Builds a document from the latest measurements. The query may still be running. */
-  ProfileDocument document(StatementFacts facts);
+  ProfileDocument buildDocument(StatementFacts facts);
 }

@@ -28,19 +28,23 @@ public record ProfiledPlan(
    * Returns the numbers of partitions, files, bytes and splits of each scan, by plan node id. The
    * result holds no reference to the splits.
    */
-  public static Map<Integer, ScannedFiles> count(Map<Integer, SplitPlanner.Plan> scans) {
+  public static Map<Integer, ScannedFiles> countScannedFiles(
+      Map<Integer, SplitPlanner.PlannedSplits> scans) {
     Map<Integer, ScannedFiles> counts = new HashMap<>();
     scans.forEach(
         (nodeId, scan) ->
             counts.put(
                 nodeId,
                 new ScannedFiles(
-                    scan.partitions(), scan.files(), scan.bytes(), scan.splits().size())));
+                    scan.partitionCount(),
+                    scan.scannedFileCount(),
+                    scan.bytes(),
+                    scan.splits().size())));
     return counts;
   }
 
   /** Builds the profile document for one run of this plan. */
-  public ProfileDocument document(RunMeasurements run, StatementFacts facts) {
+  public ProfileDocument buildDocument(RunMeasurements run, StatementFacts facts) {
     return ProfileBuilder.build(this, run, facts);
   }
 }

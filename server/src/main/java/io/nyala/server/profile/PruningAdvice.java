@@ -1,6 +1,6 @@
 package io.nyala.server.profile;
 
-import static io.nyala.server.profile.Figures.count;
+import static io.nyala.server.profile.AdviceNumberFormat.count;
 import static io.nyala.spi.catalog.Identifiers.quoteName;
 
 import io.nyala.planner.plan.PlannedScan;
@@ -36,7 +36,7 @@ final class PruningAdvice {
 
   private PruningAdvice() {}
 
-  static Optional<Advice> onUnprunedScan(MeasuredPlan plan, Node node) {
+  static Optional<Advice> checkUnprunedScan(MeasuredPlan plan, Node node) {
     Scan scan = node.scan();
     PlannedScan planned = plan.plannedScanOf(node).orElse(null);
     if (scan == null || planned == null || scan.partitions() < MIN_SCANNED_PARTITIONS_FOR_ADVICE) {
@@ -156,7 +156,7 @@ final class PruningAdvice {
       return Optional.empty();
     }
     Expression operand = call.arguments().get(0);
-    String text = stringOf(call.arguments().get(1));
+    String text = stringLiteralText(call.arguments().get(1));
     boolean isPrefixTest =
         call.name().equals("=")
             && operand instanceof Call part
@@ -179,7 +179,7 @@ final class PruningAdvice {
   }
 
   /** Returns the text of a string literal, or an empty string for any other expression. */
-  private static String stringOf(Expression expression) {
+  private static String stringLiteralText(Expression expression) {
     return expression instanceof Literal literal
             && literal.type().kind() == TypeKind.STRING
             && literal.value() != null

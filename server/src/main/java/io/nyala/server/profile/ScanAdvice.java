@@ -1,7 +1,7 @@
 package io.nyala.server.profile;
 
-import static io.nyala.server.profile.Figures.count;
-import static io.nyala.server.profile.Figures.percent;
+import static io.nyala.server.profile.AdviceNumberFormat.count;
+import static io.nyala.server.profile.AdviceNumberFormat.percent;
 import static io.nyala.spi.catalog.Identifiers.quoteName;
 import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
@@ -21,7 +21,7 @@ import java.util.Optional;
  * and files that executors must read from other hosts.
  */
 final class ScanAdvice {
-  private static final int MIN_FILES = 100;
+  private static final int MIN_SCANNED_FILES = 100;
 
   /** Files are small if their average size is below this number of bytes. */
   private static final long SMALL_FILE_BYTES = 1 << 20;
@@ -36,12 +36,12 @@ final class ScanAdvice {
 
   private ScanAdvice() {}
 
-  static Optional<Advice> onSmallFiles(MeasuredPlan plan, Node node) {
+  static Optional<Advice> checkSmallFiles(MeasuredPlan plan, Node node) {
     Scan scan = node.scan();
     PlannedScan planned = plan.plannedScanOf(node).orElse(null);
     if (scan == null
         || planned == null
-        || scan.files() < MIN_FILES
+        || scan.files() < MIN_SCANNED_FILES
         || scan.bytes() / scan.files() >= SMALL_FILE_BYTES
         || SystemDatabase.isSystemDatabase(planned.table().name().database())) {
       return Optional.empty();
@@ -87,7 +87,7 @@ final class ScanAdvice {
   }
 
   /** Reports a scan that has read most of its HDFS blocks over the network. */
-  static Optional<Advice> onRemoteReads(MeasuredPlan plan, Node node) {
+  static Optional<Advice> checkRemoteReads(MeasuredPlan plan, Node node) {
     Usage usage = node.usage();
     Scan scan = node.scan();
     TableSnapshot table = plan.plannedScanOf(node).map(PlannedScan::table).orElse(null);

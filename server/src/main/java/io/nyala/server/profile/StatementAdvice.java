@@ -1,6 +1,6 @@
 package io.nyala.server.profile;
 
-import static io.nyala.server.profile.Figures.seconds;
+import static io.nyala.server.profile.AdviceNumberFormat.seconds;
 import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
 import io.nyala.server.profile.ProfileDocument.Advice;
@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** Gives advice that concerns a whole statement: on its failure, and on the time it has waited. */
 final class StatementAdvice {
-  static final String REMOVE_MEMORY_LIMIT = "SET nyala.query.memory.limit.mb = 0";
+  static final String REMOVE_MEMORY_LIMIT_SQL = "SET nyala.query.memory.limit.mb = 0";
 
   /** A wait is reported if it is at least this long, and at least a third of the elapsed time. */
   private static final long MIN_WAIT_MILLIS = 2_000;
@@ -28,7 +28,7 @@ final class StatementAdvice {
    */
   static List<Advice> of(StatementFacts facts, Phases phases, List<Node> nodes) {
     List<Advice> advice = new ArrayList<>();
-    facts.failure().flatMap(code -> onFailure(code, nodes)).ifPresent(advice::add);
+    facts.failure().flatMap(code -> adviceOnFailure(code, nodes)).ifPresent(advice::add);
     if (isLongWait(phases.queuedMillis(), facts)) {
       advice.add(
           adviceWithoutNode(
@@ -66,10 +66,10 @@ final class StatementAdvice {
     return waitMillis >= MIN_WAIT_MILLIS && waitMillis * 3 >= facts.elapsedMillis();
   }
 
-  private static Optional<Advice> onFailure(ErrorCode code, List<Node> nodes) {
+  private static Optional<Advice> adviceOnFailure(ErrorCode code, List<Node> nodes) {
     return Optional.ofNullable(
         switch (code) {
-          case MEMORY_LIMIT -> onMemoryLimit(nodes);
+          case MEMORY_LIMIT -> adviceOnMemoryLimit(nodes);
           case SPILL_LIMIT ->
               adviceWithoutNode(
                   code.name(),
@@ -110,7 +110,7 @@ final class StatementAdvice {
         });
   }
 
-  private static Advice onMemoryLimit(List<Node> nodes) {
+  private static Advice adviceOnMemoryLimit(List<Node> nodes) {
     // Ignore scans and exchanges. Their buffers have a fixed size, so a user cannot reduce their
     // memory.
     Optional<Node> largest =
@@ -130,7 +130,7 @@ final class StatementAdvice {
         "Read fewer rows or columns, and avoid collect_list or collect_set on very large groups."
             + " If the session has its own memory limit, the statement below removes that limit."
             + " Only an administrator can raise the limits of the pool and of the executors.",
-        REMOVE_MEMORY_LIMIT,
+        REMOVE_MEMORY_LIMIT_SQL,
         largest.map(Node::id).orElse(-1));
   }
 

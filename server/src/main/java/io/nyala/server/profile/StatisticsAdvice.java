@@ -1,6 +1,6 @@
 package io.nyala.server.profile;
 
-import static io.nyala.server.profile.Figures.count;
+import static io.nyala.server.profile.AdviceNumberFormat.count;
 import static io.nyala.spi.catalog.Identifiers.quoteName;
 import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
@@ -35,7 +35,7 @@ final class StatisticsAdvice {
 
   private StatisticsAdvice() {}
 
-  static Optional<Advice> onScan(MeasuredPlan plan, Node node) {
+  static Optional<Advice> checkScanStatistics(MeasuredPlan plan, Node node) {
     Scan scan = node.scan();
     PlannedScan planned = plan.plannedScanOf(node).orElse(null);
     if (scan == null || planned == null || node.rows() == null || !isAnalyzable(planned.table())) {

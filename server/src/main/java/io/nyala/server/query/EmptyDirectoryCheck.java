@@ -28,7 +28,8 @@ final class EmptyDirectoryCheck {
    *
    * @throws NyalaException LOCATION_NOT_EMPTY
    */
-  static void requireUnused(StatementContext context, CatalogEditor editor, NewTable table) {
+  static void requireUnusedDirectory(
+      StatementContext context, CatalogEditor editor, NewTable table) {
     if (TransactionalType.of(table.parameters()) != TransactionalType.NONE) {
       // TableStatements has already checked that a new transactional table's directory is empty.
       return;
@@ -58,6 +59,7 @@ final class EmptyDirectoryCheck {
   }
 
   private static NyalaException notEmptyError(String detail) {
-    return HiveErrors.semantic(ErrorCode.LOCATION_NOT_EMPTY, "CREATE-TABLE-AS-SELECT " + detail);
+    return HiveErrors.semanticError(
+        ErrorCode.LOCATION_NOT_EMPTY, "CREATE-TABLE-AS-SELECT " + detail);
   }
 }

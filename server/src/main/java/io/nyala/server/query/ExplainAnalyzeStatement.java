@@ -28,7 +28,7 @@ import java.util.Optional;
  * user may not see.
  */
 final class ExplainAnalyzeStatement implements CompiledStatement {
-  private final DisclosedPlan disclosedPlan;
+  private final PlanWithVisibility disclosedPlan;
   private final QuerySnapshot snapshot;
   private final QueryPlans plans;
   private final RunOptions options;
@@ -43,7 +43,7 @@ final class ExplainAnalyzeStatement implements CompiledStatement {
    * @param asJson whether the plan is shown as JSON instead of text
    */
   ExplainAnalyzeStatement(
-      DisclosedPlan disclosedPlan,
+      PlanWithVisibility disclosedPlan,
       QuerySnapshot snapshot,
       QueryPlans plans,
       RunOptions options,
@@ -79,7 +79,7 @@ final class ExplainAnalyzeStatement implements CompiledStatement {
             ResultConsumer.DISCARDING,
             listener,
             cancellation);
-    List<Advice> advice = report.profile().document(StatementFacts.NONE).advice();
+    List<Advice> advice = report.profile().buildDocument(StatementFacts.NONE).advice();
     List<String> lines =
         asJson ? jsonLines(plannedQuery, report, advice) : textLines(plannedQuery, report, advice);
     return ExplainStatement.of(lines).run(consumer, cancellation);

@@ -50,7 +50,7 @@ final class ExplainReports {
         tables.add(members);
       }
     }
-    Set<Integer> hiddenNodes = ReadSummary.hiddenNodes(planned);
+    Set<Integer> hiddenNodes = ReadSummary.hiddenPlanNodeIds(planned);
     Set<String> partitions = new TreeSet<>();
     for (PlannedScan scan : planned.scans()) {
       if (!hiddenNodes.contains(scan.nodeId())
@@ -153,11 +153,12 @@ final class ExplainReports {
     List<String> lines = new ArrayList<>(List.of("LOCK INFORMATION:"));
     Analysis.WriteDestination write = analysis.destination().orElse(null);
     if (write instanceof Analysis.ChangeRows change) {
-      lines.add(change.table().name() + " -> " + WriteOperation.CHANGE.lockName());
+      lines.add(change.table().name() + " -> " + WriteOperation.CHANGE.lockTypeName());
     } else if (write instanceof Analysis.InsertInto insert) {
       String lock =
           insert.table().transactionalType() != TransactionalType.NONE
-              ? (insert.overwrite() ? WriteOperation.OVERWRITE : WriteOperation.INSERT).lockName()
+              ? (insert.overwrite() ? WriteOperation.OVERWRITE : WriteOperation.INSERT)
+                  .lockTypeName()
               : insert.overwrite() ? "EXCL_WRITE" : "SHARED_WRITE";
       lines.add(insert.table().name() + " -> " + lock);
     }

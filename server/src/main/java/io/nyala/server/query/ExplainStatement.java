@@ -58,7 +58,7 @@ final class ExplainStatement implements CompiledStatement {
     if (kind != ExplainKind.DEPENDENCY
         && kind != ExplainKind.AUTHORIZATION
         && kind != ExplainKind.LOCKS) {
-      PlanDisclosure.requireVisible(analysis, planned, context);
+      PlanVisibility.requireVisible(analysis, planned, context);
     }
     switch (kind) {
       case DEPENDENCY -> lines.add(ExplainReports.explainDependency(analysis, planned, context));

@@ -59,10 +59,10 @@ final class IcebergWriteStatements {
   private static final int MAX_ATTEMPTS = 20;
 
   /**
-   * The maximum heap size is divided by this number to get the limit of {@link #deletesMemory}.
-   * Iceberg records the deleted rows of a data file in a bitmap, called a deletion vector. To write
-   * a new deletion vector, a commit must load into memory the positions of the rows that earlier
-   * statements have deleted.
+   * The maximum heap size is divided by this number to get the limit of {@link
+   * #deletedPositionsMemory}. Iceberg records the deleted rows of a data file in a bitmap, called a
+   * deletion vector. To write a new deletion vector, a commit must load into memory the positions
+   * of the rows that earlier statements have deleted.
    */
   private static final int DELETES_HEAP_DIVISOR = 8;
 
@@ -74,7 +74,7 @@ final class IcebergWriteStatements {
   private final InsertRunner insertRunner;
 
   /** Memory into which commits load the positions of deleted rows. */
-  private final MemoryPool deletesMemory =
+  private final MemoryPool deletedPositionsMemory =
       MemoryPool.root(
           "deleted rows of Iceberg tables",
           Runtime.getRuntime().maxMemory() / DELETES_HEAP_DIVISOR,
@@ -125,7 +125,7 @@ final class IcebergWriteStatements {
    * commit. Iceberg cannot commit several tables at once, so the INSERTs are committed one after
    * another, as in Hive.
    */
-  CompiledStatement insert(List<WriteSource> sources) {
+  CompiledStatement compileInsert(List<WriteSource> sources) {
     rejectOverlappingOverwrites(sources);
     return TableWrites.retryableStatement(
         insertRunner.privilegeCheck(sources),
@@ -140,7 +140,8 @@ final class IcebergWriteStatements {
               IcebergTableWrite write = beginWrite(source, insert.table(), cancellation);
               writes.add(write);
               if (!source.marks().isEmpty()) {
-                write.attach(source.marks(), tableMarks.readLog(write.name(), cancellation));
+                write.attachWriteMarks(
+                    source.marks(), tableMarks.readMarksFromLog(write.name(), cancellation));
               }
               if (insert.overwrite()) {
                 write.requireOverwritable();
@@ -157,7 +158,7 @@ final class IcebergWriteStatements {
             insertRunner.privilegeCheck(sources).run();
             ChangeGate.current().setRowCountOfNextCommit(rows);
             if (writes.size() > 1) {
-              ChangeGate.current().pass(ChangeStep.UNTRACEABLE);
+              ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
             }
             commitInserts(sources, writes, commitPoint);
 
@@ -245,7 +246,8 @@ final class IcebergWriteStatements {
    *     with a changed row is replaced, and the second query copies the file's unchanged rows to a
    *     new file.
    */
-  CompiledStatement changeRows(WriteSource source, RowChangeKind kind, PlannerContext copyContext) {
+  CompiledStatement compileRowChange(
+      WriteSource source, RowChangeKind kind, PlannerContext copyContext) {
     TableSnapshot table = targetTable(source).orElseThrow();
     Optional<WriteSource> copySource =
         kind.isCopyOnWrite(source.snapshot().icebergState(table))
@@ -260,7 +262,8 @@ final class IcebergWriteStatements {
         MAX_ATTEMPTS,
         (cancellation, commitPoint) -> {
           try (IcebergTableWrite write = beginWrite(source, table, cancellation);
-              MemoryContext memory = deletesMemory.child(source.context().constants().queryId())) {
+              MemoryContext memory =
+                  deletedPositionsMemory.createChild(source.context().constants().queryId())) {
             PlannedWriteQuery query =
                 planWriteQuery(
                     write,
@@ -275,7 +278,7 @@ final class IcebergWriteStatements {
                     QueryPlans.scanSpecsOf(query.planned(), table),
                     kind);
             long rows = changes.changedRowCount();
-            if (changes.needsCopy()) {
+            if (changes.needsCopyOfRemainingRows()) {
               copyRows(
                   write,
                   planWriteQuery(
@@ -293,7 +296,7 @@ final class IcebergWriteStatements {
   }
 
   /** Compiles CREATE TABLE AS. The table becomes visible only after all its rows are written. */
-  CompiledStatement createTable(
+  CompiledStatement compileCreateTableAs(
       WriteSource source,
       NewTable table,
       List<PartitionTransform> transforms,
@@ -330,7 +333,7 @@ final class IcebergWriteStatements {
    *
    * @param chooser selects the data files to rewrite
    */
-  CompiledStatement rewriteFiles(
+  CompiledStatement compileFileRewrite(
       TableSnapshot table,
       PlannerContext context,
       StatementScope scope,
@@ -385,7 +388,7 @@ final class IcebergWriteStatements {
     table.requireVirtualColumnsNotHidden(columns.subList(table.columns().size(), columns.size()));
     String query = StatisticsStatements.queryText(table, columns);
     if (table.isTimeTravelOrMetadataTable()) {
-      query += "." + quoteName("branch_" + snapshot.icebergState(table).writableBranch());
+      query += "." + quoteName("branch_" + snapshot.icebergState(table).requireWritableBranch());
     }
     Analysis analysis = planner.analyze(planner.parse(query), context);
     if (analysis.grantedAccess().hasAnyRestrictions()) {
@@ -443,10 +446,10 @@ final class IcebergWriteStatements {
       IcebergTableWrite write, PlannedWriteQuery query, CancellationToken cancellation) {
     WriteSource source = query.source();
     Set<Integer> hiddenNodes =
-        ReadSummary.hiddenNodes(query.planned(), source.analysis().grantedAccess());
+        ReadSummary.hiddenPlanNodeIds(query.planned(), source.analysis().grantedAccess());
     ReadPlan readPlan =
         plans.planSplits(query.planned(), source.snapshot(), hiddenNodes, cancellation);
-    ReadSummary.log(query.planned(), hiddenNodes, readPlan, source.listener());
+    ReadSummary.logScans(query.planned(), hiddenNodes, readPlan, source.listener());
     SinkReport report =
         insertRunner.run(
             query.planned(), readPlan, source, cancellation, write::deleteUnlessCommitted);
@@ -466,12 +469,12 @@ final class IcebergWriteStatements {
       CancellationToken cancellation) {
     PlannedScan scan = query.planned().scans().get(0);
     ScanSpec spec = QueryPlans.scanSpecsOf(query.planned(), scan.table()).get(0);
-    SplitPlanner.Plan splits =
+    SplitPlanner.PlannedSplits splits =
         cancellation.runInterruptibly(
             () -> splitPlanner.plan(scan.table(), spec, files.apply(spec)));
     ReadPlan readPlan =
         new ReadPlan(Map.of(scan.nodeId(), splits.splits()), Map.of(scan.nodeId(), splits));
-    ReadSummary.log(query.planned(), Set.of(), readPlan, query.source().listener());
+    ReadSummary.logScans(query.planned(), Set.of(), readPlan, query.source().listener());
     long unused =
         write.addFiles(
             insertRunner.run(

@@ -36,7 +36,7 @@ import io.nyala.storage.commit.AcidWriter;
 import io.nyala.storage.commit.StagedWrite;
 import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.commit.WriteTransaction;
-import io.nyala.storage.commit.WriteTransactions;
+import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.marks.WriteMarks;
 import io.nyala.storage.metastore.MetastoreLocks;
@@ -63,7 +63,7 @@ import java.util.function.Consumer;
 final class InsertRunner {
 
   private final Catalog catalog;
-  private final WriteTransactions nonAcidWriter;
+  private final WriteTransactionService nonAcidWriter;
   private final AcidWriter acidWriter;
   private final TableMarks tableMarks;
   private final TableEditor editor;
@@ -163,12 +163,13 @@ final class InsertRunner {
     try {
       WriteMarks marks = writes.get(0).source().marks();
       if (!marks.isEmpty()) {
-        stagedWrite.attach(tableMarks.update(writes.get(0).target().table().name(), marks));
+        stagedWrite.attachMarkUpdate(
+            tableMarks.prepareUpdate(writes.get(0).target().table().name(), marks));
       }
       List<StagedRows> staged = new ArrayList<>();
       for (int i = 0; i < writes.size(); i++) {
         staged.add(
-            stage(
+            writeToStaging(
                 writes.get(i),
                 stagedWrite.stagingLocation(i),
                 stagedWrite.acidWrite(i),
@@ -180,14 +181,15 @@ final class InsertRunner {
       }
       commitPoint.markPassed();
       writes.forEach(this::inheritTags);
-      List<WriteTransaction.Output> outputs = staged.stream().map(StagedRows::output).toList();
+      List<WriteTransaction.TargetOutput> outputs =
+          staged.stream().map(StagedRows::output).toList();
       ChangeGate.current().setRowCountOfNextCommit(stagedWrite.rowCount(outputs));
       List<WriteTransaction.Result> results = stagedWrite.commit(outputs);
       long rows = 0;
       for (int i = 0; i < results.size(); i++) {
         logRowCounts(writes.get(i).target(), results.get(i), writes.get(i).source().listener());
         rows += results.get(i).rows();
-        writes.get(i).source().listener().committed(staged.get(i).output().report().files());
+        writes.get(i).source().listener().onFilesCommitted(staged.get(i).output().report().files());
       }
       mergeSmallFiles(writes, staged);
       return rows;
@@ -233,11 +235,11 @@ final class InsertRunner {
           cancellation,
           MetastoreLocks.LOCK_TIMEOUT_MILLIS);
     }
-    List<WriteTransactions.Target> targets =
+    List<WriteTransactionService.Target> targets =
         writes.stream()
             .map(
                 write ->
-                    new WriteTransactions.Target(
+                    new WriteTransactionService.Target(
                         write.target().table(), write.queryId(), write.target().overwrites()))
             .toList();
     return nonAcidWriter.begin(
@@ -286,7 +288,7 @@ final class InsertRunner {
     TableSnapshot table = write.target().table();
     List<Column> columns = new ArrayList<>(table.columns());
     columns.addAll(write.target().dynamicPartitionColumns());
-    editor.addTags(
+    editor.addColumnTags(
         table.name(), source.session().identity().user(), missingTags(source, table, columns));
   }
 
@@ -298,7 +300,7 @@ final class InsertRunner {
    */
   static Map<String, Set<String>> missingTags(
       WriteSource source, TableSnapshot table, List<Column> columns) {
-    return LineageTags.missingTags(
+    return InheritedTags.missingTags(
         table.name(),
         columns,
         new TableTags(table.parameters()),
@@ -312,7 +314,7 @@ final class InsertRunner {
    *
    * @param access the privileges that were needed to read the source rows
    */
-  private record StagedRows(WriteTransaction.Output output, GrantedAccess access) {}
+  private record StagedRows(WriteTransaction.TargetOutput output, GrantedAccess access) {}
 
   /**
    * Runs the query, and writes its rows to the staging directory of {@code stagedWrite}. The caller
@@ -327,7 +329,7 @@ final class InsertRunner {
       int exemptPartitions,
       CancellationToken cancellation) {
     StagedRows staged =
-        stage(
+        writeToStaging(
             write,
             stagedWrite.stagingLocation(0),
             stagedWrite.acidWrite(0),
@@ -337,7 +339,7 @@ final class InsertRunner {
     return staged.output().report();
   }
 
-  private StagedRows stage(
+  private StagedRows writeToStaging(
       PlannedWrite write,
       String stagingLocation,
       Optional<AcidWrite> acidWrite,
@@ -349,10 +351,10 @@ final class InsertRunner {
     // the number of existing partitions.
     int exemptPartitions =
         target.changesRows() ? source.snapshot().partitions(target.table()).size() : 0;
-    return stage(write, stagingLocation, acidWrite, exemptPartitions, cancellation);
+    return writeToStaging(write, stagingLocation, acidWrite, exemptPartitions, cancellation);
   }
 
-  private StagedRows stage(
+  private StagedRows writeToStaging(
       PlannedWrite write,
       String stagingLocation,
       Optional<AcidWrite> acidWrite,
@@ -370,13 +372,14 @@ final class InsertRunner {
     PlannedQuery planned =
         plans.planWrite(source.analysis(), spec, source.context(), source.settings(), cancellation);
     GrantedAccess access = QueryDriver.requiredAccess(source.analysis(), planned);
-    Set<Integer> hiddenNodes = ReadSummary.hiddenNodes(planned, source.analysis().grantedAccess());
+    Set<Integer> hiddenNodes =
+        ReadSummary.hiddenPlanNodeIds(planned, source.analysis().grantedAccess());
     ReadPlan readPlan = plans.planSplits(planned, source.snapshot(), hiddenNodes, cancellation);
-    ReadSummary.log(planned, hiddenNodes, readPlan, source.listener());
+    ReadSummary.logScans(planned, hiddenNodes, readPlan, source.listener());
     SinkReport report = run(planned, readPlan, source, cancellation);
     requireWithinPartitionLimit(report.files(), exemptPartitions, source.settings());
     return new StagedRows(
-        new WriteTransaction.Output(
+        new WriteTransaction.TargetOutput(
             report, spec.staticPartition(), target.mode() == WriteTarget.Mode.OVERWRITE_ALL),
         access);
   }
@@ -403,10 +406,10 @@ final class InsertRunner {
       CancellationToken cancellation,
       Consumer<SinkReport> onFailure) {
     LineageCapture.reportWrite(source.analysis(), planned.plan(), source.listener());
-    DisclosedPlan disclosedPlan =
-        new DisclosedPlan(
+    PlanWithVisibility disclosedPlan =
+        new PlanWithVisibility(
             planned,
-            PlanDisclosure.isVisible(source.analysis(), planned, source.context()),
+            PlanVisibility.isVisible(source.analysis(), planned, source.context()),
             source.session().temporaryTables());
     List<ByteBuffer> rows = new ArrayList<>();
     try {
@@ -418,7 +421,7 @@ final class InsertRunner {
                   .runOptions(source.settings())
                   .withProfiledPlan(disclosedPlan.forProfile(readPlan))
                   .withHiddenNodes(
-                      ReadSummary.hiddenNodes(planned, source.analysis().grantedAccess())),
+                      ReadSummary.hiddenPlanNodeIds(planned, source.analysis().grantedAccess())),
               batch -> copyEncodedReportsTo(batch, rows),
               source.listener(),
               cancellation);

@@ -2,7 +2,7 @@ package io.nyala.server.query;
 
 import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.parser.Statement;
-import io.nyala.server.landing.LandingWrites;
+import io.nyala.server.landing.LandingInsertCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.StatementScope;
@@ -18,7 +18,7 @@ import java.util.function.Function;
  * way as the statements of clients.
  */
 record LandingInserts(QueryDriver driver, QueryBasedStatements statements)
-    implements LandingWrites {
+    implements LandingInsertCompiler {
   @Override
   public CompiledStatement compileStep(
       StatementSession session,
@@ -30,15 +30,15 @@ record LandingInserts(QueryDriver driver, QueryBasedStatements statements)
   }
 
   @Override
-  public CompiledStatement insert(
+  public CompiledStatement compileInsert(
       StatementScope scope, Statement.Insert insert, Consumer<Analysis> check) {
     return statements.insert(List.of(insert), scope, check);
   }
 
   @Override
-  public CompiledStatement mergeIcebergFiles(
+  public CompiledStatement compileIcebergFileMerge(
       StatementScope scope, TableSnapshot table, long smallFileBytes, int minFiles) {
-    return statements.rewriteChosenFiles(
+    return statements.compileRewriteOfChosenFiles(
         scope, table, write -> write.planMerge(smallFileBytes, minFiles));
   }
 }

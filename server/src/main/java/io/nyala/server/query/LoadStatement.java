@@ -32,7 +32,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.WriteTransaction;
-import io.nyala.storage.commit.WriteTransactions;
+import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.load.SourceFiles.SourceFile;
 import io.nyala.storage.load.SourceFiles.SourceListing;
@@ -113,11 +113,11 @@ final class LoadStatement {
     this.context = context;
     this.statement = statement;
     this.hdfsUser = context.hdfsUser(context.resolve(statement.table()));
-    this.sourceFiles = storage.sourceFiles().as(hdfsUser);
+    this.sourceFiles = storage.sourceFiles().asUser(hdfsUser);
     if (statement.local()) {
-      this.table = context.tableToLoad(context.resolve(statement.table()));
+      this.table = context.authorizedLoadTarget(context.resolve(statement.table()));
       Optional<UploadDirectory> upload =
-          context.session().upload().flatMap(StatementUpload::received);
+          context.session().upload().flatMap(StatementUpload::receivedDirectory);
       // Before the client has uploaded its files, the statement is only validated. A placeholder
       // path then stands in for the upload directory.
       this.sourcePaths =
@@ -130,7 +130,7 @@ final class LoadStatement {
     }
     String sourcePath = context.locations().normalize(statement.path());
     context.requireLocationAccess(AccessAction.READ, sourcePath);
-    this.table = context.tableToLoad(context.resolve(statement.table()));
+    this.table = context.authorizedLoadTarget(context.resolve(statement.table()));
 
     this.sourcePaths = filterReadable(sourceFiles.expandGlob(sourcePath));
     if (!sourcePaths.equals(List.of(sourcePath))) {
@@ -141,7 +141,7 @@ final class LoadStatement {
     }
     this.sourceListing = sourceFiles.list(sourcePaths);
     if (sourceListing.files().isEmpty() && !sourceListing.hasSubdirectories()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "Line "
               + statement.location()
               + " Invalid path ''"
@@ -199,11 +199,11 @@ final class LoadStatement {
    */
   private List<String> filterReadable(List<String> matches) {
     return matches.stream()
-        .filter(path -> context.mayRead(context.locations().normalize(path)))
+        .filter(path -> context.mayReadLocation(context.locations().normalize(path)))
         .toList();
   }
 
-  TableSnapshot target() {
+  TableSnapshot targetTable() {
     return table;
   }
 
@@ -224,7 +224,7 @@ final class LoadStatement {
     }
     for (SourceFile file : sourceListing.files()) {
       try {
-        storage.hdfs().as(hdfsUser).delete(new Path(file.path()));
+        storage.hdfs().asUser(hdfsUser).delete(new Path(file.path()));
       } catch (NyalaException e) {
         listener.log(
             "Cannot delete the source file "
@@ -238,7 +238,7 @@ final class LoadStatement {
   }
 
   /** Returns the EXPLAIN output for a LOAD DATA that moves files. */
-  List<String> explain() {
+  List<String> explainLines() {
     return List.of(
         "Move Operator",
         "  files: " + sourceListing.files().size(),
@@ -290,13 +290,15 @@ final class LoadStatement {
         storage
             .writeTransactions()
             .begin(
-                List.of(new WriteTransactions.Target(table, queryId, statement.overwrite(), files)),
+                List.of(
+                    new WriteTransactionService.Target(
+                        table, queryId, statement.overwrite(), files)),
                 hdfsUser,
                 cancellation,
                 MetastoreLocks.LOCK_TIMEOUT_MILLIS);
     try {
       if (!marks.isEmpty()) {
-        write.attach(storage.tableMarks().update(table.name(), marks));
+        write.attachMarkUpdate(storage.tableMarks().prepareUpdate(table.name(), marks));
       }
       List<WrittenFile> staged =
           checkStagedFiles(
@@ -305,7 +307,9 @@ final class LoadStatement {
                       write.stagingLocation(), sourceListing.files(), cancellation)
                   : write.stageLoadDataFiles(),
               partition);
-      storage.tableEditor().addTags(table.name(), context.access().identity().user(), tagsToAdd);
+      storage
+          .tableEditor()
+          .addColumnTags(table.name(), context.access().identity().user(), tagsToAdd);
       write.commit(staged, partition);
       new FileMerges(storage)
           .mergeAfterLoad(
@@ -336,8 +340,8 @@ final class LoadStatement {
           new WrittenFile(
               file.path(),
               partition,
-              partition.isEmpty() ? List.of() : PartitionNames.values(partition),
-              context.access().queryId() + "." + written.size() + extension(file.name()),
+              partition.isEmpty() ? List.of() : PartitionNames.parseValues(partition),
+              context.access().queryId() + "." + written.size() + fileExtension(file.name()),
               OptionalInt.empty(),
               rows.get(file.path()),
               file.bytes()));
@@ -350,7 +354,7 @@ final class LoadStatement {
    * file gets a new name that ends with this extension. For a long extension the method returns an
    * empty string, so that the new name cannot become too long.
    */
-  static String extension(String name) {
+  static String fileExtension(String name) {
     int dot = name.lastIndexOf('.');
     return dot < 0 || name.length() - dot > MAX_EXTENSION_LENGTH ? "" : name.substring(dot);
   }
@@ -367,7 +371,7 @@ final class LoadStatement {
         new HashMap<>(new TableTags(Map.of()).parametersWithAddedTags(tagsToAdd));
     if (removesSourceFiles) { // read the files as the table would have read them after a move
       table.parameters().entrySet().stream()
-          .filter(parameter -> ReadAffectingParameters.contains(parameter.getKey()))
+          .filter(parameter -> ReadAffectingParameters.affectsReadingOfFiles(parameter.getKey()))
           .filter(parameter -> !parameter.getKey().startsWith("transactional"))
           .forEach(parameter -> parameters.put(parameter.getKey(), parameter.getValue()));
     }
@@ -394,12 +398,12 @@ final class LoadStatement {
       return storage
           .catalog()
           .iceberg()
-          .open(hdfsUser, table, TableVersion.CURRENT)
+          .openSnapshot(hdfsUser, table, TableVersion.CURRENT)
           .dataFileFormat();
     }
     return table.transactionalType() == TransactionalType.NONE
         ? table.storage()
-        : StorageFormats.withFileKind(table.storage());
+        : StorageFormats.withRealFileKind(table.storage());
   }
 
   private TableName sourceTableName() {

@@ -21,7 +21,7 @@ public interface MarkedWrites {
    *
    * @param queryId the id under which the privilege check appears in the audit log
    */
-  Map<String, String> marks(
+  Map<String, String> readMarks(
       StatementSession session, String queryId, TableName table, CancellationToken cancellation);
 
   /**

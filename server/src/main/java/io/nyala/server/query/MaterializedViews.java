@@ -97,7 +97,7 @@ final class MaterializedViews {
         .handlerRequires(CREATE, TableObject.class)
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
-        .handleInScope(this::create);
+        .handleInScope(this::compileCreate);
     section
         .on(
             RebuildMaterializedView.class,
@@ -106,7 +106,7 @@ final class MaterializedViews {
         .allowUnderImpersonation()
         .handlerRequires(ALTER, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
-        .handleInScope(this::rebuild);
+        .handleInScope(this::compileRebuild);
     section
         .on(
             SetRewriteEnabled.class,
@@ -114,32 +114,32 @@ final class MaterializedViews {
             "alter materialized view mv disable rewrite")
         .allowUnderImpersonation()
         .handlerRequires(ALTER, TableObject.class)
-        .handle(this::setRewriting);
+        .handle(this::compileSetRewriteEnabled);
     section
         .on(DropMaterializedView.class, "DROP MATERIALIZED VIEW", "drop materialized view mv")
         .allowUnderImpersonation()
         .requiresOnTable(DROP, DropMaterializedView::name)
-        .handle(viewStatements::drop);
+        .handle(viewStatements::compileDrop);
     table
         .section(INSPECTION)
         .on(ShowMaterializedViews.class, "SHOW MATERIALIZED VIEWS", "show materialized views")
         .allowUnderImpersonation()
         .handlerRequires(ANY, DatabaseObject.class)
-        .handle(viewStatements::show);
+        .handle(viewStatements::compileShow);
   }
 
-  private CompiledStatement create(StatementScope scope, CreateMaterializedView create) {
+  private CompiledStatement compileCreate(StatementScope scope, CreateMaterializedView create) {
     StatementContext context = scope.context();
     PlannerContext plannerContext = plannerContexts.createContext(context);
     MaterializedViewAnalysis analysis = planner.analyzeMaterializedView(create, plannerContext);
     Optional<NewTable> storageTable = viewStatements.prepareStorageTable(context, create, analysis);
-    storageTable.ifPresent(TableWrites::requireWritable);
+    storageTable.ifPresent(TableWrites::requireWritableFormat);
     storageTable.ifPresent(
-        view -> EmptyDirectoryCheck.requireUnused(context, storage.catalogEditor(), view));
+        view -> EmptyDirectoryCheck.requireUnusedDirectory(context, storage.catalogEditor(), view));
     return storageTable.isEmpty()
         ? catalogStatements.noOpStatement()
-        : create(
-            LineageTags.withInheritedTags(
+        : compileCreate(
+            InheritedTags.withInheritedTags(
                 storageTable.get(),
                 analysis.fillQuery(),
                 scope.snapshot(),
@@ -155,27 +155,28 @@ final class MaterializedViews {
         rows, plannerContext, scope.snapshot(), scope.context().session(), scope.listener());
   }
 
-  private CompiledStatement rebuild(StatementScope scope, RebuildMaterializedView rebuild) {
+  private CompiledStatement compileRebuild(StatementScope scope, RebuildMaterializedView rebuild) {
     StatementContext context = scope.context();
     TableSnapshot view =
         viewStatements.requireAlterableView(context, context.resolve(rebuild.name()));
     PlannerContext plannerContext = plannerContexts.createContext(context);
-    return rebuild(
+    return compileRebuild(
         view,
         writeSource(
             planner.analyzeMaterializedViewRebuild(view, plannerContext), plannerContext, scope));
   }
 
-  private CompiledStatement setRewriting(StatementContext context, SetRewriteEnabled setStatement) {
+  private CompiledStatement compileSetRewriteEnabled(
+      StatementContext context, SetRewriteEnabled setStatement) {
     TableSnapshot view =
         viewStatements.requireAlterableView(context, context.resolve(setStatement.name()));
     if (setStatement.enabled()) {
       planner.requireUsableForQueryRewrite(view, plannerContexts.createContext(context));
     }
-    return viewStatements.setRewriting(context, setStatement, view);
+    return viewStatements.compileSetRewriteEnabled(context, setStatement, view);
   }
 
-  private CompiledStatement create(
+  private CompiledStatement compileCreate(
       NewTable storageTable,
       CreateMaterializedView create,
       MaterializedViewAnalysis analysis,
@@ -185,7 +186,7 @@ final class MaterializedViews {
             analysis.definition().originalText(),
             analysis.definition().expandedText(),
             create.isRewriteEnabled(),
-            analysis.sources());
+            analysis.sourceTables());
     String hdfsUser = source.snapshot().hdfsUser(storageTable.name());
     return TableWrites.createAndFill(
         insertRunner,
@@ -203,7 +204,7 @@ final class MaterializedViews {
           }
 
           @Override
-          public boolean undo() {
+          public boolean undoCreation() {
             return storage
                 .creationRollback(hdfsUser, source.context().constants().queryId())
                 .undo(storageTable.name(), storageTable.location().isPresent());
@@ -213,18 +214,18 @@ final class MaterializedViews {
           public ChangeStep creationIntent() {
             return storage
                 .creationRollback(hdfsUser, source.context().constants().queryId())
-                .creationIntent(storageTable);
+                .describeProvisionalTable(storageTable);
           }
 
           @Override
           public void onRowsWritten(CancellationToken cancellation) {
-            recordFileDigest(storageTable.name(), analysis.sources(), source, cancellation);
+            recordFileDigest(storageTable.name(), analysis.sourceTables(), source, cancellation);
           }
         },
         source);
   }
 
-  private CompiledStatement rebuild(TableSnapshot view, WriteSource source) {
+  private CompiledStatement compileRebuild(TableSnapshot view, WriteSource source) {
     List<TableName> sourceTables =
         view.materialization().map(Materialization::sources).orElse(List.of());
     WriteTarget target = new WriteTarget(view, WriteTarget.Mode.OVERWRITE_ALL);
@@ -269,7 +270,7 @@ final class MaterializedViews {
               .ifPresent(digest -> store.recordRebuild(view, sourceTables, digest));
         }
       } finally {
-        snapshotAfterWrite.end();
+        snapshotAfterWrite.endReadTransaction();
       }
     } finally {
       storage.locks().release(lockId);

@@ -86,7 +86,7 @@ final class PlanCache {
    *     has a different id later, the table has changed
    * @param lineage the source tables and columns of the result; empty if lineage was not being
    *     recorded when the query was planned
-   * @param isPlanVisible whether the user may see the plan, see {@link PlanDisclosure}
+   * @param isPlanVisible whether the user may see the plan, see {@link PlanVisibility}
    */
   record Entry(
       ResultSchema schema,
@@ -178,7 +178,7 @@ final class PlanCache {
    * without any change in the catalog.
    */
   private static boolean areBucketsAndViewsStillValid(Entry entry, PlannerContext plannerContext) {
-    return entry.planned().isStillBucketed(plannerContext.catalog())
+    return entry.planned().areTablesStillBucketed(plannerContext.catalog())
         && entry.planned().usedMaterializedViews().stream()
             .allMatch(
                 name ->

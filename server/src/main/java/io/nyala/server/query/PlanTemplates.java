@@ -38,18 +38,18 @@ final class PlanTemplates {
    *     if there is no template yet
    * @param values values of the constants in the most recently planned statement of this shape
    */
-  private record Shape(
+  private record ShapeState(
       @Nullable BitSet parameterPositions, List<Object> values, PlanCache.Entry lastPlan) {}
 
   private final PlanCache planCache;
 
   // Guarded by this object's monitor. The least recently used shape comes first.
-  private final Map<PlanCache.Key, Shape> shapes =
+  private final Map<PlanCache.Key, ShapeState> shapes =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<PlanCache.Key, Shape> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<PlanCache.Key, ShapeState> eldest) {
           return size() > MAX_SHAPES;
         }
       };
@@ -71,7 +71,7 @@ final class PlanTemplates {
     if (statementConstants.isEmpty()) {
       return Optional.empty();
     }
-    Shape shape;
+    ShapeState shape;
     synchronized (this) {
       shape = shapes.get(key.withText(statementConstants.get().textWithMarkers()));
     }
@@ -109,17 +109,18 @@ final class PlanTemplates {
     }
     StatementConstants statementConstants = parsedConstants.get();
     BitSet parameterizableConstants =
-        ReplaceableConstants.of(query, statementConstants, entry.planned(), key.database());
+        ReplaceableConstants.findIndexes(
+            query, statementConstants, entry.planned(), key.database());
     if (parameterizableConstants.isEmpty()) {
       return;
     }
     PlanCache.Key shapeKey = key.withText(statementConstants.textWithMarkers());
-    Shape previousShape;
+    ShapeState previousShape;
     synchronized (this) {
       previousShape = shapes.get(shapeKey);
       shapes.put(
           shapeKey,
-          new Shape(
+          new ShapeState(
               previousShape == null ? null : previousShape.parameterPositions(),
               statementConstants.values(),
               entry));
@@ -134,7 +135,7 @@ final class PlanTemplates {
     if (differingConstants.isEmpty() || !differingFixedConstants.isEmpty()) {
       return;
     }
-    PlanTemplate.of(
+    PlanTemplate.tryCreate(
             entry.planned(),
             previousShape.lastPlan().planned(),
             statementConstants.values(),
@@ -147,7 +148,8 @@ final class PlanTemplates {
                   entry.withPlan(template));
               synchronized (this) {
                 shapes.put(
-                    shapeKey, new Shape(differingConstants, statementConstants.values(), entry));
+                    shapeKey,
+                    new ShapeState(differingConstants, statementConstants.values(), entry));
               }
             });
   }

@@ -62,6 +62,6 @@ final class PlannerContextFactory {
                 context.session().temporaryFunctions(),
                 context.session().definitions()::macro,
                 context.access()));
-    return context.session().addInputs(plannerContext);
+    return context.session().withStatementInputTables(plannerContext);
   }
 }

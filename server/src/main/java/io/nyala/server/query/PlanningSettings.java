@@ -33,7 +33,7 @@ public final class PlanningSettings {
         .filter(name -> !name.isEmpty())
         .forEach(disabledPhases::add);
     int limit = settings.intValue(SessionSetting.MAX_EXECUTORS);
-    return OptimizerSettings.forExecutors(
+    return OptimizerSettings.defaultsForExecutors(
             limit == 0 ? executorCount : Math.min(limit, executorCount))
         .withDisabledPhases(disabledPhases);
   }

@@ -133,7 +133,7 @@ final class QueryBasedStatements {
         .form("EXPLAIN VECTORIZATION", "explain vectorization select a from t")
         // The privileges of the explained statement are also required.
         .handlerRequires(SELECT, ColumnObject.class)
-        .handleInScope(this::explain);
+        .handleInScope(this::compileExplain);
     section
         .on(Statement.ExplainAst.class, "EXPLAIN AST", "explain ast select a from t")
         .allowUnderImpersonation()
@@ -183,7 +183,7 @@ final class QueryBasedStatements {
         .allowUnderImpersonation()
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(UPDATE, TableObject.class)
-        .handleInScope(this::load);
+        .handleInScope(this::compileLoadData);
   }
 
   private void registerRowChanges(Section section) {
@@ -215,7 +215,7 @@ final class QueryBasedStatements {
         .handlerRequires(CREATE, TableObject.class)
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
-        .handleInScope(this::createTableAs);
+        .handleInScope(this::compileCreateTableAs);
     section
         .on(
             AnalyzeTable.class,
@@ -224,7 +224,7 @@ final class QueryBasedStatements {
         .allowUnderImpersonation()
         .handlerRequires(ALTER, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
-        .handleInScope(this::analyze);
+        .handleInScope(this::compileAnalyzeTable);
   }
 
   private void registerViewStatements(Section section) {
@@ -245,14 +245,14 @@ final class QueryBasedStatements {
         .on(DropView.class, "DROP VIEW", "drop view v")
         .allowUnderImpersonation()
         .handlerRequires(DROP, TableObject.class)
-        .handle(catalogStatements.viewStatements()::drop);
+        .handle(catalogStatements.viewStatements()::compileDrop);
   }
 
   private CompiledStatement createView(StatementContext context, CreateView create) {
     ViewAnalysis view = planner.analyzeView(create, plannerContexts.createContext(context));
     return catalogStatements
         .viewStatements()
-        .create(context, create, view.columns(), view.expandedText());
+        .compileCreate(context, create, view.columns(), view.expandedText());
   }
 
   private CompiledStatement alterView(StatementContext context, AlterViewAs alter) {
@@ -262,11 +262,11 @@ final class QueryBasedStatements {
             alter.definition(), AccessAction.ALTER, plannerContexts.createContext(context));
     return catalogStatements
         .viewStatements()
-        .alter(context, alter, view.columns(), view.expandedText());
+        .compileAlter(context, alter, view.columns(), view.expandedText());
   }
 
   /** Compiles ANALYZE TABLE. */
-  private CompiledStatement analyze(StatementScope scope, AnalyzeTable analyze) {
+  private CompiledStatement compileAnalyzeTable(StatementScope scope, AnalyzeTable analyze) {
     return statisticsStatements.compile(
         analyze,
         scope.context(),
@@ -301,7 +301,7 @@ final class QueryBasedStatements {
     StatementContext context = scope.context();
     List<PlannerContext> contexts = plannerContexts.createContexts(context, writeStatements.size());
     List<Analysis> analyses =
-        planner.analyzeInserts(
+        planner.analyzeMultiInsert(
             writeStatements.stream().map(insert -> authorizeDirectory(insert, context)).toList(),
             contexts);
     analyses.forEach(check);
@@ -317,15 +317,15 @@ final class QueryBasedStatements {
               scope.marks()));
     }
     if (!scope.marks().isEmpty()) {
-      TableMarks.requireSupported(targetOfWriteMarks(analyses));
+      TableMarks.requireTableSupportsMarks(targetOfWriteMarks(analyses));
     }
     if (!IcebergWriteStatements.writesIcebergTables(sources)) {
       return TableWrites.writeToExistingTargets(insertRunner, sources, () -> {});
     }
     return writeStatements.get(0) instanceof RowChange change
-        ? icebergWrites.changeRows(
+        ? icebergWrites.compileRowChange(
             sources.get(0), kindOf(change), plannerContexts.createContexts(context, 2).get(1))
-        : icebergWrites.insert(sources);
+        : icebergWrites.compileInsert(sources);
   }
 
   /**
@@ -339,14 +339,14 @@ final class QueryBasedStatements {
         && !insert.ifNotExists()) {
       return insert.table();
     }
-    throw unmarkableStatementError();
+    throw cannotRunExactlyOnceError();
   }
 
   /**
    * Returns the error for a statement that must run exactly once, but is of a kind that cannot
    * commit write marks (the named values by which a repeated write is detected).
    */
-  static NyalaException unmarkableStatementError() {
+  static NyalaException cannotRunExactlyOnceError() {
     return new NyalaException(
         ErrorCode.NOT_SUPPORTED,
         "This statement cannot be run exactly once. Use LOAD DATA, or an INSERT into one table"
@@ -354,13 +354,13 @@ final class QueryBasedStatements {
   }
 
   /** Compiles the rewrite of an Iceberg table's data files. */
-  CompiledStatement rewriteFiles(StatementScope scope, TableSnapshot table) {
-    return rewriteChosenFiles(scope, table, IcebergTableWrite::planRewrite);
+  CompiledStatement compileFileRewrite(StatementScope scope, TableSnapshot table) {
+    return compileRewriteOfChosenFiles(scope, table, IcebergTableWrite::planRewrite);
   }
 
-  CompiledStatement rewriteChosenFiles(
+  CompiledStatement compileRewriteOfChosenFiles(
       StatementScope scope, TableSnapshot table, Function<IcebergTableWrite, FileRewrite> chooser) {
-    return icebergWrites.rewriteFiles(
+    return icebergWrites.compileFileRewrite(
         table, plannerContexts.createContext(scope.context()), scope, chooser);
   }
 
@@ -385,26 +385,27 @@ final class QueryBasedStatements {
     return directory.withPath(location);
   }
 
-  private CompiledStatement load(StatementScope scope, Statement.LoadData statement) {
+  private CompiledStatement compileLoadData(StatementScope scope, Statement.LoadData statement) {
     StatementContext context = scope.context();
     Optional<StatementUpload> awaited =
         statement.local()
             ? Optional.of(UploadingStatement.requireUpload(context, storage.uploads()))
-                .filter(upload -> upload.received().isEmpty())
+                .filter(upload -> upload.receivedDirectory().isEmpty())
             : Optional.empty();
     // If the client has not uploaded its files yet, this compilation only checks the privileges and
     // the target table.
-    CompiledStatement compiled = load(scope, new LoadStatement(storage, context, statement));
+    CompiledStatement compiled =
+        compileLoadData(scope, new LoadStatement(storage, context, statement));
     return awaited.isEmpty()
         ? compiled
         : new UploadingStatement(
             storage.uploads(), awaited.get(), context.user(), scope.listener());
   }
 
-  private CompiledStatement load(StatementScope scope, LoadStatement load) {
+  private CompiledStatement compileLoadData(StatementScope scope, LoadStatement load) {
     StatementContext context = scope.context();
     if (!scope.marks().isEmpty()) {
-      TableMarks.requireSupported(load.target());
+      TableMarks.requireTableSupportsMarks(load.targetTable());
     }
     if (load.movesFiles()) {
       return load.move(scope.listener(), scope.marks());
@@ -422,7 +423,7 @@ final class QueryBasedStatements {
                 scope.listener(),
                 scope.marks()));
     return IcebergWriteStatements.writesIcebergTables(sources)
-        ? icebergWrites.insert(sources)
+        ? icebergWrites.compileInsert(sources)
         : TableWrites.writeToExistingTargets(
             insertRunner, sources, () -> load.deleteSourceFiles(scope.listener()));
   }
@@ -433,7 +434,7 @@ final class QueryBasedStatements {
   }
 
   /** Analyses a query with which EXPORT TABLE or IMPORT writes rows in another format. */
-  private RowRewriter.AnalyzedRows analyzeRowsToRewrite(
+  private RowRewriter.AnalyzedRewriteQuery analyzeRowsToRewrite(
       StatementScope scope, String text, Optional<FilesAsTable> files) {
     PlannerContext plain = plannerContexts.createContext(scope.context());
     PlannerContext context = files.map(table -> table.addTo(plain)).orElse(plain);
@@ -452,7 +453,7 @@ final class QueryBasedStatements {
             cancellation);
   }
 
-  private CompiledStatement createTableAs(StatementScope scope, CreateTableAsSelect create) {
+  private CompiledStatement compileCreateTableAs(StatementScope scope, CreateTableAsSelect create) {
     StatementContext context = scope.context();
     PlannerContext plannerContext = plannerContexts.createContext(context);
     Analysis analysis = planner.analyze(create, plannerContext);
@@ -463,14 +464,15 @@ final class QueryBasedStatements {
               analysis, plannerContext, scope.snapshot(), context.session(), scope.listener());
       return catalogStatements
           .tableStatements()
-          .newIcebergTable(context, create.table(), write.columns(), write.partitionColumns())
+          .prepareNewIcebergTable(
+              context, create.table(), write.columns(), write.partitionColumns())
           .map(
               table ->
-                  LineageTags.withInheritedTags(
+                  InheritedTags.withInheritedTags(
                       table, analysis, scope.snapshot(), accessControl.tagPolicies()))
           .map(
               table ->
-                  icebergWrites.createTable(
+                  icebergWrites.compileCreateTableAs(
                       source,
                       table,
                       create.table().iceberg().get().partitioning(),
@@ -480,19 +482,19 @@ final class QueryBasedStatements {
     Optional<NewTable> newTable =
         catalogStatements
             .tableStatements()
-            .newTable(context, create.table(), write.columns(), write.partitionColumns());
+            .prepareNewTable(context, create.table(), write.columns(), write.partitionColumns());
     if (newTable.isEmpty()) {
       return catalogStatements.noOpStatement();
     }
-    TableWrites.requireWritable(newTable.get());
-    EmptyDirectoryCheck.requireUnused(context, editor, newTable.get());
+    TableWrites.requireWritableFormat(newTable.get());
+    EmptyDirectoryCheck.requireUnusedDirectory(context, editor, newTable.get());
     NewTable table =
-        LineageTags.withInheritedTags(
+        InheritedTags.withInheritedTags(
             newTable.get(), analysis, scope.snapshot(), accessControl.tagPolicies());
-    return TableWrites.createTable(
+    return TableWrites.compileCreateTableAs(
         insertRunner,
         catalog,
-        editor.as(context.hdfsUser(table.name())),
+        editor.asUser(context.hdfsUser(table.name())),
         storage.creationRollback(
             context.hdfsUser(table.name()), plannerContext.constants().queryId()),
         table,
@@ -518,21 +520,21 @@ final class QueryBasedStatements {
     SessionSettings settings = context.session().settings();
     Analysis analysis = planner.analyze(explained, plannerContext);
     PlannedQuery planned = plans.planQuery(analysis, plannerContext, settings);
-    PlanDisclosure.requireVisible(analysis, planned, plannerContext);
+    PlanVisibility.requireVisible(analysis, planned, plannerContext);
     GrantedAccess access = QueryDriver.requiredAccess(analysis, planned);
     access.requireStillGranted(clock.instant());
     return new ExplainAnalyzeStatement(
-        new DisclosedPlan(planned, true, context.session().temporaryTables()),
+        new PlanWithVisibility(planned, true, context.session().temporaryTables()),
         scope.snapshot(),
         plans,
-        plans.runOptions(settings).withHiddenNodes(ReadSummary.hiddenNodes(planned, access)),
+        plans.runOptions(settings).withHiddenNodes(ReadSummary.hiddenPlanNodeIds(planned, access)),
         runner,
         scope.listener(),
         explain.kind() == Statement.ExplainKind.ANALYZE_FORMATTED,
         new PrivilegeCheck(List.of(access), context.session(), clock));
   }
 
-  private CompiledStatement explain(StatementScope scope, Statement.Explain explain) {
+  private CompiledStatement compileExplain(StatementScope scope, Statement.Explain explain) {
     return switch (explain.kind()) {
       case ANALYZE, ANALYZE_FORMATTED -> explainAnalyze(explain, scope);
       default -> explainPlan(explain, scope.context());
@@ -562,7 +564,7 @@ final class QueryBasedStatements {
     PlannerContext plannerContext = plannerContexts.createContexts(context, 1).get(0);
     LoadStatement load = new LoadStatement(storage, context, statement);
     return load.movesFiles()
-        ? ExplainStatement.of(load.explain())
+        ? ExplainStatement.of(load.explainLines())
         : explainPlans(
             explain,
             List.of(insert(load)),

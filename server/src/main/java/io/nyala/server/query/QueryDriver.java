@@ -140,8 +140,8 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
             clock);
     catalogStatements.addTo(
         statementRegistry,
-        new PlannerChecks(planner, plannerContexts),
-        queryBasedStatements::rewriteFiles);
+        new PlannerExpressionChecks(planner, plannerContexts),
+        queryBasedStatements::compileFileRewrite);
     queryBasedStatements.registerStatements(statementRegistry);
     LandingInserts inserts = new LandingInserts(this, queryBasedStatements);
     this.batchFileMerger = new BatchFileMerger(storage, inserts);
@@ -204,15 +204,18 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
   }
 
   @Override
-  public Map<String, String> marks(
+  public Map<String, String> readMarks(
       StatementSession session, String queryId, TableName table, CancellationToken cancellation) {
-    return inspect(
+    return runWithStatementContext(
         session,
         queryId,
         "",
         context -> {
-          TableSnapshot target = context.tableToLoad(session.temporaryTables().resolve(table));
-          return storage.tableMarks().read(target, context.hdfsUser(target.name()), cancellation);
+          TableSnapshot target =
+              context.authorizedLoadTarget(session.temporaryTables().resolve(table));
+          return storage
+              .tableMarks()
+              .readMarks(target, context.hdfsUser(target.name()), cancellation);
         });
   }
 
@@ -255,8 +258,8 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                   compiler.apply(
                       newScope(session, queryId, text, snapshot, listener, targets::add)),
               () -> {
-                latestSnapshot.get().invalidate();
-                latestSnapshot.get().end();
+                latestSnapshot.get().invalidateCachedTables();
+                latestSnapshot.get().endReadTransaction();
                 int replanNumber = replans.incrementAndGet();
                 QuerySnapshot newSnapshot = openSnapshot(session);
                 latestSnapshot.set(newSnapshot);
@@ -273,19 +276,20 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                                 targets::add)))
                     : Optional.empty();
               },
-              properties -> session.hasChangedAfter(earlierChange, properties.tables().get()));
+              properties ->
+                  session.mayHaveChangedTablesAfter(earlierChange, properties.tables().get()));
       // Record no table change for a statement with a result set. EXPLAIN of a write checks the
       // write's privileges, and thus has target tables, but changes nothing.
       if (!targets.isEmpty() && statement.schema().isEmpty()) {
         session.recordTableChange(Set.copyOf(targets));
       }
     } catch (RuntimeException e) {
-      latestSnapshot.get().end();
+      latestSnapshot.get().endReadTransaction();
       throw e;
     }
     if (statement instanceof UploadingStatement uploading) {
-      latestSnapshot.get().end();
-      uploading.compileAfterUpload(
+      latestSnapshot.get().endReadTransaction();
+      uploading.setSecondCompilation(
           () -> {
             UploadingStatement.requireSameDatabase(session, database);
             return compileInNewScope(session, queryId, text, listener, compiler);
@@ -293,7 +297,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       return uploading;
     }
     return new RedactedErrorsStatement(
-        new SnapshotReleasingStatement(statement, () -> latestSnapshot.get().end()),
+        new SnapshotReleasingStatement(statement, () -> latestSnapshot.get().endReadTransaction()),
         error ->
             planner.redactError(
                 error,
@@ -307,19 +311,19 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
    *
    * @param text describes the request in the audit log, in place of SQL text
    */
-  public <T> T inspect(
+  public <T> T runWithStatementContext(
       StatementSession session, String queryId, String text, Function<StatementContext, T> reader) {
     QuerySnapshot snapshot = openSnapshot(session);
     try {
       return reader.apply(
           newScope(session, queryId, text, snapshot, ExecutionListener.NONE).context());
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
   }
 
   private static String auditedText(String text) {
-    return StatementSecrets.hide(
+    return StatementSecrets.hideSecrets(
         text.substring(0, Math.min(text.length(), MAX_AUDITED_TEXT_LENGTH)));
   }
 
@@ -361,20 +365,21 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                 new ExemptTablesAccess(
                     new RestrictionReportingAccess(
                         new TaggedAccess(accessControl, snapshot::table),
-                        CostMeter.current()::markProtected),
+                        CostMeter.current()::markHiddenFromUser),
                     session.temporaryTables()::belongsToSession),
                 (action, table) -> {
                   if (CHANGE_ACTIONS.contains(action)) {
                     onChange.accept(table);
                   }
                   if (!session.temporaryTables().belongsToSession(table)) {
-                    listener.authorized(action, table);
+                    listener.onAuthorized(action, table);
                   }
                 }),
             snapshot,
             storage.locations(),
             storage.catalog().metastore().tablesByLocation()::tablesOverlapping,
-            storage.hdfs().as(storage.hdfs().effectiveUser(session.identity().user()))::findBelow);
+            storage.hdfs().asUser(storage.hdfs().effectiveUser(session.identity().user()))
+                ::findBelow);
     return new StatementScope(context, snapshot, listener);
   }
 
@@ -387,7 +392,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
    *     apply
    * @throws NyalaException the errors of {@link #compile}
    */
-  public String compileWithPolicies(
+  public String compileWithTrialPolicies(
       AccessControl trialPolicies, StatementSession session, String text) {
     QueryDriver driver =
         new QueryDriver(
@@ -406,10 +411,10 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       StatementScope scope =
           driver.newScope(session, queryId, text, snapshot, ExecutionListener.NONE);
       CompiledStatement unused = driver.compile(text, scope);
-      return planner.textWithFiltersAndMasks(
+      return planner.inlineRowFiltersAndMasks(
           planner.parse(text), text, driver.plannerContexts.createContext(scope.context()));
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
   }
 
@@ -432,7 +437,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     Statement statement = planner.parse(text, settings.parseSettings());
     if (!scope.marks().isEmpty()
         && !(statement instanceof Statement.Insert || statement instanceof Statement.LoadData)) {
-      throw QueryBasedStatements.unmarkableStatementError();
+      throw QueryBasedStatements.cannotRunExactlyOnceError();
     }
     return statement instanceof Statement.QueryStatement query
         ? compileSelect(query, Optional.of(key), scope)
@@ -479,7 +484,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     StatementSession session = scope.context().session();
     return new SelectStatement(
         schema,
-        new DisclosedPlan(planned, isPlanVisible, session.temporaryTables()),
+        new PlanWithVisibility(planned, isPlanVisible, session.temporaryTables()),
         scope.snapshot(),
         plans,
         plans.runOptions(session.settings()),
@@ -497,7 +502,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
             prepare.text().withNulls(),
             new StatementScope(scope.context(), scope.snapshot(), ExecutionListener.NONE));
     return catalogStatements.actionStatement(
-        () -> scope.context().session().definitions().prepare(prepare.name(), prepare.text()));
+        () -> scope.context().session().definitions().addPrepared(prepare.name(), prepare.text()));
   }
 
   private CompiledStatement execute(StatementScope scope, SessionStatement.Execute execute) {
@@ -525,7 +530,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     PlannedQuery planned = plans.planQuery(analysis, plannerContext, settings);
     ResultSchema schema = QueryPlans.resultSchema(analysis, settings.zone());
     GrantedAccess access = requiredAccess(analysis, planned);
-    boolean isPlanVisible = PlanDisclosure.isVisible(analysis, planned, plannerContext);
+    boolean isPlanVisible = PlanVisibility.isVisible(analysis, planned, plannerContext);
     Optional<StatementLineage> lineage = LineageCapture.ofQuery(analysis, scope.listener());
     lineage.ifPresent(scope.listener()::lineage);
     if (key.isPresent()
@@ -533,7 +538,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
         // Statements of a session may run concurrently. Cache the plan only if no SET or USE
         // has run since the key was computed.
         && key.get().equals(planKey(key.get().text(), session, scope.snapshot()))) {
-      GrantedAccess detachedAccess = access.detachedCopy(accessControl);
+      GrantedAccess detachedAccess = access.copyForPlanCache(accessControl);
       PlanCache.Entry entry =
           new PlanCache.Entry(
               schema,
@@ -554,7 +559,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
    */
   static GrantedAccess requiredAccess(Analysis analysis, PlannedQuery planned) {
     List<GrantedAccess> views =
-        analysis.candidateViews().stream()
+        analysis.candidateMaterializedViews().stream()
             .filter(candidate -> planned.usedMaterializedViews().contains(candidate.view().name()))
             .map(MaterializedViewCandidate::access)
             .toList();

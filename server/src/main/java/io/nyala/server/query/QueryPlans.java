@@ -55,7 +55,7 @@ final class QueryPlans {
 
   QueryPlans(CoordinatorStorage storage, AccessControl accessControl, QueryRunner runner) {
     this.splitPlanner = storage.splitPlanner();
-    this.remoteTables = storage.remote().tables();
+    this.remoteTables = storage.remoteStorage().tables();
     this.remoteAccess = new RemoteTableAccess(storage);
     this.accessControl = accessControl;
     this.runner = runner;
@@ -67,10 +67,11 @@ final class QueryPlans {
    * @param scans for each scan, the numbers of partitions, files and bytes to read; shown in the
    *     client's operation log
    */
-  record ReadPlan(Map<Integer, List<Split>> splits, Map<Integer, SplitPlanner.Plan> scans) {}
+  record ReadPlan(
+      Map<Integer, List<Split>> splits, Map<Integer, SplitPlanner.PlannedSplits> scans) {}
 
   PlannedQuery planQuery(Analysis analysis, PlannerContext context, SessionSettings settings) {
-    List<String> labels = analysis.output().stream().map(OutputColumn::label).toList();
+    List<String> labels = analysis.outputColumns().stream().map(OutputColumn::label).toList();
     OptimizerContext optimizerContext = optimizerContext(context, settings);
     try {
       return PhysicalPlanner.plan(
@@ -80,7 +81,7 @@ final class QueryPlans {
               optimizerContext.catalog(),
               optimizerContext.constants(),
               optimizerContext.settings(),
-              analysis.candidateViews(),
+              analysis.candidateMaterializedViews(),
               context.maxMaterializedViewStaleness(),
               remoteQueryTranslator(context)));
     } catch (NyalaException e) {
@@ -105,7 +106,7 @@ final class QueryPlans {
                 optimizerContext.catalog(),
                 optimizerContext.constants(),
                 optimizerContext.settings(),
-                analysis.candidateViews(),
+                analysis.candidateMaterializedViews(),
                 Duration.ZERO,
                 remoteQueryTranslator(context));
     try {
@@ -145,7 +146,7 @@ final class QueryPlans {
       return cancellation.runInterruptibly(
           () -> planSplits(planned, snapshot, partition -> true, hiddenNodes));
     } catch (NyalaException e) {
-      throw RedactedErrors.redact(hiddenNodes, planned.plan().constants().queryId(), e);
+      throw RedactedErrors.redactFileError(hiddenNodes, planned.plan().constants().queryId(), e);
     }
   }
 
@@ -169,12 +170,12 @@ final class QueryPlans {
       Predicate<PartitionSnapshot> partitionFilter,
       Set<Integer> hiddenNodes) {
     Map<Integer, List<Split>> splits = new HashMap<>();
-    Map<Integer, SplitPlanner.Plan> scans = new HashMap<>();
+    Map<Integer, SplitPlanner.PlannedSplits> scans = new HashMap<>();
     for (PlannedScan scan : planned.scans()) {
       if (scans.containsKey(scan.nodeId())) {
         continue; // the tables of a join that is pushed to a remote database share one node
       }
-      SplitPlanner.Plan plan =
+      SplitPlanner.PlannedSplits plan =
           scan.table().isRemote()
               ? planRemoteScan(planned, scan, snapshot, hiddenNodes.contains(scan.nodeId()))
               : planLocalScan(planned, scan, snapshot, partitionFilter);
@@ -184,7 +185,7 @@ final class QueryPlans {
     return new ReadPlan(splits, scans);
   }
 
-  private SplitPlanner.Plan planLocalScan(
+  private SplitPlanner.PlannedSplits planLocalScan(
       PlannedQuery planned,
       PlannedScan scan,
       QuerySnapshot snapshot,
@@ -206,7 +207,7 @@ final class QueryPlans {
             scan.readsRowIds());
   }
 
-  private SplitPlanner.Plan planRemoteScan(
+  private SplitPlanner.PlannedSplits planRemoteScan(
       PlannedQuery planned, PlannedScan scan, QuerySnapshot snapshot, boolean isHidden) {
     try {
       // A SELECT that is pushed to the remote database needs no check here: its tables were
@@ -215,10 +216,11 @@ final class QueryPlans {
           scan.remoteSelect()
               .map(PushedQueryTranslator.RemoteSelect::planSplits)
               .orElseGet(() -> planRemoteSplits(planned, scan, snapshot));
-      return new SplitPlanner.Plan(splits, 1, 0, 0, splits.stream().mapToLong(Split::length).sum());
+      return new SplitPlanner.PlannedSplits(
+          splits, 1, 0, 0, splits.stream().mapToLong(Split::length).sum());
     } catch (NyalaException e) {
       throw isHidden
-          ? RedactedErrors.redactRemoteDefinition(planned.plan().constants().queryId(), e)
+          ? RedactedErrors.redactRemoteTableError(planned.plan().constants().queryId(), e)
           : e;
     }
   }
@@ -230,7 +232,7 @@ final class QueryPlans {
         remoteAccess.authorizeUse(
             accessControl, planned.plan().constants().queryId(), table, AccessAction.READ);
     return remoteTables.planSplits(
-        table, findScanSpec(planned, scan.nodeId()), snapshot.remoteState(table.name()));
+        table, findScanSpec(planned, scan.nodeId()), snapshot.remoteScanState(table.name()));
   }
 
   /**
@@ -268,7 +270,7 @@ final class QueryPlans {
 
   static ResultSchema resultSchema(Analysis analysis, ZoneId zone) {
     return new ResultSchema(
-        analysis.output().stream()
+        analysis.outputColumns().stream()
             .map(column -> new ResultSchema.ResultColumn(column.label(), column.type(), ""))
             .toList(),
         zone);

@@ -24,13 +24,13 @@ final class ReadSummary {
    *
    * @param hiddenNodeIds ids of the plan nodes that access policies hide from the user
    */
-  static void log(
+  static void logScans(
       PlannedQuery planned,
       Set<Integer> hiddenNodeIds,
       ReadPlan readPlan,
       ExecutionListener listener) {
     for (PlannedScan scan : planned.scans()) {
-      SplitPlanner.Plan plan = readPlan.scans().get(scan.nodeId());
+      SplitPlanner.PlannedSplits plan = readPlan.scans().get(scan.nodeId());
       if (hiddenNodeIds.contains(scan.nodeId())) {
         continue;
       }
@@ -41,7 +41,7 @@ final class ReadSummary {
             "Scan of "
                 + scan.table().name()
                 + ": partitions "
-                + plan.partitions()
+                + plan.partitionCount()
                 + "/"
                 + scan.totalPartitionCount()
                 + scan.buckets()
@@ -53,9 +53,9 @@ final class ReadSummary {
                                 + scan.table().buckets().map(spec -> spec.count()).orElse(0))
                     .orElse("")
                 + ", files "
-                + plan.files()
+                + plan.scannedFileCount()
                 + " ("
-                + plan.prunedFiles()
+                + plan.bucketPrunedFileCount()
                 + " of pruned buckets left out), "
                 + plan.bytes()
                 + " bytes, "
@@ -67,12 +67,12 @@ final class ReadSummary {
 
   /**
    * Returns the ids of the plan nodes that the user must not see. The result includes the nodes
-   * from {@link #hiddenNodes(PlannedQuery)}. The result also includes the scans of each table on
-   * which the user has a row filter or mask, or lacks SELECT on a column. The file sizes of such a
-   * table would reveal something about the hidden data.
+   * from {@link #hiddenPlanNodeIds(PlannedQuery)}. The result also includes the scans of each table
+   * on which the user has a row filter or mask, or lacks SELECT on a column. The file sizes of such
+   * a table would reveal something about the hidden data.
    */
-  static Set<Integer> hiddenNodes(PlannedQuery planned, GrantedAccess access) {
-    Set<Integer> hiddenNodeIds = hiddenNodes(planned);
+  static Set<Integer> hiddenPlanNodeIds(PlannedQuery planned, GrantedAccess access) {
+    Set<Integer> hiddenNodeIds = hiddenPlanNodeIds(planned);
     planned.scans().stream()
         .filter(scan -> access.hasRestrictionsOn(scan.table().name()))
         .forEach(scan -> hiddenNodeIds.add(scan.nodeId()));
@@ -84,10 +84,10 @@ final class ReadSummary {
    * see. The result contains each row filter or mask node and all nodes below it. It also contains
    * all nodes of the fragments that only evaluate a policy, such as a subquery in a row filter.
    */
-  static Set<Integer> hiddenNodes(PlannedQuery planned) {
+  static Set<Integer> hiddenPlanNodeIds(PlannedQuery planned) {
     Set<Integer> hiddenNodeIds = new HashSet<>();
     for (PlanFragment fragment : planned.plan().fragments()) {
-      if (planned.hiddenFragments().contains(fragment.id())) {
+      if (planned.hiddenFragmentIds().contains(fragment.id())) {
         collectSubtree(fragment.root(), hiddenNodeIds);
       } else {
         collectPolicyNodes(fragment.root(), planned, hiddenNodeIds);

@@ -69,14 +69,14 @@ final class RemoteInsert {
               source.analysis(), spec, source.context(), source.settings(), cancellation);
       GrantedAccess granted = QueryDriver.requiredAccess(source.analysis(), planned);
       Set<Integer> hiddenNodes =
-          ReadSummary.hiddenNodes(planned, source.analysis().grantedAccess());
+          ReadSummary.hiddenPlanNodeIds(planned, source.analysis().grantedAccess());
       QueryPlans.ReadPlan readPlan =
           plans.planSplits(planned, source.snapshot(), hiddenNodes, cancellation);
-      ReadSummary.log(planned, hiddenNodes, readPlan, source.listener());
+      ReadSummary.logScans(planned, hiddenNodes, readPlan, source.listener());
       runner.recheckPrivileges(source, granted);
       runner.inheritTags(write);
       commitPoint.markPassed();
-      ChangeGate.current().pass(ChangeStep.UNTRACEABLE);
+      ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
       List<RemoteReport> reports =
           runner.run(planned, readPlan, source, cancellation).remoteReports();
       runner.recheckPrivileges(source, granted);

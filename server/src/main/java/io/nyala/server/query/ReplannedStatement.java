@@ -37,7 +37,7 @@ final class ReplannedStatement implements CompiledStatement {
   private static final Logger LOG = LoggerFactory.getLogger(ReplannedStatement.class);
 
   /** The maximum pause before a retry grows by this amount with each failed attempt. */
-  private static final long PAUSE_STEP_MILLIS = 100;
+  private static final long RETRY_PAUSE_INCREMENT_MILLIS = 100;
 
   private final Supplier<Optional<CompiledStatement>> replan;
   private final Predicate<ResumeProperties> hasSessionChangedInput;
@@ -103,7 +103,7 @@ final class ReplannedStatement implements CompiledStatement {
             || !statement.mayRunAgain()
             || (trackingConsumer.hasDeliveredRows
                 && statement.resumeProperties().filter(hasSessionChangedInput).isPresent())
-            || !trackingConsumer.retract()) {
+            || !trackingConsumer.prepareForRerun()) {
           throw e;
         }
         // A commit disables cancellation. Enable it again, because the attempt has changed nothing.
@@ -150,7 +150,8 @@ final class ReplannedStatement implements CompiledStatement {
    */
   private static void pauseBeforeRetry(int failedAttempts, CancellationToken cancellation) {
     long millis =
-        ThreadLocalRandom.current().nextLong(1 + PAUSE_STEP_MILLIS * (failedAttempts - 1));
+        ThreadLocalRandom.current()
+            .nextLong(1 + RETRY_PAUSE_INCREMENT_MILLIS * (failedAttempts - 1));
     CompletableFuture<Void> pauseEnd =
         new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
     CancellationToken.Registration registration =
@@ -189,8 +190,8 @@ final class ReplannedStatement implements CompiledStatement {
     }
 
     @Override
-    public boolean retract() {
-      if (hasDeliveredRows && !consumer.retract()) {
+    public boolean prepareForRerun() {
+      if (hasDeliveredRows && !consumer.prepareForRerun()) {
         return false;
       }
       hasDeliveredRows = false;

@@ -21,7 +21,7 @@ import java.util.Set;
 final class SelectStatement implements CompiledStatement {
   private final ResultSchema schema;
   private final PlannedQuery planned;
-  private final DisclosedPlan disclosedPlan;
+  private final PlanWithVisibility disclosedPlan;
   private final QuerySnapshot snapshot;
   private final QueryPlans plans;
   private final RunOptions options;
@@ -32,7 +32,7 @@ final class SelectStatement implements CompiledStatement {
 
   SelectStatement(
       ResultSchema schema,
-      DisclosedPlan disclosedPlan,
+      PlanWithVisibility disclosedPlan,
       QuerySnapshot snapshot,
       QueryPlans plans,
       RunOptions options,
@@ -59,9 +59,9 @@ final class SelectStatement implements CompiledStatement {
 
   @Override
   public long run(ResultConsumer consumer, CancellationToken cancellation) {
-    Set<Integer> hiddenNodes = ReadSummary.hiddenNodes(planned, access);
+    Set<Integer> hiddenNodes = ReadSummary.hiddenPlanNodeIds(planned, access);
     ReadPlan readPlan = plans.planSplits(planned, snapshot, hiddenNodes, cancellation);
-    ReadSummary.log(planned, hiddenNodes, readPlan, listener);
+    ReadSummary.logScans(planned, hiddenNodes, readPlan, listener);
     RunReport report =
         runner.run(
             planned.plan(),
@@ -84,7 +84,10 @@ final class SelectStatement implements CompiledStatement {
   @Override
   public Optional<ResumeProperties> resumeProperties() {
     return Optional.of(
-        new ResumeProperties(PromisedOrder.of(planned.plan()), access::describe, access::tables));
+        new ResumeProperties(
+            PromisedOrder.of(planned.plan()),
+            access::describePrivilegesAndPolicies,
+            access::readTablesAndViews));
   }
 
   @Override

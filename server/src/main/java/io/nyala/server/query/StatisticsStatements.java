@@ -101,7 +101,7 @@ final class StatisticsStatements {
       StatementContext context,
       QuerySnapshot snapshot,
       Function<String, WriteSource> analyzeQuery) {
-    TableSnapshot table = context.tableToAnalyze(context.resolve(statement.table()));
+    TableSnapshot table = context.authorizedAnalyzeTarget(context.resolve(statement.table()));
     if (!statement.partition().isEmpty()) {
       table.requireNotIceberg("ANALYZE with PARTITION");
     }
@@ -122,7 +122,7 @@ final class StatisticsStatements {
           if (table.isIceberg()) {
             analyzeIceberg(task, cancellation);
           } else {
-            analyze(task, cancellation);
+            analyzeNonIceberg(task, cancellation);
           }
           return 0;
         });
@@ -131,7 +131,7 @@ final class StatisticsStatements {
   private static List<Column> requestedColumns(TableSnapshot table, AnalyzeTable statement) {
     if (statement.columns().isEmpty()) {
       return table.columns().stream()
-          .filter(column -> HiveColumnStatistics.isSupported(column.type()))
+          .filter(column -> HiveColumnStatistics.hasStatisticsForType(column.type()))
           .toList();
     }
     List<Column> selectedColumns = new ArrayList<>();
@@ -142,10 +142,10 @@ final class StatisticsStatements {
               .findFirst()
               .orElseThrow(
                   () ->
-                      HiveErrors.semantic(
+                      HiveErrors.semanticError(
                           ErrorCode.INVALID_COLUMN_REFERENCE,
                           "Invalid column reference '" + name.name() + "'"));
-      if (!HiveColumnStatistics.isSupported(column.type())) {
+      if (!HiveColumnStatistics.hasStatisticsForType(column.type())) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "Only primitive type arguments are accepted but "
@@ -200,7 +200,7 @@ final class StatisticsStatements {
                 + parts.stream().mapToLong(GatheredStatistics::rows).sum());
   }
 
-  private void analyze(AnalyzeTask task, CancellationToken cancellation) {
+  private void analyzeNonIceberg(AnalyzeTask task, CancellationToken cancellation) {
     QuerySnapshot snapshot = task.source().snapshot();
     List<List<DataFile>> files =
         cancellation.runInterruptibly(() -> snapshot.files(task.table(), task.partitions()));
@@ -247,8 +247,9 @@ final class StatisticsStatements {
       return accurate.isRowCountAccurate()
           && accurate.columns().containsAll(names)
           && InsertRunner.histogramSketchAccuracy(task.source().settings()) == 0
-          && Long.toString(bytes()).equals(parameters.get(StatisticsStore.TOTAL_SIZE))
-          && Integer.toString(files.size()).equals(parameters.get(StatisticsStore.FILE_COUNT));
+          && Long.toString(bytes()).equals(parameters.get(StatisticsStore.TOTAL_SIZE_PARAMETER))
+          && Integer.toString(files.size())
+              .equals(parameters.get(StatisticsStore.FILE_COUNT_PARAMETER));
     }
   }
 
@@ -256,10 +257,10 @@ final class StatisticsStatements {
    * Returns a partition's canonical name, which is built from its typed values instead of from its
    * directory name. Directories such as {@code month=01} and {@code month=1} have the same
    * canonical name. A query groups its statistics by canonical name and would mix these
-   * directories, so {@link #analyze} reads such directories with separate queries.
+   * directories, so {@link #analyzeNonIceberg} reads such directories with separate queries.
    */
   private static String canonicalPartitionName(TableSnapshot table, PartitionSnapshot partition) {
-    return PartitionNames.name(
+    return PartitionNames.buildName(
         table.partitionColumns().stream().map(Column::name).toList(),
         partition.values().stream().map(PartitionValues::format).toList());
   }

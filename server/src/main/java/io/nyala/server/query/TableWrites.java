@@ -38,7 +38,7 @@ final class TableWrites {
   private TableWrites() {}
 
   /** The work of a statement that writes. {@code run} returns the number of rows written. */
-  interface Action {
+  interface WriteAction {
     long run(CancellationToken cancellation, CommitPoint commitPoint);
   }
 
@@ -86,7 +86,7 @@ final class TableWrites {
 
   private static WriteTarget toWriteTarget(Analysis.InsertDirectory insert) {
     TableSnapshot directory =
-        DirectoryTarget.of(
+        DirectoryTarget.asTableSnapshot(
             insert.location(), TableClauses.toStorageFormat(insert.storage()), insert.columns());
     return new WriteTarget(directory, Mode.OVERWRITE);
   }
@@ -116,7 +116,7 @@ final class TableWrites {
   }
 
   static NyalaException immutableTableError(TableSnapshot table) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.INSERT_INTO_IMMUTABLE,
         "Inserting into a non-empty immutable table is not allowed " + table.name().table());
   }
@@ -146,12 +146,12 @@ final class TableWrites {
      *
      * @return false if the table may still exist
      */
-    boolean undo();
+    boolean undoCreation();
 
     /**
      * Returns a record of the intent to create the table. The caller stores this record before it
      * creates the table. If this coordinator fails, another coordinator uses the record to drop the
-     * table, as {@link #undo} would.
+     * table, as {@link #undoCreation} would.
      */
     ChangeStep creationIntent();
 
@@ -165,7 +165,7 @@ final class TableWrites {
    * @param rollback drops the new table if the write fails; accesses HDFS as the statement's user
    * @param afterWrite runs after the rows were written
    */
-  static CompiledStatement createTable(
+  static CompiledStatement compileCreateTableAs(
       InsertRunner runner,
       Catalog catalog,
       CatalogEditor editor,
@@ -189,13 +189,13 @@ final class TableWrites {
           }
 
           @Override
-          public boolean undo() {
+          public boolean undoCreation() {
             return rollback.undo(newTable.name(), newTable.location().isPresent());
           }
 
           @Override
           public ChangeStep creationIntent() {
-            return rollback.creationIntent(newTable);
+            return rollback.describeProvisionalTable(newTable);
           }
 
           @Override
@@ -212,7 +212,7 @@ final class TableWrites {
    *
    * @throws NyalaException NOT_SUPPORTED if the format cannot be written
    */
-  static void requireWritable(NewTable newTable) {
+  static void requireWritableFormat(NewTable newTable) {
     StorageFormat.Kind format = newTable.storage().kind();
     if (format == StorageFormat.Kind.AVRO) {
       AvroWriteSchema.requireColumnsMatchSchema(
@@ -241,7 +241,7 @@ final class TableWrites {
     return retryableStatement(
         runner.privilegeCheck(List.of(source)),
         (cancellation, commitPoint) -> {
-          ChangeGate.current().pass(creator.creationIntent());
+          ChangeGate.current().recordAndAuthorize(creator.creationIntent());
           if (!cancellation.runUndoableChange(creator::create)) {
             return 0;
           }
@@ -259,7 +259,7 @@ final class TableWrites {
             succeeded = true;
             return rows;
           } finally {
-            if (!succeeded && !creator.undo()) {
+            if (!succeeded && !creator.undoCreation()) {
               // The table could not be dropped. Mark the commit point as passed, which prevents a
               // retry of the statement. A retry would mistake the leftover table for another user's
               // table.
@@ -280,7 +280,7 @@ final class TableWrites {
     try {
       return !snapshot.files(table, List.of(directory)).get(0).isEmpty();
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
   }
 
@@ -289,7 +289,7 @@ final class TableWrites {
     try {
       return snapshot.table(name).orElseThrow(() -> droppedAfterCreationError(name));
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
   }
 
@@ -301,7 +301,7 @@ final class TableWrites {
             + ": it was dropped right after this statement created it. Run the statement again");
   }
 
-  static CompiledStatement retryableStatement(PrivilegeCheck privilegeCheck, Action action) {
+  static CompiledStatement retryableStatement(PrivilegeCheck privilegeCheck, WriteAction action) {
     return retryableStatement(privilegeCheck, CompiledStatement.DEFAULT_ATTEMPTS, action);
   }
 
@@ -313,7 +313,7 @@ final class TableWrites {
    * @param maxAttempts see {@link CompiledStatement#maxAttempts}
    */
   static CompiledStatement retryableStatement(
-      PrivilegeCheck privilegeCheck, int maxAttempts, Action action) {
+      PrivilegeCheck privilegeCheck, int maxAttempts, WriteAction action) {
     CommitPoint commitPoint = new CommitPoint();
     return new CompiledStatement() {
       @Override

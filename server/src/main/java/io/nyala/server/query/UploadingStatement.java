@@ -86,7 +86,7 @@ final class UploadingStatement implements CompiledStatement {
   }
 
   /** Sets how the statement is compiled once its files have arrived. */
-  void compileAfterUpload(Supplier<CompiledStatement> compilation) {
+  void setSecondCompilation(Supplier<CompiledStatement> compilation) {
     secondCompilation = compilation;
   }
 

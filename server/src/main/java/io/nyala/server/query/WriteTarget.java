@@ -82,7 +82,7 @@ record WriteTarget(
       keys.add(table.partitionColumns().get(i).name());
       values.add(PartitionValues.format(staticPartition.get(i)));
     }
-    return PartitionNames.name(keys, values);
+    return PartitionNames.buildName(keys, values);
   }
 
   WriteOperation writeOperation() {
@@ -124,7 +124,7 @@ record WriteTarget(
         table.name(),
         table.location(),
         stagingLocation,
-        isTransactional() ? StorageFormats.withFileKind(table.storage()) : table.storage(),
+        isTransactional() ? StorageFormats.withRealFileKind(table.storage()) : table.storage(),
         table.columns(),
         staticPartitionName(),
         dynamicPartitionColumns,

@@ -66,7 +66,7 @@ final class BundlePlanner {
   /** Returns the plan itself. Its scans are not authorized, so executors would refuse it. */
   PlannedQuery plan(Origin origin, String text, Map<String, String> settings, int executors) {
     SessionSettings session = new SessionSettings().withOverrides(settings);
-    Statement query = queryIn(planner.parse(text, session.parseSettings()));
+    Statement query = extractQuery(planner.parse(text, session.parseSettings()));
     PlannerContext context =
         new PlannerContext(
             origin.database(),
@@ -75,18 +75,18 @@ final class BundlePlanner {
                 origin.queryId(), origin.time(), session.zone(), USER.user(), Set.of(), 0),
             PlanningSettings.effectiveValues(session),
             new BundleCatalog(tables),
-            new WithoutPolicies());
+            new AllowAllAccessControl());
     return planner.plan(
         planner.analyze(query, context),
         context,
         PlanningSettings.forOptimizer(session, executors));
   }
 
-  private static Statement queryIn(Statement statement) {
+  private static Statement extractQuery(Statement statement) {
     if (statement instanceof Statement.QueryStatement) {
       return statement;
     } else if (statement instanceof Statement.Explain explain) {
-      return queryIn(explain.statement());
+      return extractQuery(explain.statement());
     } else if (statement instanceof Statement.Insert insert) {
       return new Statement.QueryStatement(insert.source());
     } else if (statement instanceof DefinitionStatement.CreateTableAsSelect create) {
@@ -101,7 +101,7 @@ final class BundlePlanner {
    * An access control that permits everything. This is safe, because a bundle holds only what the
    * user who created it may see. Access decisions are not signed, because the plan never runs.
    */
-  private static final class WithoutPolicies implements AccessControl {
+  private static final class AllowAllAccessControl implements AccessControl {
     @Override
     public void require(AccessContext context, Collection<AccessRequest> requests) {}
 

@@ -59,7 +59,7 @@ public final class ReplayStatement {
 
   private CompiledStatement compile(StatementContext context, ShowReplayBundle statement) {
     return CatalogStatementFactory.rows(
-        TextRows.schema("bundle"),
+        TextRows.stringSchema("bundle"),
         rows -> createBundle(context, statement.queryId()).toJson().lines().forEach(rows::add));
   }
 
@@ -72,7 +72,7 @@ public final class ReplayStatement {
     TableCapture capture = new TableCapture(context);
     List<String> notes = new ArrayList<>();
     List<String> plan = List.of();
-    if (view.maySeeValues(query)) {
+    if (view.maySeeSensitiveValues(query)) {
       try {
         plan =
             new BundlePlanner(planner, capture::capture)
@@ -109,7 +109,7 @@ public final class ReplayStatement {
    * the same error, so that the error does not reveal whether the query exists.
    */
   private static NyalaException queryNotFoundError(String queryId) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         "The query history has no query '"
             + queryId
             + "' that you may see. Look up the id in the table sys.queries");

@@ -44,13 +44,13 @@ public final class DeliveredRowFilter {
    * The hashes of the delivered rows that the second run has not produced yet. Null if rows are not
    * matched by hash, and after {@link #release} was called.
    */
-  private @Nullable HashCounts missingRows;
+  private @Nullable HashCounts unmatchedRowHashes;
 
   /** True if delivered rows are found by their hashes; false if the first rows are removed. */
   private final boolean matchesByHash;
 
   /** The count and checksums of the rows that the filter has removed so far. */
-  private RowPosition removedPosition = RowPosition.START;
+  private RowPosition removedRowsPosition = RowPosition.START;
 
   private boolean hasKeptRow;
 
@@ -77,7 +77,7 @@ public final class DeliveredRowFilter {
         order.kind() != PromisedOrder.Kind.FIXED
             && log.size() >= deliveredPosition.rows()
             && memory.tryReserve(HashCounts.bytesFor(deliveredPosition.rows()));
-    this.missingRows = matchesByHash ? countHashes(log, deliveredPosition.rows()) : null;
+    this.unmatchedRowHashes = matchesByHash ? countHashes(log, deliveredPosition.rows()) : null;
   }
 
   private static HashCounts countHashes(RowHashLog log, long rows) {
@@ -98,7 +98,7 @@ public final class DeliveredRowFilter {
    * Returns whether the second run has produced all delivered rows. Later batches need no filter.
    */
   public boolean hasFoundAllDeliveredRows() {
-    return removedPosition.rows() == deliveredPosition.rows();
+    return removedRowsPosition.rows() == deliveredPosition.rows();
   }
 
   /**
@@ -107,14 +107,14 @@ public final class DeliveredRowFilter {
    * @throws NyalaException RESULT_INTERRUPTED if the second run cannot continue the first one
    */
   public VectorBatch filter(VectorBatch batch) {
-    HashCounts missing = missingRows;
+    HashCounts missing = unmatchedRowHashes;
     VectorBatch rest = missing == null ? removeFirstRows(batch) : removeByHash(batch, missing);
     if (hasFoundAllDeliveredRows()) {
       release();
       boolean isSame =
-          removedPosition.multisetChecksum() == deliveredPosition.multisetChecksum()
+          removedRowsPosition.multisetChecksum() == deliveredPosition.multisetChecksum()
               && (order.kind() != PromisedOrder.Kind.FIXED
-                  || removedPosition.equals(deliveredPosition));
+                  || removedRowsPosition.equals(deliveredPosition));
       if (!isSame) {
         throw differentRowsError();
       }
@@ -123,9 +123,10 @@ public final class DeliveredRowFilter {
   }
 
   private VectorBatch removeFirstRows(VectorBatch batch) {
-    int count = (int) Math.min(batch.size(), deliveredPosition.rows() - removedPosition.rows());
-    removedPosition = removedPosition.after(checksumHasher.hash(batch.columns(), 0, count), count);
-    return Selection.range(batch, count, batch.size() - count);
+    int count = (int) Math.min(batch.size(), deliveredPosition.rows() - removedRowsPosition.rows());
+    removedRowsPosition =
+        removedRowsPosition.after(checksumHasher.hash(batch.columns(), 0, count), count);
+    return Selection.selectRange(batch, count, batch.size() - count);
   }
 
   private VectorBatch removeByHash(VectorBatch batch, HashCounts missing) {
@@ -135,7 +136,7 @@ public final class DeliveredRowFilter {
     // In ANY order there are no keys, so all rows have the same key hash.
     List<Vector> keyColumns = order.keyColumns().stream().map(batch::column).toList();
     long[] keys = sortKeyHasher.hash(keyColumns, 0, size);
-    long stillMissing = deliveredPosition.rows() - removedPosition.rows();
+    long stillMissing = deliveredPosition.rows() - removedRowsPosition.rows();
     int[] kept = new int[size];
     int keptCount = 0;
     int removedCount = 0;
@@ -152,14 +153,14 @@ public final class DeliveredRowFilter {
         kept[keptCount++] = row;
       }
     }
-    removedPosition = removedPosition.after(checksums, removedCount);
+    removedRowsPosition = removedRowsPosition.after(checksums, removedCount);
     return keptCount == size ? batch : Selection.rows(batch, kept, keptCount);
   }
 
   /** Frees the table of hashes. Idempotent. */
   public void release() {
-    if (missingRows != null) {
-      missingRows = null;
+    if (unmatchedRowHashes != null) {
+      unmatchedRowHashes = null;
       memory.release(HashCounts.bytesFor(deliveredPosition.rows()));
     }
   }
@@ -185,7 +186,7 @@ public final class DeliveredRowFilter {
   }
 
   /** Returns the error for the case that the withheld rows fit neither in memory nor on disk. */
-  public NyalaException noRoomError() {
+  public NyalaException noBufferSpaceError() {
     return cannotContinueError(
         "the coordinator had no room to buffer the remaining rows while it searched the second"
             + " run for the fetched rows (nyala.coordinator.result.memory,"

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * A page holds the rows that one fetch call returns. A position is a row count together with
  * checksums of those rows.
  *
- * <p>The producer's thread calls {@link #addProduced} and {@link #newFilter}. The caller must
- * synchronize the calls of all other methods.
+ * <p>The producer's thread calls {@link #recordProducedRows} and {@link #newFilter}. The caller
+ * must synchronize the calls of all other methods.
  */
 public final class DeliveredRows {
   private final PromisedOrder order;
   private final long seed;
-  private final RowHashLog log;
+  private final RowHashLog hashLog;
   private final RowHasher lookupHasher;
   private final RowHasher checksumHasher;
 
@@ -25,29 +25,29 @@ public final class DeliveredRows {
   // are null once a page was sent without being recorded.
   private @Nullable RowPosition pageStart = RowPosition.START;
   private @Nullable RowPosition pageEnd = RowPosition.START;
-  private @Nullable RowPosition furthest = RowPosition.START;
+  private @Nullable RowPosition furthestPosition = RowPosition.START;
 
   /**
    * @param seed selects the hash functions; must be the same for all runs that serve one result
    */
-  public DeliveredRows(PromisedOrder order, long seed, RowHashLog log) {
+  public DeliveredRows(PromisedOrder order, long seed, RowHashLog hashLog) {
     this.order = order;
     this.seed = seed;
-    this.log = log;
+    this.hashLog = hashLog;
     this.lookupHasher = RowHasher.forLookup(seed);
     this.checksumHasher = RowHasher.forChecksums(seed);
   }
 
-  public RowHashLog log() {
-    return log;
+  public RowHashLog hashLog() {
+    return hashLog;
   }
 
   /** Records rows that the query has produced, before the client can fetch them. */
-  public void addProduced(long firstRow, VectorBatch batch) {
+  public void recordProducedRows(long firstRow, VectorBatch batch) {
     if (order.kind() != PromisedOrder.Kind.FIXED
         && firstRow < RowHashLog.MAX_ROWS
-        && firstRow == log.size()) {
-      log.append(firstRow, lookupHasher.hash(batch.columns(), 0, batch.size()), batch.size());
+        && firstRow == hashLog.size()) {
+      hashLog.append(firstRow, lookupHasher.hash(batch.columns(), 0, batch.size()), batch.size());
     }
   }
 
@@ -58,7 +58,7 @@ public final class DeliveredRows {
   public void startAt(RowPosition position) {
     pageStart = position;
     pageEnd = position;
-    furthest = position;
+    furthestPosition = position;
   }
 
   /** Begins a page. The offset must be 0, or the start or the end of the previous page. */
@@ -75,9 +75,9 @@ public final class DeliveredRows {
 
   /** Adds the rows {@code from} (inclusive) to {@code to} (exclusive) to the current page. */
   public void addToPage(VectorBatch batch, int from, int to) {
-    if (pageEnd != null && furthest != null) {
+    if (pageEnd != null && furthestPosition != null) {
       pageEnd = pageEnd.after(checksumHasher.hash(batch.columns(), from, to), to - from);
-      furthest = pageEnd.rows() > furthest.rows() ? pageEnd : furthest;
+      furthestPosition = pageEnd.rows() > furthestPosition.rows() ? pageEnd : furthestPosition;
     }
   }
 
@@ -88,7 +88,7 @@ public final class DeliveredRows {
   public void stopRecording() {
     pageStart = null;
     pageEnd = null;
-    furthest = null;
+    furthestPosition = null;
   }
 
   /** Returns the position before the most recent page. */
@@ -102,8 +102,8 @@ public final class DeliveredRows {
   }
 
   /** Returns the position after the last row that the client may have seen. */
-  public Optional<RowPosition> furthest() {
-    return Optional.ofNullable(furthest);
+  public Optional<RowPosition> furthestPosition() {
+    return Optional.ofNullable(furthestPosition);
   }
 
   /**
@@ -111,7 +111,7 @@ public final class DeliveredRows {
    * logged hashes of all later rows.
    */
   public DeliveredRowFilter newFilter(RowPosition delivered, MemoryContext memory) {
-    log.truncate(delivered.rows());
-    return new DeliveredRowFilter(order, delivered, seed, log, memory);
+    hashLog.truncate(delivered.rows());
+    return new DeliveredRowFilter(order, delivered, seed, hashLog, memory);
   }
 }

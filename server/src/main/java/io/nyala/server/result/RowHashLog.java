@@ -34,7 +34,7 @@ public final class RowHashLog implements AutoCloseable {
   private long[] lastChunk = new long[0];
   private int lastChunkRows;
 
-  /** The number of rows that {@link #takeUncopied} has returned. */
+  /** The number of rows that {@link #takeHashesToCopy} has returned. */
   private long rowsTakenForCopying;
 
   private long copiedRows;
@@ -46,7 +46,7 @@ public final class RowHashLog implements AutoCloseable {
 
   /** The hashes of consecutive rows. */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
-  public record Range(long firstRow, long[] hashes) {}
+  public record HashRange(long firstRow, long[] hashes) {}
 
   /**
    * @param disk the disk storage, which only this log uses and which is closed with the log; null
@@ -166,13 +166,15 @@ public final class RowHashLog implements AutoCloseable {
    * hashes. Only one thread may call this method. After a truncation, the range can begin at a row
    * that an earlier call has returned.
    */
-  public synchronized Range takeUncopied() {
-    Range range = new Range(rowsTakenForCopying, read(rowsTakenForCopying));
+  public synchronized HashRange takeHashesToCopy() {
+    HashRange range = new HashRange(rowsTakenForCopying, read(rowsTakenForCopying));
     rowsTakenForCopying += range.hashes().length;
     return range;
   }
 
-  /** Records that the failover file holds all hashes that {@link #takeUncopied} has returned. */
+  /**
+   * Records that the failover file holds all hashes that {@link #takeHashesToCopy} has returned.
+   */
   public synchronized void markCopied() {
     copiedRows = rowsTakenForCopying;
   }

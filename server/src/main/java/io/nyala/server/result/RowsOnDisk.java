@@ -122,7 +122,7 @@ public final class RowsOnDisk implements AutoCloseable {
   }
 
   public VectorBatch read(BatchLocation location) {
-    SpillFile.Block block =
+    SpillFile.DecodedBlock block =
         location.countedFile.file.readBlocking(location.blockIndex, location.byteOffset);
     if (block == null) {
       throw new IllegalStateException("A spill file of a result ends before the requested batch");

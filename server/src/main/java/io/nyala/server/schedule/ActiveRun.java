@@ -62,7 +62,7 @@ final class ActiveRun {
             RunRecord.started(dueRun, dueRun.user(), coordinator, schedules.clock().millis()));
   }
 
-  RunRecord record() {
+  RunRecord currentRecord() {
     return runRecord.get();
   }
 
@@ -81,13 +81,13 @@ final class ActiveRun {
   }
 
   private synchronized void startHeartbeats() {
-    schedules.history().putActive(record());
+    schedules.history().putActive(currentRecord());
     sendsHeartbeats = true;
   }
 
   private ScheduleDefinition confirmedDefinition() {
     Optional<ScheduleDefinition> recorded = schedules.findInZooKeeper(dueRun.name());
-    if (recorded.isPresent() && recorded.get().confirms(dueRun.user(), dueRun.text())) {
+    if (recorded.isPresent() && recorded.get().permitsRunOf(dueRun.user(), dueRun.text())) {
       return recorded.get();
     }
     boolean unused = awaitStop(CONFIRMATION_WAIT);
@@ -126,7 +126,7 @@ final class ActiveRun {
     return schedules
         .metastore()
         .find(dueRun.name())
-        .filter(stored -> definition.confirms(stored.user(), stored.text()))
+        .filter(stored -> definition.permitsRunOf(stored.user(), stored.text()))
         .isPresent();
   }
 
@@ -244,7 +244,7 @@ final class ActiveRun {
       stop("another coordinator has declared it lost");
       return;
     }
-    RunRecord current = record();
+    RunRecord current = currentRecord();
     schedules
         .history()
         .putActive(current.withState(current.state(), current.error(), schedules.clock().millis()));
@@ -267,16 +267,16 @@ final class ActiveRun {
   }
 
   /** Tells the metastore that the run is alive, at most once per interval. */
-  void reportProgress(Duration interval) {
+  void reportAliveToMetastore(Duration interval) {
     long now = System.nanoTime();
     if (now - lastMetastoreReportNanos < interval.toNanos()
-        || record().hasEnded()
+        || currentRecord().hasEnded()
         || stopped.getCount() == 0) {
       return;
     }
     if (!schedules
         .metastore()
-        .report(dueRun.executionId(), RunState.EXECUTING, record().queryId(), "")) {
+        .reportRunState(dueRun.executionId(), RunState.EXECUTING, currentRecord().queryId(), "")) {
       stop("the metastore has ended it");
     }
     lastMetastoreReportNanos = now;

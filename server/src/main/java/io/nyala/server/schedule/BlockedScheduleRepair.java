@@ -43,7 +43,7 @@ final class BlockedScheduleRepair {
    * Looks for blocked queries and repairs them, at most once per heartbeat timeout. Call this
    * method after a poll has returned no run.
    */
-  void afterEmptyPoll() {
+  void checkAfterEmptyPoll() {
     if (System.nanoTime() - lastCheckNanos < schedules.config().heartbeatTimeout().toNanos()) {
       return;
     }
@@ -51,10 +51,12 @@ final class BlockedScheduleRepair {
     previousOverdueTimes = new HashMap<>();
     try {
       Instant now = schedules.clock().instant();
-      List<String> names = schedules.names();
+      List<String> names = schedules.scheduleNames();
       nextCheckTimes.keySet().retainAll(Set.copyOf(names));
       Set<String> running =
-          schedules.history().active().stream().map(RunRecord::name).collect(Collectors.toSet());
+          schedules.history().activeRuns().stream()
+              .map(RunRecord::name)
+              .collect(Collectors.toSet());
       for (String name : names) {
         if (!running.contains(name) && !now.isBefore(nextCheckTimes.getOrDefault(name, now))) {
           overdueTime(name, now)

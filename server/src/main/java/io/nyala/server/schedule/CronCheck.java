@@ -25,9 +25,9 @@ final class CronCheck {
    * scheduled query. If the next run time is later than January 2038, the metastore stores a
    * negative number and starts the query again and again without a pause.
    */
-  static void requireNextTime(String cron, Instant now) {
+  static void requireStorableNextRunTime(String cron, Instant now) {
     if (cron.length() > MAX_LENGTH) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "The cron expression has more than " + MAX_LENGTH + " characters. Shorten it");
     }
     Optional<ZonedDateTime> next;
@@ -38,7 +38,7 @@ final class CronCheck {
           ExecutionTime.forCron(parser.parse(cron))
               .nextExecution(now.atZone(ZoneId.systemDefault()));
     } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.SEMANTIC_ERROR,
           "The cron expression '"
               + cron
@@ -48,7 +48,7 @@ final class CronCheck {
           e);
     }
     if (next.isEmpty() || next.get().toEpochSecond() > Integer.MAX_VALUE) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "The cron expression '"
               + cron
               + "' matches no time between now and January 2038, the latest time that the metastore"

@@ -48,7 +48,7 @@ final class RunHistory {
     entries.remove(ACTIVE + "/" + executionId);
   }
 
-  List<RunRecord> active() {
+  List<RunRecord> activeRuns() {
     return readAll(ACTIVE);
   }
 
@@ -68,10 +68,10 @@ final class RunHistory {
    * Returns all active runs, and the stored ended runs of the given scheduled queries, ordered by
    * their ids.
    */
-  List<RunRecord> all(List<String> names) {
+  List<RunRecord> activeAndEndedRuns(List<String> names) {
     // Read the active runs first. A run that ends meanwhile is then found among the ended runs.
     Map<Long, RunRecord> runs = new TreeMap<>();
-    active().forEach(run -> runs.put(run.executionId(), run));
+    activeRuns().forEach(run -> runs.put(run.executionId(), run));
     for (String name : names) {
       for (String kind : List.of(FAILED, FINISHED)) {
         readAll(kind + "/" + name).forEach(run -> runs.put(run.executionId(), run));
@@ -81,7 +81,7 @@ final class RunHistory {
   }
 
   /** Removes the ended runs of a query. */
-  void clear(String name) {
+  void removeEndedRuns(String name) {
     for (String kind : List.of(FAILED, FINISHED)) {
       String directory = kind + "/" + name;
       entries.childNames(directory).forEach(id -> entries.remove(directory + "/" + id));
@@ -96,6 +96,6 @@ final class RunHistory {
   }
 
   private Optional<RunRecord> read(String entry) {
-    return entries.get(entry).flatMap(EntryText::read).map(RunRecord::decode);
+    return entries.get(entry).flatMap(ScheduleEntryFormat::read).map(RunRecord::decode);
   }
 }

@@ -84,7 +84,7 @@ record RunRecord(
     fields.put("started", Long.toString(startedAt));
     fields.put("updated", Long.toString(updatedAt));
     fields.put("error", error);
-    return EntryText.write(fields);
+    return ScheduleEntryFormat.write(fields);
   }
 
   static RunRecord decode(Map<String, String> fields) {

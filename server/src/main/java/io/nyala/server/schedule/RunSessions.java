@@ -34,7 +34,7 @@ public record RunSessions(
                 source.clientAddress()));
     Session session = registry.open(identity, NO_CONNECTION);
     try {
-      logins.recordAccepted(identity, session.sessionId());
+      logins.recordAcceptedLogin(identity, session.sessionId());
       session.useDatabase(source.database());
       source.settings().forEach(session.settings()::set);
       // Variables were already substituted when the query was defined, and must not be substituted

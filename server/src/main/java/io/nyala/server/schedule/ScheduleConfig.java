@@ -12,9 +12,9 @@ public record ScheduleConfig(
     String namespace,
     Duration pollInterval,
     Duration heartbeatTimeout,
-    int maxRunning,
-    int maxPerUser,
-    int maxTotal,
+    int maxConcurrentRuns,
+    int maxSchedulesPerUser,
+    int maxSchedules,
     int historySize) {
   public static final ConfigKey<String> NAMESPACE =
       ConfigKey.string(

@@ -75,14 +75,14 @@ record ScheduleDefinition(
    * Returns whether the query may run: it must be enabled and defined through Nyala, and the user
    * and the text in the metastore must match this definition.
    */
-  boolean confirms(String storedUser, String storedText) {
+  boolean permitsRunOf(String storedUser, String storedText) {
     return source.confirmed()
         && enabled
         && user.equals(storedUser)
         && metastoreText().equals(storedText);
   }
 
-  StoredSchedule toStored(Optional<Instant> nextRun) {
+  StoredSchedule toMetastoreCopy(Optional<Instant> nextRun) {
     return new StoredSchedule(name, cron, enabled, user, metastoreText(), nextRun);
   }
 
@@ -91,7 +91,7 @@ record ScheduleDefinition(
    * a text is not truncated, because its beginning could be a valid statement with another meaning.
    */
   private String metastoreText() {
-    return source.text().getBytes(UTF_8).length <= ScheduledQueryStore.MAX_TEXT_BYTES
+    return source.text().getBytes(UTF_8).length <= ScheduledQueryStore.MAX_QUERY_TEXT_BYTES
         ? source.text()
         : "Too long for the metastore; see information_schema.scheduled_queries in Nyala";
   }
@@ -107,7 +107,7 @@ record ScheduleDefinition(
     fields.put("address", source.clientAddress());
     fields.put("confirmed", Boolean.toString(source.confirmed()));
     source.settings().forEach((key, value) -> fields.put(SETTING_PREFIX + key, value));
-    return EntryText.write(fields);
+    return ScheduleEntryFormat.write(fields);
   }
 
   static ScheduleDefinition decode(String name, Map<String, String> fields) {

@@ -117,7 +117,7 @@ public final class ScheduleRunner implements AutoCloseable {
     runner.repeat(
         "report the state of runs",
         heartbeatInterval,
-        () -> activeRuns.forEach(run -> run.reportProgress(METASTORE_REPORT_INTERVAL)));
+        () -> activeRuns.forEach(run -> run.reportAliveToMetastore(METASTORE_REPORT_INTERVAL)));
     return runner;
   }
 
@@ -164,19 +164,19 @@ public final class ScheduleRunner implements AutoCloseable {
     }
     // This call throws while ZooKeeper is down. That is intended: a run could not start then, so
     // none should be taken from the metastore.
-    boolean isIdle = schedules.names().isEmpty();
+    boolean isIdle = schedules.scheduleNames().isEmpty();
     if (isIdle && System.nanoTime() - lastPollNanos < IDLE_POLL_INTERVAL.toNanos()) {
       return;
     }
     lastPollNanos = System.nanoTime();
     isPolling = true;
     try {
-      while (activeRuns.size() < schedules.config().maxRunning()
+      while (activeRuns.size() < schedules.config().maxConcurrentRuns()
           && !timer.isShutdown()
           && !isDraining) {
-        Optional<DueRun> due = schedules.metastore().poll();
+        Optional<DueRun> due = schedules.metastore().pollDueRun();
         if (due.isEmpty()) {
-          blockedScheduleRepair.afterEmptyPoll();
+          blockedScheduleRepair.checkAfterEmptyPoll();
           return;
         }
         ActiveRun run = new ActiveRun(schedules, sessions, due.get(), coordinator);
@@ -198,9 +198,9 @@ public final class ScheduleRunner implements AutoCloseable {
     try {
       ended = run.execute();
     } catch (RuntimeException e) {
-      LOG.error("Run {} failed unexpectedly", run.record().executionId(), e);
+      LOG.error("Run {} failed unexpectedly", run.currentRecord().executionId(), e);
       ended =
-          run.record()
+          run.currentRecord()
               .withState(
                   RunState.FAILED,
                   "Internal error. Details are in the log of the coordinator",
@@ -236,7 +236,9 @@ public final class ScheduleRunner implements AutoCloseable {
       String error =
           run.error().isEmpty() ? "" : "See information_schema.scheduled_executions in Nyala";
       boolean unused =
-          schedules.metastore().report(run.executionId(), run.state(), run.queryId(), error);
+          schedules
+              .metastore()
+              .reportRunState(run.executionId(), run.state(), run.queryId(), error);
     }
     history.removeActive(run.executionId());
     LOG.info(
@@ -256,7 +258,7 @@ public final class ScheduleRunner implements AutoCloseable {
     // Reset the map first, so that all timeouts restart if ZooKeeper fails. No coordinator can send
     // heartbeats during such a failure.
     firstSeenNanos = new HashMap<>();
-    for (RunRecord run : schedules.history().active()) {
+    for (RunRecord run : schedules.history().activeRuns()) {
       long firstSeen = seenBefore.getOrDefault(run, now);
       firstSeenNanos.put(run, firstSeen);
       boolean isLost =

@@ -85,13 +85,13 @@ public final class ScheduleStatements {
         .allowUnderImpersonation()
         .handlerRequires(SERVICEADMIN, ServiceObject.class)
         .handlerRequires(ALL, TableObject.class)
-        .handleInScope(handlers::create);
+        .handleInScope(handlers::compileCreate);
     section
         .on(AlterSchedule.class, "ALTER SCHEDULED QUERY", "alter scheduled query s disable")
         .allowUnderImpersonation()
         .handlerRequires(SERVICEADMIN, ServiceObject.class)
         .handlerRequires(ALL, TableObject.class)
-        .handleInScope(handlers::alter);
+        .handleInScope(handlers::compileAlter);
     section
         .on(DropSchedule.class, "DROP SCHEDULED QUERY", "drop scheduled query s")
         .allowUnderImpersonation()
@@ -101,10 +101,10 @@ public final class ScheduleStatements {
                 CatalogStatementFactory.action(() -> handlers.drop(context, drop.name())));
   }
 
-  private CompiledStatement create(StatementScope scope, CreateSchedule create) {
+  private CompiledStatement compileCreate(StatementScope scope, CreateSchedule create) {
     StatementContext context = scope.context();
     requireValidName(create.name());
-    CronCheck.requireNextTime(create.cron(), schedules.clock().instant());
+    CronCheck.requireStorableNextRunTime(create.cron(), schedules.clock().instant());
     String user = create.executedAs().orElse(context.user());
     rejectDelegationTokenLogin(context);
     if (!user.equals(context.user())) {
@@ -121,7 +121,7 @@ public final class ScheduleStatements {
         });
   }
 
-  private CompiledStatement alter(StatementScope scope, AlterSchedule alter) {
+  private CompiledStatement compileAlter(StatementScope scope, AlterSchedule alter) {
     StatementContext context = scope.context();
     ScheduleChange change = alter.change();
     requireValidName(alter.name());
@@ -129,7 +129,7 @@ public final class ScheduleStatements {
       rejectDelegationTokenLogin(context);
     }
     if (change instanceof SetCron set) {
-      CronCheck.requireNextTime(set.cron(), schedules.clock().instant());
+      CronCheck.requireStorableNextRunTime(set.cron(), schedules.clock().instant());
     } else if (change instanceof SetExecutedAs set) {
       authorizeExecutedAs(context, set.user());
     }
@@ -142,13 +142,14 @@ public final class ScheduleStatements {
     return CatalogStatementFactory.action(
         () -> {
           ScheduleDefinition current =
-              findManageable(context, alter.name()).orElseThrow(() -> notFoundError(alter.name()));
+              findAndAuthorize(context, alter.name())
+                  .orElseThrow(() -> notFoundError(alter.name()));
           ScheduleDefinition changed =
               source.isPresent()
                   ? withSource(context, current, source.get())
                   : withChange(current, change);
           if (!changed.user().equals(current.user())) {
-            schedules.requireBelowUserLimit(changed.user(), schedules.all());
+            schedules.requireBelowUserLimit(changed.user(), schedules.allDefinitions());
           }
           Optional<Instant> nextRun = nextRun(current, change);
           audit(context, "alter", alter.name(), changed.user());
@@ -187,7 +188,7 @@ public final class ScheduleStatements {
       return Optional.empty();
     }
     if (!current.enabled()) {
-      throw HiveErrors.ddlTask(
+      throw HiveErrors.ddlTaskError(
           ErrorCode.DDL_FAILED,
           "Scheduled query " + current.name() + " is disabled and cannot run. ENABLE it first");
     }
@@ -198,7 +199,7 @@ public final class ScheduleStatements {
   private void drop(StatementContext context, String name) {
     requireValidName(name);
     // An administrator can also drop a query that the metastore cannot read any more.
-    Optional<ScheduleDefinition> definition = findManageable(context, name);
+    Optional<ScheduleDefinition> definition = findAndAuthorize(context, name);
     audit(context, "drop", name, definition.map(ScheduleDefinition::user).orElse("nobody"));
     if (!schedules.drop(name)) {
       throw notFoundError(name);
@@ -210,7 +211,7 @@ public final class ScheduleStatements {
    * exist, administrators get an empty result. Other users get the same error for a missing query
    * and for the query of somebody else.
    */
-  private Optional<ScheduleDefinition> findManageable(StatementContext context, String name) {
+  private Optional<ScheduleDefinition> findAndAuthorize(StatementContext context, String name) {
     Optional<ScheduleDefinition> definition = schedules.find(name);
     if (definition.isEmpty() || !definition.get().user().equals(context.user())) {
       try {
@@ -233,7 +234,7 @@ public final class ScheduleStatements {
     context.require(SERVICEADMIN, new ServiceObject());
     context.require(ALL, new TableObject("*", "*"));
     if (!SafeNames.isSafeUser(user)) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "The name after EXECUTED AS is not a valid user name. Give the short name of a user");
     }
   }
@@ -259,7 +260,10 @@ public final class ScheduleStatements {
     // Store only the settings that affect a run. Other keys and variables could hold secrets.
     settings
         .keySet()
-        .removeIf(key -> SessionSetting.find(key).isEmpty() && !HiveProperty.controlsWriting(key));
+        .removeIf(
+            key ->
+                SessionSetting.find(key).isEmpty()
+                    && !HiveProperty.isOrcOrParquetWriterSetting(key));
     if (body.text().length() + settings.toString().length() > MAX_SOURCE_CHARACTERS) {
       throw new NyalaException(
           ErrorCode.STATEMENT_TOO_LARGE,
@@ -280,13 +284,13 @@ public final class ScheduleStatements {
 
   private static void requireValidName(String name) {
     if (!Schedules.isValidName(name)) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "The name of the scheduled query is not valid. Use " + Schedules.NAME_RULE);
     }
   }
 
   private static NyalaException notFoundError(String name) {
-    return HiveErrors.ddlTask(
+    return HiveErrors.ddlTaskError(
         ErrorCode.DDL_FAILED,
         "Scheduled query "
             + name

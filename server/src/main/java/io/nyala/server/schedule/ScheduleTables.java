@@ -7,7 +7,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.InformationSchema;
 import io.nyala.storage.metastore.ScheduledQueryStore.StoredSchedule;
 import io.nyala.storage.metastore.client.SystemTables;
-import io.nyala.storage.metastore.client.SystemTables.Rows;
+import io.nyala.storage.metastore.client.SystemTables.RowStorage;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -63,29 +63,29 @@ public final class ScheduleTables {
   private ScheduleTables() {}
 
   public static void addTo(SystemTables tables, Schedules schedules) {
-    tables.add(
+    tables.register(
         InformationSchema.SCHEDULED_QUERIES,
         "Scheduled queries",
         QUERY_COLUMNS,
-        new Rows.InMemory(() -> queryRows(schedules)));
-    tables.add(
+        new RowStorage.InMemory(() -> queryRows(schedules)));
+    tables.register(
         InformationSchema.SCHEDULED_EXECUTIONS,
         "Current and recent runs of scheduled queries",
         EXECUTION_COLUMNS,
-        new Rows.InMemory(
+        new RowStorage.InMemory(
             () ->
-                schedules.history().all(schedules.names()).stream()
+                schedules.history().activeAndEndedRuns(schedules.scheduleNames()).stream()
                     .map(ScheduleTables::executionRow)
                     .toList()));
   }
 
   private static List<String> queryRows(Schedules schedules) {
     Map<String, Long> activeIds = new HashMap<>();
-    schedules.history().active().stream()
+    schedules.history().activeRuns().stream()
         .filter(run -> !run.hasEnded())
         .forEach(run -> activeIds.merge(run.name(), run.executionId(), Math::max));
     List<String> rows = new ArrayList<>();
-    for (ScheduleDefinition definition : schedules.all()) {
+    for (ScheduleDefinition definition : schedules.allDefinitions()) {
       Optional<StoredSchedule> stored =
           definition.enabled() ? schedules.metastore().find(definition.name()) : Optional.empty();
       // Take the enabled flag from the metastore if possible, because the metastore may disable a

@@ -67,19 +67,19 @@ public final class Schedules {
   }
 
   /** Returns the names of the queries in ZooKeeper, sorted. */
-  List<String> names() {
+  List<String> scheduleNames() {
     return entries.childNames(DEFINITIONS_DIRECTORY).stream().sorted().toList();
   }
 
-  List<ScheduleDefinition> all() {
-    return names().stream().flatMap(name -> findInZooKeeper(name).stream()).toList();
+  List<ScheduleDefinition> allDefinitions() {
+    return scheduleNames().stream().flatMap(name -> findInZooKeeper(name).stream()).toList();
   }
 
   Optional<ScheduleDefinition> findInZooKeeper(String name) {
     return isValidName(name)
         ? entries
             .get(entryName(name))
-            .flatMap(EntryText::read)
+            .flatMap(ScheduleEntryFormat::read)
             .map(fields -> ScheduleDefinition.decode(name, fields))
         : Optional.empty();
   }
@@ -101,8 +101,8 @@ public final class Schedules {
    */
   void recordUnconfirmed(String name) {
     Optional<ScheduleDefinition> found = findInMetastore(name);
-    List<String> names = names();
-    if (found.isPresent() && !names.contains(name) && names.size() < config.maxTotal()) {
+    List<String> names = scheduleNames();
+    if (found.isPresent() && !names.contains(name) && names.size() < config.maxSchedules()) {
       writeToZooKeeper(found.get());
     }
   }
@@ -112,9 +112,9 @@ public final class Schedules {
    * its limit of scheduled queries.
    */
   long newId(String user) {
-    List<ScheduleDefinition> existing = all();
-    if (existing.size() >= config.maxTotal()) {
-      throw limitError("The cluster", config.maxTotal(), ScheduleConfig.MAX_TOTAL.name());
+    List<ScheduleDefinition> existing = allDefinitions();
+    if (existing.size() >= config.maxSchedules()) {
+      throw limitError("The cluster", config.maxSchedules(), ScheduleConfig.MAX_TOTAL.name());
     }
     requireBelowUserLimit(user, existing);
     long highestId = existing.stream().mapToLong(ScheduleDefinition::id).max().orElse(0);
@@ -123,8 +123,10 @@ public final class Schedules {
 
   /** Checks that one more scheduled query may run as a user. */
   void requireBelowUserLimit(String user, List<ScheduleDefinition> existing) {
-    if (existing.stream().filter(each -> each.user().equals(user)).count() >= config.maxPerUser()) {
-      throw limitError("User " + user, config.maxPerUser(), ScheduleConfig.MAX_PER_USER.name());
+    if (existing.stream().filter(each -> each.user().equals(user)).count()
+        >= config.maxSchedulesPerUser()) {
+      throw limitError(
+          "User " + user, config.maxSchedulesPerUser(), ScheduleConfig.MAX_PER_USER.name());
     }
   }
 
@@ -138,12 +140,12 @@ public final class Schedules {
   void create(ScheduleDefinition definition) {
     String name = definition.name();
     if (findInZooKeeper(name).isPresent()
-        || !metastore.create(definition.toStored(Optional.empty()))) {
-      throw HiveErrors.ddlTask(
+        || !metastore.create(definition.toMetastoreCopy(Optional.empty()))) {
+      throw HiveErrors.ddlTaskError(
           ErrorCode.DDL_FAILED,
           "Scheduled query " + name + " already exists. Choose another name, or use ALTER");
     }
-    history.clear(name);
+    history.removeEndedRuns(name);
     writeToZooKeeper(definition);
   }
 
@@ -154,8 +156,8 @@ public final class Schedules {
    *     matches the cron expression
    */
   void replace(ScheduleDefinition definition, Optional<Instant> nextRun) {
-    if (!metastore.replace(definition.toStored(nextRun))) {
-      throw HiveErrors.ddlTask(
+    if (!metastore.replace(definition.toMetastoreCopy(nextRun))) {
+      throw HiveErrors.ddlTaskError(
           ErrorCode.DDL_FAILED,
           "Scheduled query "
               + definition.name()
@@ -171,7 +173,7 @@ public final class Schedules {
     // cannot run on its own.
     entries.remove(entryName(name));
     boolean wasInMetastore = metastore.drop(name);
-    history.clear(name);
+    history.removeEndedRuns(name);
     entries.remove(REPAIR_CLAIMS_DIRECTORY + "/" + name);
     return wasInZooKeeper || wasInMetastore;
   }
@@ -199,12 +201,12 @@ public final class Schedules {
           "Scheduled query {} is blocked by a run that no coordinator is executing; creating the"
               + " query again in the metastore",
           name);
-      StoredSchedule stored = definition.get().toStored(Optional.of(nextRun));
+      StoredSchedule stored = definition.get().toMetastoreCopy(Optional.of(nextRun));
       // The metastore ignores the given time when it creates a query. Create the query disabled,
       // and enable it together with the overdue time. Otherwise a later run could start before the
       // overdue run.
       boolean unused =
-          metastore.create(definition.get().withEnabled(false).toStored(Optional.empty()))
+          metastore.create(definition.get().withEnabled(false).toMetastoreCopy(Optional.empty()))
               && metastore.replace(stored);
     }
     entries.remove(REPAIR_CLAIMS_DIRECTORY + "/" + name);

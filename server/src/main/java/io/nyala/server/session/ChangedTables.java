@@ -34,7 +34,7 @@ public record ChangedTables(long latest, long forgottenUpTo, Map<TableName, Long
   }
 
   /** Returns a copy that records one more change, which affects the given tables. */
-  ChangedTables with(Set<TableName> tables) {
+  ChangedTables withChangeOf(Set<TableName> tables) {
     Map<TableName, Long> next = new HashMap<>(numbers);
     tables.forEach(table -> next.put(table, latest + 1));
     long forgotten = forgottenUpTo;
@@ -46,7 +46,7 @@ public record ChangedTables(long latest, long forgottenUpTo, Map<TableName, Long
   }
 
   /** Returns whether a change numbered above {@code number} may have affected any of the tables. */
-  boolean containsAnyAfter(long number, Collection<TableName> tables) {
+  boolean mayHaveChangedAfter(long number, Collection<TableName> tables) {
     return tables.stream().anyMatch(table -> numbers.getOrDefault(table, forgottenUpTo) > number);
   }
 }

@@ -34,14 +34,15 @@ public final class OperationHandleSigner {
   }
 
   HandleId newId(SecureRandom randomness) {
-    return idOf(new UUID(sessionId.guid().getMostSignificantBits(), randomness.nextLong()));
+    return signedHandleOf(
+        new UUID(sessionId.guid().getMostSignificantBits(), randomness.nextLong()));
   }
 
   /**
    * Returns the handle that has this public id. The first 8 bytes of the id must equal those of the
    * session's public id.
    */
-  public HandleId idOf(UUID guid) {
+  public HandleId signedHandleOf(UUID guid) {
     return HandleId.of(
         guid, Arrays.copyOf(cipher.sign(HandleId.toBytes(guid)), HandleId.PART_BYTES));
   }
@@ -51,7 +52,7 @@ public final class OperationHandleSigner {
    * it was created for this session; empty otherwise.
    */
   public Optional<HandleId> verify(UUID guid, byte[] secret) {
-    return Optional.of(idOf(guid)).filter(id -> id.secretMatches(secret));
+    return Optional.of(signedHandleOf(guid)).filter(id -> id.secretMatches(secret));
   }
 
   public byte[] encryptTakeoverData(HandleId id, byte[] data) {

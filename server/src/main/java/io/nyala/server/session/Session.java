@@ -44,7 +44,7 @@ public final class Session implements StatementSession {
   private final SessionDefinitions macrosAndPreparedStatements;
   private final Map<String, String> clientInfo = new ConcurrentHashMap<>();
   private final CallSequence callSequence = new CallSequence();
-  private final AtomicInteger runningOperations = new AtomicInteger();
+  private final AtomicInteger runningOperationCount = new AtomicInteger();
   private final AtomicInteger openContinuableQueryCount = new AtomicInteger();
   private final AtomicReference<ChangedTables> changedTables =
       new AtomicReference<>(ChangedTables.NONE);
@@ -99,7 +99,7 @@ public final class Session implements StatementSession {
    * Makes the session shared by linking it to its ZooKeeper record. Call this method before the
    * first statement.
    */
-  public void share(SessionSharing record) {
+  public void enableSharing(SessionSharing record) {
     sharing = record;
   }
 
@@ -152,12 +152,12 @@ public final class Session implements StatementSession {
    * Records that the client has opened a continuable query, that is, a query whose result another
    * coordinator could continue.
    */
-  public void continuableReadOpened() {
+  public void recordContinuableQueryOpened() {
     openContinuableQueryCount.incrementAndGet();
   }
 
-  /** Records that a query reported through {@link #continuableReadOpened} was closed. */
-  public void continuableReadClosed() {
+  /** Records that a query reported through {@link #recordContinuableQueryOpened} was closed. */
+  public void recordContinuableQueryClosed() {
     openContinuableQueryCount.decrementAndGet();
   }
 
@@ -165,8 +165,8 @@ public final class Session implements StatementSession {
   public void recordTableChange(Set<TableName> tables) {
     // The change matters only if the session may have an open result. After a takeover, the client
     // may hold results that this coordinator has not seen yet.
-    if (runningOperations.get() > 1 || openContinuableQueryCount.get() > 0 || wasTakenOver()) {
-      changedTables.updateAndGet(before -> before.with(tables));
+    if (runningOperationCount.get() > 1 || openContinuableQueryCount.get() > 0 || wasTakenOver()) {
+      changedTables.updateAndGet(before -> before.withChangeOf(tables));
       // Pass the session's id in place of the operation's id, because the statement may still fail.
       // Another coordinator would treat a
       // stored operation id as proof that the statement has succeeded.
@@ -180,8 +180,8 @@ public final class Session implements StatementSession {
   }
 
   @Override
-  public boolean hasChangedAfter(long changeNumber, Collection<TableName> tables) {
-    return changedTables().containsAnyAfter(changeNumber, tables);
+  public boolean mayHaveChangedTablesAfter(long changeNumber, Collection<TableName> tables) {
+    return changedTables().mayHaveChangedAfter(changeNumber, tables);
   }
 
   public ChangedTables changedTables() {
@@ -221,7 +221,7 @@ public final class Session implements StatementSession {
 
   @Override
   public void useRoles(Set<String> roles) {
-    identity.updateAndGet(user -> user.withRoles(roles));
+    identity.updateAndGet(user -> user.withActiveRoles(roles));
   }
 
   /**
@@ -317,8 +317,8 @@ public final class Session implements StatementSession {
   }
 
   /** Returns the number of operations that are running. */
-  public int runningOperations() {
-    return runningOperations.get();
+  public int runningOperationCount() {
+    return runningOperationCount.get();
   }
 
   void markUsed() {
@@ -330,12 +330,12 @@ public final class Session implements StatementSession {
    * #operationEnded} is called.
    */
   public void operationStarted() {
-    runningOperations.incrementAndGet();
+    runningOperationCount.incrementAndGet();
     markUsed();
   }
 
   public void operationEnded() {
-    runningOperations.decrementAndGet();
+    runningOperationCount.decrementAndGet();
     markUsed();
   }
 
@@ -344,7 +344,7 @@ public final class Session implements StatementSession {
    * timeout}.
    */
   public boolean isIdleFor(Duration timeout) {
-    return runningOperations.get() == 0
+    return runningOperationCount.get() == 0
         && Duration.between(lastUsedAt, clock.instant()).compareTo(timeout) > 0;
   }
 

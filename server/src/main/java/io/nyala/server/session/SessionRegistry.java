@@ -29,7 +29,7 @@ public final class SessionRegistry {
   private static final Logger LOG = LoggerFactory.getLogger(SessionRegistry.class);
 
   /** The number of sessions that administrators may open beyond the limit on all sessions. */
-  private static final int RESERVED_SESSIONS = 16;
+  private static final int EXTRA_ADMINISTRATOR_SESSIONS = 16;
 
   private final SessionLimits limits;
   private final Clock clock;
@@ -91,7 +91,7 @@ public final class SessionRegistry {
       HandleId id, UserIdentity identity, Function<Session, T> sharing) {
     Session session = new Session(id, identity, -1, sessionMemory, clock);
     T record = sharing.apply(session);
-    session.share(record);
+    session.enableSharing(record);
     register(session);
     return record;
   }
@@ -113,7 +113,8 @@ public final class SessionRegistry {
                 + SessionLimits.MAX_PER_USER.name()
                 + "). Close some sessions and try again.");
       }
-      int reserve = limits.administrators().contains(identity.user()) ? RESERVED_SESSIONS : 0;
+      int reserve =
+          limits.administrators().contains(identity.user()) ? EXTRA_ADMINISTRATOR_SESSIONS : 0;
       if (sessions.size() >= limits.maxTotal() + reserve) {
         throw new NyalaException(
             ErrorCode.QUEUE_FULL,
@@ -146,13 +147,15 @@ public final class SessionRegistry {
   }
 
   /** Returns the open sessions that a connection has opened. */
-  public List<Session> openedBy(long connectionId) {
+  public List<Session> sessionsOpenedBy(long connectionId) {
     synchronized (lock) {
       return List.copyOf(sessionsByConnection.getOrDefault(connectionId, List.of()));
     }
   }
 
-  /** Returns an open session. The caller must still verify the handle with {@link #require}. */
+  /**
+   * Returns an open session. The caller must still verify the handle with {@link #requireSession}.
+   */
   public Optional<Session> find(UUID guid) {
     synchronized (lock) {
       return Optional.ofNullable(sessions.get(guid));
@@ -165,7 +168,7 @@ public final class SessionRegistry {
    * @throws NyalaException INVALID_HANDLE. The error is the same for unknown, closed, stolen and
    *     forged handles
    */
-  public Session require(UUID guid, byte[] secret, UserIdentity caller) {
+  public Session requireSession(UUID guid, byte[] secret, UserIdentity caller) {
     Session session;
     synchronized (lock) {
       session = sessions.get(guid);
@@ -184,7 +187,7 @@ public final class SessionRegistry {
    *     coordinator may have taken it over
    */
   public void close(Session session) {
-    session.sharing().ifPresent(SessionSharing::end);
+    session.sharing().ifPresent(SessionSharing::endSharing);
     synchronized (lock) {
       if (!sessions.remove(session.id().guid(), session)) {
         return;
@@ -198,7 +201,7 @@ public final class SessionRegistry {
 
   /** Closes the sessions that a connection opened and left open, except shared ones. */
   public void closeConnectionSessions(long connectionId) {
-    openedBy(connectionId).stream()
+    sessionsOpenedBy(connectionId).stream()
         .filter(session -> !session.canBeTakenOver())
         .forEach(this::close);
   }
@@ -208,7 +211,7 @@ public final class SessionRegistry {
     if (limits.idleTimeout().isZero()) {
       return;
     }
-    for (Session session : all()) {
+    for (Session session : openSessions()) {
       if (session.isIdleFor(limits.idleTimeout())) {
         LOG.info(
             "closing session {}, because it was idle for {}", session.id(), limits.idleTimeout());
@@ -229,7 +232,7 @@ public final class SessionRegistry {
   }
 
   /** Returns a copy of the list of open sessions. */
-  public List<Session> all() {
+  public List<Session> openSessions() {
     synchronized (lock) {
       return new ArrayList<>(sessions.values());
     }

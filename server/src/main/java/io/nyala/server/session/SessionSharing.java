@@ -50,5 +50,5 @@ public interface SessionSharing {
    *
    * @throws io.nyala.spi.error.NyalaException TRY_ANOTHER_COORDINATOR if the session stays open
    */
-  void end();
+  void endSharing();
 }

@@ -1,6 +1,6 @@
 package io.nyala.server.setup;
 
-import io.nyala.server.launcher.StartRules;
+import io.nyala.server.launcher.LauncherChecks;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
 import java.util.Collection;
@@ -38,12 +38,12 @@ public enum ProcessKind {
    * kinds tie, the kind that actually reads more of these keys is chosen. If they still tie, the
    * executor is preferred.
    */
-  public static ProcessKind of(SiteConfiguration site) {
+  public static ProcessKind guessFrom(SiteConfiguration site) {
     return Collections.max(
         List.of(values()),
         Comparator.comparingLong(
-                (ProcessKind kind) -> countSetKeys(site, StartRules.acceptedKeys(kind.command)))
-            .thenComparingLong(kind -> countSetKeys(site, StartRules.usedKeys(kind.command)))
+                (ProcessKind kind) -> countSetKeys(site, LauncherChecks.acceptedKeys(kind.command)))
+            .thenComparingLong(kind -> countSetKeys(site, LauncherChecks.usedKeys(kind.command)))
             .thenComparing(Comparator.reverseOrder()));
   }
 

@@ -13,7 +13,7 @@ public final class ShellWords {
   /**
    * Joins the words with spaces. The shell reads each word as one argument, and expands nothing.
    */
-  public static String command(String... words) {
+  public static String toShellCommand(String... words) {
     return Stream.of(words).map(ShellWords::quote).collect(Collectors.joining(" "));
   }
 

@@ -24,7 +24,7 @@ public abstract sealed class AbstractStatementEntry<S, E extends AbstractStateme
   private final StatementRegistry statementRegistry;
   private final StatementSection languageReferenceSection;
   private final Class<S> type;
-  private final List<Form> forms = new ArrayList<>();
+  private final List<SyntaxForm> forms = new ArrayList<>();
   private final Set<RequiredPrivilege> requiredPrivileges = new LinkedHashSet<>();
   private boolean impersonationSupported;
 
@@ -42,7 +42,7 @@ public abstract sealed class AbstractStatementEntry<S, E extends AbstractStateme
    * @param example a complete statement. {@code LanguageReferenceTest} runs the example, so the
    *     example may use only the tables that exist in that test
    */
-  public record Form(String text, String example) {}
+  public record SyntaxForm(String text, String example) {}
 
   AbstractStatementEntry(
       StatementRegistry table, StatementSection languageReferenceSection, Class<S> type) {
@@ -58,7 +58,7 @@ public abstract sealed class AbstractStatementEntry<S, E extends AbstractStateme
    * name in messages.
    */
   public final E form(String text, String example) {
-    forms.add(new Form(text, example));
+    forms.add(new SyntaxForm(text, example));
     return self();
   }
 
@@ -126,7 +126,7 @@ public abstract sealed class AbstractStatementEntry<S, E extends AbstractStateme
     return languageReferenceSection;
   }
 
-  public final List<Form> forms() {
+  public final List<SyntaxForm> forms() {
     return List.copyOf(forms);
   }
 

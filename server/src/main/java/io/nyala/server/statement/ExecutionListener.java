@@ -37,13 +37,13 @@ public interface ExecutionListener {
    * than once for the same privilege. Temporary tables are not reported, nor are the tables that a
    * view reads.
    */
-  default void authorized(AccessAction action, TableName table) {}
+  default void onAuthorized(AccessAction action, TableName table) {}
 
   /**
    * Called when a run on the executors begins. The query profile can be built from {@code source}
    * at any later time, on any thread.
    */
-  default void running(ProfileSource source) {}
+  default void onRunStarted(ProfileSource source) {}
 
   /**
    * Returns the object that connects the statement to its resource pool, and that records the
@@ -71,7 +71,7 @@ public interface ExecutionListener {
    * Receives the new files after an INSERT into a plain or transactional table has committed. The
    * partition names of these files contain values from the table, and must not be logged.
    */
-  default void committed(List<WrittenFile> files) {}
+  default void onFilesCommitted(List<WrittenFile> files) {}
 
   /**
    * Returns whether the listener needs the statement's lineage, that is, the source tables and

@@ -9,7 +9,7 @@ public record QueryProgress(List<Stage> stages) {
   }
 
   /** Returns the completed fraction of all stages, from 0 to 1. */
-  public double fraction() {
+  public double completedFraction() {
     long total = 0;
     long completed = 0;
     for (Stage stage : stages) {

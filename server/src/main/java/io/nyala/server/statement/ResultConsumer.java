@@ -12,7 +12,7 @@ public interface ResultConsumer {
         public void accept(VectorBatch batch) {}
 
         @Override
-        public boolean retract() {
+        public boolean prepareForRerun() {
           return true;
         }
       };
@@ -30,7 +30,7 @@ public interface ResultConsumer {
    *
    * @return false if the consumer cannot avoid duplicates, so the query must not run again
    */
-  default boolean retract() {
+  default boolean prepareForRerun() {
     return false;
   }
 }

@@ -91,7 +91,7 @@ public final class SessionDefinitions {
               + MAX_MACRO_CHARACTERS
               + " characters; remove some with DROP TEMPORARY MACRO");
     }
-    memoryReservation.add(
+    memoryReservation.adjustBy(
         PARSED_MACRO_SIZE_FACTOR * addedCharacters
             + source.text().length()
             - sourceLength(macro.name()));
@@ -102,7 +102,7 @@ public final class SessionDefinitions {
   public synchronized void removeMacro(String name) {
     Macro removed = macros.remove(name);
     if (removed != null) {
-      memoryReservation.add(
+      memoryReservation.adjustBy(
           -PARSED_MACRO_SIZE_FACTOR * sizeInCharacters(removed) - sourceLength(name));
       macroSources.remove(name);
     }
@@ -126,7 +126,7 @@ public final class SessionDefinitions {
   public synchronized void removePrepared(String name) {
     PreparedText removed = preparedStatements.remove(name);
     if (removed != null) {
-      memoryReservation.add(-sizeInCharacters(name, removed));
+      memoryReservation.adjustBy(-sizeInCharacters(name, removed));
     }
   }
 
@@ -144,7 +144,7 @@ public final class SessionDefinitions {
    * @throws NyalaException SEMANTIC_ERROR if the name is taken, or if the session's prepared
    *     statements would exceed their limit on total length
    */
-  public synchronized void prepare(String name, PreparedText text) {
+  public synchronized void addPrepared(String name, PreparedText text) {
     long characters = sizeInCharacters(name, text);
     for (Map.Entry<String, PreparedText> entry : preparedStatements.entrySet()) {
       characters += sizeInCharacters(entry.getKey(), entry.getValue());
@@ -157,9 +157,9 @@ public final class SessionDefinitions {
               + " characters; open another session");
     }
     if (preparedStatements.containsKey(name)) {
-      throw HiveErrors.semantic("Prepare query: " + name + " already exists.");
+      throw HiveErrors.semanticError("Prepare query: " + name + " already exists.");
     }
-    memoryReservation.add(sizeInCharacters(name, text));
+    memoryReservation.adjustBy(sizeInCharacters(name, text));
     preparedStatements.put(name, text);
   }
 
@@ -172,7 +172,7 @@ public final class SessionDefinitions {
 
   /** Returns the error for definitions that exceed a limit of the session. */
   private static NyalaException limitExceededError(String problem) {
-    return HiveErrors.semantic(problem);
+    return HiveErrors.semanticError(problem);
   }
 
   /**
@@ -183,7 +183,7 @@ public final class SessionDefinitions {
   public PreparedText requirePrepared(String name) {
     PreparedText text = preparedStatements.get(name);
     if (text == null) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "No existing plan found for the execute statement '"
               + name
               + "'. Please make sure to add one using prepare");

@@ -52,7 +52,7 @@ public final class SessionMemory {
      * @param characters number of characters to reserve; a negative number releases characters
      * @throws NyalaException QUEUE_FULL if all sessions together would exceed the limit
      */
-    synchronized void add(long characters) {
+    synchronized void adjustBy(long characters) {
       if (closed) {
         return; // close() has already released the whole reservation
       }

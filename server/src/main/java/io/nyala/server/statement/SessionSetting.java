@@ -436,7 +436,7 @@ public enum SessionSetting {
         case SECONDS -> HiveSettings.parseDuration(value, ChronoUnit.SECONDS).isPresent();
         case PATH_VALIDATION ->
             value.equals("throw") || value.equals("skip") || value.equals("ignore");
-        case STALENESS -> MaterializedViewStaleness.parse(value).isPresent();
+        case STALENESS -> MaterializedViewStaleness.parseRewritingWindow(value).isPresent();
         case ZONE -> parseZone(value).isPresent();
         case DATE_FORMATTER -> value.matches("DATETIME|SIMPLE");
         case DATE_RESOLVER -> value.matches("STRICT|SMART|LENIENT");

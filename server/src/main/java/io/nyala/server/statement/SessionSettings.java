@@ -91,7 +91,7 @@ public final class SessionSettings {
     Map<String, String> checked = new TreeMap<>();
     settings.forEach(
         (name, value) -> {
-          String key = storedKey(name);
+          String key = canonicalKey(name);
           if (isSupported(key, value)) {
             check(key, value);
             requireWithinLimits(key, value, checked);
@@ -110,7 +110,7 @@ public final class SessionSettings {
    * @throws NyalaException the errors of {@link #set}
    */
   public boolean setIfSupported(String name, String value) {
-    String key = storedKey(name);
+    String key = canonicalKey(name);
     if (!isSupported(key, value)) {
       return false;
     }
@@ -130,12 +130,12 @@ public final class SessionSettings {
    *     a restricted key
    */
   public void set(String name, String value) {
-    String key = storedKey(name);
+    String key = canonicalKey(name);
     check(key, value);
     synchronized (sessionValues) {
       requireWithinLimits(key, value, sessionValues);
       String previousValue = sessionValues.get(key);
-      memoryReservation.add(
+      memoryReservation.adjustBy(
           sizeInCharacters(key, value)
               - (previousValue == null ? 0 : sizeInCharacters(key, previousValue)));
       sessionValues.put(key, value);
@@ -150,7 +150,7 @@ public final class SessionSettings {
     synchronized (sessionValues) {
       String removed = sessionValues.remove(key);
       if (removed != null) {
-        memoryReservation.add(-sizeInCharacters(key, removed));
+        memoryReservation.adjustBy(-sizeInCharacters(key, removed));
       }
     }
   }
@@ -202,7 +202,7 @@ public final class SessionSettings {
     boolean hasKeys = false;
     for (String key : keys) {
       hasKeys = true;
-      remove(storedKey(key));
+      remove(canonicalKey(key));
     }
     if (!hasKeys) {
       List.copyOf(sessionValues.keySet()).forEach(this::remove);
@@ -211,7 +211,7 @@ public final class SessionSettings {
 
   /** Returns the value that this session has set, or the default of a known key. */
   public Optional<String> get(String name) {
-    String key = storedKey(name);
+    String key = canonicalKey(name);
     String value = value(key);
     return value != null
         ? Optional.of(value)
@@ -223,7 +223,7 @@ public final class SessionSettings {
    * legacy ORC keys are translated. The prefix {@code hivevar:} is kept, because it marks a user
    * variable rather than a setting.
    */
-  private static String storedKey(String name) {
+  private static String canonicalKey(String name) {
     String key = name.startsWith(HIVECONF_PREFIX) ? name.substring(HIVECONF_PREFIX.length()) : name;
     return LEGACY_ORC_KEYS.getOrDefault(key, key);
   }
@@ -275,7 +275,7 @@ public final class SessionSettings {
     explicitSettings()
         .forEach(
             (key, value) -> {
-              if (HiveProperty.controlsWriting(key)
+              if (HiveProperty.isOrcOrParquetWriterSetting(key)
                   && !value.isBlank()
                   && !storage.serdeProperties().containsKey(key)) {
                 parameters.putIfAbsent(key, value);

@@ -72,8 +72,8 @@ public interface SessionWrapper extends StatementSession {
   }
 
   @Override
-  default boolean hasChangedAfter(long changeNumber, Collection<TableName> tables) {
-    return session().hasChangedAfter(changeNumber, tables);
+  default boolean mayHaveChangedTablesAfter(long changeNumber, Collection<TableName> tables) {
+    return session().mayHaveChangedTablesAfter(changeNumber, tables);
   }
 
   @Override
@@ -82,7 +82,7 @@ public interface SessionWrapper extends StatementSession {
   }
 
   @Override
-  default PlannerContext addInputs(PlannerContext context) {
-    return session().addInputs(context);
+  default PlannerContext withStatementInputTables(PlannerContext context) {
+    return session().withStatementInputTables(context);
   }
 }

@@ -110,7 +110,7 @@ public record StatementContext(
    * the object could become the owner and gain the other privileges.
    */
   public void authorizeOwnerChange(SecurableObject object) {
-    if (accessControl.grantsToOwners()) {
+    if (accessControl.hasOwnerPolicies()) {
       require(AccessAction.ALL, object);
     }
   }
@@ -188,14 +188,14 @@ public record StatementContext(
    */
   private static boolean isVisibleToReaders(String location, String path) {
     return Arrays.stream(path.substring(location.length()).split("/", -1))
-        .noneMatch(DataFile::isHidden);
+        .noneMatch(DataFile::isHiddenName);
   }
 
   /**
    * Returns whether policies let the user read a location, which must be normalized. This check is
    * not audited.
    */
-  public boolean mayRead(String location) {
+  public boolean mayReadLocation(String location) {
     return locationRequests(List.of(AccessAction.READ), location).stream()
         .allMatch(request -> accessControl.isAllowed(access, request));
   }
@@ -285,10 +285,10 @@ public record StatementContext(
    *
    * @throws NyalaException ACCESS_DENIED, TABLE_NOT_FOUND, WRITE_TO_VIEW
    */
-  public TableSnapshot tableToLoad(TableName name) {
+  public TableSnapshot authorizedLoadTarget(TableName name) {
     TableSnapshot table = authorizedTable(AccessAction.UPDATE, name);
     if (table.isView() || table.isMaterializedView()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.WRITE_TO_VIEW, "A view cannot be used as target table for LOAD or INSERT");
     }
     requireNoRowFilterOrMask(AccessAction.UPDATE, table);
@@ -331,7 +331,7 @@ public record StatementContext(
   }
 
   public static NyalaException databaseNotFound(String database) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.DATABASE_NOT_FOUND, HiveErrors.DATABASE_NOT_FOUND + database);
   }
 
@@ -376,10 +376,10 @@ public record StatementContext(
    *
    * @throws NyalaException ACCESS_DENIED, also if a row filter or a mask applies to the user
    */
-  public TableSnapshot tableToAnalyze(TableName name) {
+  public TableSnapshot authorizedAnalyzeTarget(TableName name) {
     TableSnapshot table = authorizedTable(AccessAction.ALTER, name);
     if (table.isView()) {
-      throw HiveErrors.semantic(ErrorCode.ANALYZE_VIEW, "ANALYZE is not supported for views");
+      throw HiveErrors.semanticError(ErrorCode.ANALYZE_VIEW, "ANALYZE is not supported for views");
     }
     table.requireNotRemote("ANALYZE");
     requireOnAllColumns(AccessAction.SELECT, table);

@@ -59,7 +59,8 @@ public final class StatementEntry<S extends Statement>
   }
 
   /** Requires a privilege on a table, and then checks that the table exists. */
-  public SingleTableEntry<S> onTable(AccessAction action, Function<S, QualifiedName> name) {
+  public SingleTableEntry<S> requiresOnExistingTable(
+      AccessAction action, Function<S, QualifiedName> name) {
     return new SingleTableEntry<>(handlerRequires(action, TableObject.class), action, name);
   }
 

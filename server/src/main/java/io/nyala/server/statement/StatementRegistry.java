@@ -124,7 +124,7 @@ public final class StatementRegistry {
    *     of the handler
    */
   public CompiledStatement compile(StatementScope scope, Statement statement) {
-    ChangeGate.current().expectStatement(statement);
+    ChangeGate.current().setRunningStatement(statement);
     if (impersonating) {
       requireImpersonationSupport(statement);
     }

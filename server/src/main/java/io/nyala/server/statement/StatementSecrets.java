@@ -42,18 +42,18 @@ public final class StatementSecrets {
    * into variables and Hadoop properties, and the redaction of literals would miss these values,
    * because they are not quoted.
    */
-  public static String hideWithVariables(String statement) {
+  public static String hideSecretsAndSetValues(String statement) {
     Matcher assignment = ASSIGNMENT.matcher(StatementRecording.REDACTED.textToRecord(statement));
     if (assignment.lookingAt() && SessionSetting.find(assignment.group(1).strip()).isEmpty()) {
       return assignment.group().strip() + HIDDEN;
     }
     return LOGIN_IN_URL
-        .matcher(hide(statement))
+        .matcher(hideSecrets(statement))
         .replaceAll(login -> login.group(1) == null ? "$0" : "://" + HIDDEN + "@");
   }
 
   /** Returns the statement with asterisks in place of each string that may hold a secret. */
-  public static String hide(String statement) {
+  public static String hideSecrets(String statement) {
     StringBuilder shown = new StringBuilder();
     int copiedUpTo = 0;
     boolean hasKeyword = false;

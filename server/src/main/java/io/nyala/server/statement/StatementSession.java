@@ -56,7 +56,7 @@ public interface StatementSession {
    * Returns whether a change recorded after {@code changeNumber} may have affected one of the
    * tables.
    */
-  boolean hasChangedAfter(long changeNumber, Collection<TableName> tables);
+  boolean mayHaveChangedTablesAfter(long changeNumber, Collection<TableName> tables);
 
   /** Returns the files that the client sends for this statement; empty if it sends none. */
   default Optional<StatementUpload> upload() {
@@ -67,7 +67,7 @@ public interface StatementSession {
    * Returns the planner context, extended by the input tables that exist only for this statement,
    * such as the rows that a client has posted over HTTP.
    */
-  default PlannerContext addInputs(PlannerContext context) {
+  default PlannerContext withStatementInputTables(PlannerContext context) {
     return context;
   }
 

@@ -60,7 +60,7 @@ public final class TableChangeEntry<C extends TableChange>
    * the check, a user could bypass a policy by renaming a column or by changing how the files are
    * read.
    */
-  public TableChangeEntry<C> withoutAllColumnsCheck() {
+  public TableChangeEntry<C> withoutSelectCheckOnAllColumns() {
     skipsSelectCheckOnAllColumns = true;
     return this;
   }

@@ -65,7 +65,7 @@ public final class TemporaryTables implements TemporaryNames {
   }
 
   public static NyalaException alreadyExistsError(TableName writtenName) {
-    return HiveErrors.ddlTask(
+    return HiveErrors.ddlTaskError(
         ErrorCode.TABLE_EXISTS,
         HiveErrors.formatMetastoreException(
             "MetaException", "Temporary table " + writtenName + " already exists"));

@@ -9,8 +9,8 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.metastore.MetastoreCatalog;
-import io.nyala.storage.metastore.client.SystemTables.RowRule;
-import io.nyala.storage.metastore.client.SystemTables.Rows;
+import io.nyala.storage.metastore.client.SystemTables.RowStorage;
+import io.nyala.storage.metastore.client.SystemTables.RowVisibilityRule;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -37,32 +37,32 @@ public final class ActivityTables {
    * Adds {@code sys.queries} and {@code sys.query_operators}. Every user may read the rows of their
    * own statements.
    */
-  public void addHistory(QueryHistory history) {
+  public void addHistoryTables(QueryHistory history) {
     HistoryTables tables = new HistoryTables(history);
     addTable(
         HistoryTables.QUERY_TABLE,
         "Statements of all coordinators, both unfinished and ended",
         HistoryTables.QUERY_COLUMNS,
         tables.queryRows(),
-        Optional.of(tables.queryRule()));
+        Optional.of(tables.queryRowRule()));
     addTable(
         HistoryTables.OPERATOR_TABLE,
         "Plan nodes of ended statements, with their measurements",
         HistoryTables.OPERATOR_COLUMNS,
         tables.operatorRows(),
-        Optional.of(tables.operatorRule()));
+        Optional.of(tables.operatorRowRule()));
   }
 
   /**
    * Adds {@code sys.executors}. A user can read this table only if an access policy on the database
    * {@code sys} permits it.
    */
-  public void addExecutors(ExecutorTable executors) {
+  public void addExecutorsTable(ExecutorTable executors) {
     addTable(
         ExecutorTable.NAME,
         "Executors of the cluster, with their current load",
         ExecutorTable.COLUMNS,
-        new Rows.InMemory(() -> toJsonLines(executors.rows())),
+        new RowStorage.InMemory(() -> toJsonLines(executors.rows())),
         Optional.empty());
   }
 
@@ -70,19 +70,19 @@ public final class ActivityTables {
    * Adds {@code sys.tables}. Every user may read it, but gets rows only for the tables that
    * policies let the user see.
    */
-  public void addTables(QueryDriver statements, Clock clock) {
+  public void addSysTablesTable(QueryDriver statements, Clock clock) {
     addTable(
         "tables",
         "Tables and views that the user may see",
         CatalogTable.COLUMNS,
-        new Rows.PerUser(
+        new RowStorage.PerUser(
             (identity, columns) ->
-                statements.inspect(
+                statements.runWithStatementContext(
                     Session.withoutClient(identity, SystemDatabase.NAME, clock),
                     "",
                     "",
                     context -> toJsonLines(CatalogTable.rows(metastore, context, columns)))),
-        Optional.of(new RowRule("", Set.of())));
+        Optional.of(new RowVisibilityRule("", Set.of())));
   }
 
   /**
@@ -102,11 +102,15 @@ public final class ActivityTables {
   }
 
   private void addTable(
-      String name, String comment, List<Column> columns, Rows rows, Optional<RowRule> rule) {
+      String name,
+      String comment,
+      List<Column> columns,
+      RowStorage rows,
+      Optional<RowVisibilityRule> rule) {
     if (!isNameFree(name)) {
       return;
     }
-    metastore.systemTables().add(name, comment, columns, rows);
+    metastore.systemTables().register(name, comment, columns, rows);
     rule.ifPresent(rowRule -> metastore.systemTables().openToAllUsers(name, rowRule));
   }
 

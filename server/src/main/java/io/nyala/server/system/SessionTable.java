@@ -45,7 +45,7 @@ final class SessionTable {
     row.put("current_database", session.currentDatabase());
     row.put("opened_at", formatTime(session.openedAt()));
     row.put("last_used_at", formatTime(session.lastUsedAt()));
-    row.put("running", session.runningOperations());
+    row.put("running", session.runningOperationCount());
     row.put("client", new TreeMap<>(session.clientInfo()));
     return row;
   }

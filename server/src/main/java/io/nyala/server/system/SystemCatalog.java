@@ -9,7 +9,7 @@ import io.nyala.server.session.SessionRegistry;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.client.SystemTables;
-import io.nyala.storage.metastore.client.SystemTables.Rows;
+import io.nyala.storage.metastore.client.SystemTables.RowStorage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -30,26 +30,31 @@ public final class SystemCatalog {
       SessionRegistry sessions,
       Optional<HdfsAuditCopier> audit) {
     SystemTables tables = storage.systemTables();
-    tables.add(
+    tables.register(
         "policies",
         "Active access policies, with one row for each policy item",
         PolicyTable.COLUMNS,
-        new Rows.InMemory(() -> policies.policyRows().stream().map(JsonWriter::write).toList()));
-    tables.add(
+        new RowStorage.InMemory(
+            () -> policies.policyRows().stream().map(JsonWriter::write).toList()));
+    tables.register(
         "sessions",
         "Open sessions of the coordinator that runs the query",
         SessionTable.COLUMNS,
-        new Rows.InMemory(
-            () -> sessions.all().stream().map(SessionTable::row).map(JsonWriter::write).toList()));
+        new RowStorage.InMemory(
+            () ->
+                sessions.openSessions().stream()
+                    .map(SessionTable::row)
+                    .map(JsonWriter::write)
+                    .toList()));
     audit.ifPresent(
         auditCopier ->
-            tables.add(
+            tables.register(
                 "audit",
                 "Access decisions and logins, recorded by all processes",
                 AuditTable.COLUMNS,
-                new Rows.InFiles(
+                new RowStorage.InFiles(
                     auditCopier.hdfsDirectory().toString(),
-                    AuditTable.DAY,
+                    AuditTable.DAY_PARTITION_COLUMN,
                     () -> listAuditDays(storage, auditCopier))));
   }
 

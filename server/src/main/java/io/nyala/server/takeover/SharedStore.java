@@ -58,7 +58,7 @@ public final class SharedStore {
   }
 
   /** Lists this coordinator as live. Must be repeated after contact with ZooKeeper was lost. */
-  public void announce() {
+  public void announceAsLive() {
     records.announce(instanceId);
   }
 

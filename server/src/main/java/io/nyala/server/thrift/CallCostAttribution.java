@@ -20,7 +20,7 @@ final class CallCostAttribution {
 
   CallCostAttribution(OperationService operations) {
     this.operations = operations;
-    this.currentCall = operations.costs().openClientCall();
+    this.currentCall = operations.costs().startMeasuringClientCall();
   }
 
   /**
@@ -28,7 +28,7 @@ final class CallCostAttribution {
    * when it continues after a wait.
    */
   CostMeter beginMeasuring() {
-    currentCall = operations.costs().openClientCall();
+    currentCall = operations.costs().startMeasuringClientCall();
     return currentCall.meter();
   }
 
@@ -37,12 +37,12 @@ final class CallCostAttribution {
   }
 
   /** Charges the current call to the session's user and resource pool. */
-  void set(Session session) {
+  void chargeCallTo(Session session) {
     currentCall.chargeTo(() -> poolOf(session), session.identity().user());
   }
 
   /** Charges the current call to the operation's user and resource pool. */
-  void set(Operation operation) {
+  void chargeCallTo(Operation operation) {
     currentCall.chargeTo(operation.workload()::poolName, operation.session().identity().user());
   }
 

@@ -77,7 +77,7 @@ final class CallSuspension {
   }
 
   /** Returns whether a call is suspended by {@link #awaitTurn}. */
-  boolean waitsForTurn(Suspended suspended) {
+  boolean isWaitingForTurn(Suspended suspended) {
     return turn != null && turn.whenGranted() == suspended.event();
   }
 
@@ -97,7 +97,8 @@ final class CallSuspension {
   /**
    * Starts asynchronous work and returns its result, suspending the call until the work is done.
    * {@code start} runs only once, even if the call runs several times. Only one result is
-   * remembered, so a call may use either this method or {@link #once}, and only in one place.
+   * remembered, so a call may use either this method or {@link #computeOnce}, and only in one
+   * place.
    */
   @SuppressWarnings("unchecked") // an earlier run of this call has stored a future of the same type
   <T> T await(Supplier<CompletableFuture<T>> start) {
@@ -116,12 +117,15 @@ final class CallSuspension {
    * Computes a result in the first run of the call, and returns the same result in later runs.
    * Never suspends the call.
    */
-  <T> T once(Supplier<T> step) {
+  <T> T computeOnce(Supplier<T> step) {
     return await(() -> CompletableFuture.completedFuture(step.get()));
   }
 
-  /** Returns whether {@link #await} or {@link #once} has started its work for the current call. */
-  boolean hasStarted() {
+  /**
+   * Returns whether {@link #await} or {@link #computeOnce} has started its work for the current
+   * call.
+   */
+  boolean hasStartedAwaitedWork() {
     return awaitedFuture != null;
   }
 

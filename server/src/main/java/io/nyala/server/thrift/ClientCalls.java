@@ -110,10 +110,10 @@ final class ClientCalls extends MetadataCalls {
   private final OperationService operations;
   private final MetadataService metadata;
   private final IdentityResolver identities;
-  private final Optional<DelegationTokens> tokens;
+  private final Optional<DelegationTokens> delegationTokens;
   private final LoginAudit loginAudit;
   private final HandleResolver handleResolver;
-  private final CallTurns callTurns;
+  private final ProcessorTurnRequester turnRequester;
   private final CallCostAttribution costAttribution;
   private final CallSuspension suspension = new CallSuspension();
   private volatile @Nullable UserIdentity identity;
@@ -143,8 +143,8 @@ final class ClientCalls extends MetadataCalls {
    * @param connectionId id of the connection; when the connection ends, the sessions that it opened
    *     are closed
    * @param callerLookup finds the authenticated user; throws if the credentials belong to no user
-   * @param tokens issues, renews and cancels delegation tokens; empty if this caller may not get
-   *     such tokens, for example because the caller authenticated with a delegation token
+   * @param delegationTokens issues, renews and cancels delegation tokens; empty if this caller may
+   *     not get such tokens, for example because the caller authenticated with a delegation token
    */
   ClientCalls(
       long connectionId,
@@ -153,7 +153,7 @@ final class ClientCalls extends MetadataCalls {
       OperationService operations,
       MetadataService metadata,
       IdentityResolver identities,
-      Optional<DelegationTokens> tokens,
+      Optional<DelegationTokens> delegationTokens,
       LoginAudit loginAudit,
       Optional<SessionTakeover> takeover) {
     super(operations, metadata);
@@ -165,8 +165,8 @@ final class ClientCalls extends MetadataCalls {
     this.operations = operations;
     this.metadata = metadata;
     this.identities = identities;
-    this.tokens = tokens;
-    this.callTurns = new CallTurns(sessions, operations);
+    this.delegationTokens = delegationTokens;
+    this.turnRequester = new ProcessorTurnRequester(sessions, operations);
     this.handleResolver = new HandleResolver(connectionId, sessions, operations, takeover);
   }
 
@@ -207,7 +207,7 @@ final class ClientCalls extends MetadataCalls {
    * can be recognized.
    */
   private void recordCall(Session session) {
-    costAttribution.set(session);
+    costAttribution.chargeCallTo(session);
     TMessage header = currentCallHeader;
     if (header != null) {
       session.callSequence().recordCall(header.seqid, header.name);
@@ -228,9 +228,9 @@ final class ClientCalls extends MetadataCalls {
   }
 
   @Override
-  void awaitTurn(@Nullable TSessionHandle handle) {
+  void awaitProcessorTurn(@Nullable TSessionHandle handle) {
     suspension.awaitTurn(
-        () -> callTurns.requestForSession(Handles.parse(handle).guid(), identity()));
+        () -> turnRequester.requestForSession(Handles.parse(handle).guid(), identity()));
   }
 
   @Override
@@ -246,7 +246,7 @@ final class ClientCalls extends MetadataCalls {
    */
   private Session requireWithoutGroupRefresh(@Nullable TSessionHandle handle) {
     Session session = handleResolver.requireSession(Handles.parse(handle), identity());
-    handleResolver.bind(session);
+    handleResolver.bindToConnection(session);
     recordCall(session);
     return session;
   }
@@ -275,9 +275,9 @@ final class ClientCalls extends MetadataCalls {
    * connection, and record an outdated sequence number.
    */
   private CallTarget resolveOperationOnce(@Nullable TOperationHandle handle, boolean fetchesRows) {
-    boolean isResumed = suspension.hasStarted();
+    boolean isResumed = suspension.hasStartedAwaitedWork();
     CallTarget target =
-        suspension.once(
+        suspension.computeOnce(
             () -> {
               Operation found = requireOperation(handle);
               return new CallTarget(
@@ -285,7 +285,7 @@ final class ClientCalls extends MetadataCalls {
                   reliableSequenceNumber(found.session()),
                   fetchesRows ? found.recordFetchArrival() : 0);
             });
-    costAttribution.set(target.operation());
+    costAttribution.chargeCallTo(target.operation());
     if (!isResumed) {
       return target;
     }
@@ -296,7 +296,7 @@ final class ClientCalls extends MetadataCalls {
     // fetch only after it has abandoned the previous fetch.
     if (fetchesRows
         && !operation.isLatestFetch(target.arrivalNumber())
-        && (target.callNumber() != 0 || reads().hasPosition(operation))) {
+        && (target.callNumber() != 0 || fetchPositions().hasPosition(operation))) {
       throw new NyalaException(
           ErrorCode.CANCELED,
           "The fetch was cancelled, because the client has sent a newer fetch for the same result."
@@ -314,9 +314,9 @@ final class ClientCalls extends MetadataCalls {
     if (!currentMethod.equals("CancelOperation")) {
       // Tie the session to this connection. CancelOperation is exempt: Nyala's driver sends it over
       // a separate, short-lived connection, whose end must not affect the session.
-      handleResolver.bind(found.session());
+      handleResolver.bindToConnection(found.session());
     }
-    return handleResolver.open(
+    return handleResolver.getOrTakeOver(
         found, new TakeoverCall(currentMethod, reliableSequenceNumber(found.session())));
   }
 
@@ -329,12 +329,12 @@ final class ClientCalls extends MetadataCalls {
             "The operation handle refers to the connection's last statement, but there is none."
                 + " Execute a statement first");
       }
-      costAttribution.set(lastStartedOperation);
+      costAttribution.chargeCallTo(lastStartedOperation);
       return handleResolver.findOperation(Handles.of(lastStartedOperation), identity());
     }
     FoundOperation found = handleResolver.findOperation(Handles.parse(handle), identity());
     recordCall(found.session());
-    found.open().ifPresent(costAttribution::set);
+    found.open().ifPresent(costAttribution::chargeCallTo);
     return found;
   }
 
@@ -362,11 +362,11 @@ final class ClientCalls extends MetadataCalls {
       sessions.drainGate().checkNewClient();
       session = sessions.open(user, connectionId);
       recordCall(session);
-      loginAudit.recordAccepted(user, session.sessionId());
+      loginAudit.recordAcceptedLogin(user, session.sessionId());
       Session openedSession = session;
       operations.prepareSession(
           openedSession, () -> SessionConfiguration.apply(openedSession, configuration, metadata));
-      handleResolver.share(
+      handleResolver.shareForTakeover(
           session, Boolean.parseBoolean(configuration.get(SessionConfiguration.TAKEOVER_KEY)));
       response.setStatus(Statuses.success());
       response.setServerProtocolVersion(
@@ -393,7 +393,7 @@ final class ClientCalls extends MetadataCalls {
       }
       if (e instanceof NyalaException refusal && refusal.code().kind() == ErrorKind.ACCESS) {
         UserIdentity cachedIdentity = identity;
-        loginAudit.recordRefused(
+        loginAudit.recordRefusedLogin(
             cachedIdentity == null ? "" : cachedIdentity.clientAddress(),
             String.valueOf(refusal.getMessage()));
       }
@@ -431,7 +431,7 @@ final class ClientCalls extends MetadataCalls {
         runForStatus(
             () -> {
               Operation operation = suspension.await(() -> startStatement(request));
-              costAttribution.set(operation);
+              costAttribution.chargeCallTo(operation);
               operations.requireStarted(operation, request.isRunAsync());
               lastOperation = operation;
               response.setOperationHandle(Handles.toOperationHandle(operation));
@@ -455,8 +455,8 @@ final class ClientCalls extends MetadataCalls {
             Duration.ofSeconds(Math.max(0, request.getQueryTimeout())),
             request.isRunAsync() ? reliableSequenceNumber(session) : 0);
     Operation operation = operations.start(session, statement);
-    costAttribution.set(operation);
-    reads().prepare(operation, statement);
+    costAttribution.chargeCallTo(operation);
+    fetchPositions().prepareForTakeover(operation, statement);
     return operations.whenReplyIsReady(operation, statement, suspension.workers());
   }
 
@@ -465,7 +465,7 @@ final class ClientCalls extends MetadataCalls {
    * ended, or after a short timeout.
    */
   private CompletableFuture<Operation> whenRowsOrTimeout(@Nullable TOperationHandle handle) {
-    Operation operation = reads().ensureStarted(requireOperation(handle));
+    Operation operation = fetchPositions().ensureStarted(requireOperation(handle));
     return operation
         .whenRowsOrEnd(
             Handles.refersToLastOperation(handle) ? PIPELINED_STATUS_WAIT : LONG_POLL_TIMEOUT)
@@ -480,8 +480,8 @@ final class ClientCalls extends MetadataCalls {
             () -> {
               Operation operation =
                   suspension.await(() -> whenRowsOrTimeout(request.getOperationHandle()));
-              costAttribution.set(operation);
-              OperationStatus.describe(operation, request.isGetProgressUpdate(), response);
+              costAttribution.chargeCallTo(operation);
+              OperationStatus.fillResponse(operation, request.isGetProgressUpdate(), response);
               return Optional.of(operation);
             }));
     if (Handles.refersToLastOperation(request.getOperationHandle())) {
@@ -545,7 +545,7 @@ final class ClientCalls extends MetadataCalls {
         runForStatusWithWarnings(
             () -> {
               FoundOperation found = findOperation(request.getOperationHandle());
-              reads().forget(found.id().guid());
+              fetchPositions().forgetPosition(found.id().guid());
               handleResolver.close(found);
               return found.open();
             });
@@ -561,7 +561,7 @@ final class ClientCalls extends MetadataCalls {
         runForStatus(
             () -> {
               Operation operation =
-                  reads()
+                  fetchPositions()
                       .ensureStarted(
                           resolveOperationOnce(request.getOperationHandle(), false).operation());
               // With an all-zero handle, this call came in the same message as ExecuteStatement.
@@ -578,9 +578,9 @@ final class ClientCalls extends MetadataCalls {
                           () ->
                               new NyalaException(
                                   ErrorCode.INVALID_HANDLE, "The statement has no result set"))));
-              reads().recordColumnsSent(operation, schema.get());
+              fetchPositions().recordColumnsSent(operation, schema.get());
             }));
-    reads().addPosition(response.getStatus());
+    fetchPositions().addPositionToStatus(response.getStatus());
     return response;
   }
 
@@ -598,7 +598,7 @@ final class ClientCalls extends MetadataCalls {
             () -> {
               suspension.awaitTurn(
                   () ->
-                      callTurns.requestForOperation(
+                      turnRequester.requestForOperation(
                           Handles.parse(request.getOperationHandle()).guid(), identity()));
               boolean fetchesLog = request.getFetchType() == 1;
               CallTarget target = resolveOperationOnce(request.getOperationHandle(), !fetchesLog);
@@ -622,7 +622,7 @@ final class ClientCalls extends MetadataCalls {
                           ? LogRows.toResultPage(
                               operation.fetchLog(
                                   fromStart, (int) Math.min(maxRows, Integer.MAX_VALUE)))
-                          : reads()
+                          : fetchPositions()
                               .fetch(
                                   operation,
                                   new ContinuableRead.PageRequest(
@@ -632,7 +632,7 @@ final class ClientCalls extends MetadataCalls {
                                       target.callNumber()))));
               return Optional.of(operation);
             }));
-    reads().addPosition(response.getStatus());
+    fetchPositions().addPositionToStatus(response.getStatus());
     return response;
   }
 
@@ -666,8 +666,8 @@ final class ClientCalls extends MetadataCalls {
             }));
   }
 
-  private DelegationTokens tokens() {
-    return tokens.orElseThrow(
+  private DelegationTokens delegationTokens() {
+    return delegationTokens.orElseThrow(
         () ->
             new NyalaException(
                 ErrorCode.NOT_SUPPORTED,
@@ -688,7 +688,7 @@ final class ClientCalls extends MetadataCalls {
             () -> {
               Session session = requireSession(request.getSessionHandle());
               UserIdentity owner = identities.impersonate(session.identity(), request.getOwner());
-              response.setDelegationToken(tokens().issue(owner, request.getRenewer()));
+              response.setDelegationToken(delegationTokens().issue(owner, request.getRenewer()));
             }));
     return response;
   }
@@ -698,7 +698,7 @@ final class ClientCalls extends MetadataCalls {
     return new TCancelDelegationTokenResp(
         runForStatus(
             () ->
-                tokens()
+                delegationTokens()
                     .cancel(
                         request.getDelegationToken(),
                         requireSession(request.getSessionHandle()).identity())));
@@ -709,7 +709,7 @@ final class ClientCalls extends MetadataCalls {
     return new TRenewDelegationTokenResp(
         runForStatus(
             () ->
-                tokens()
+                delegationTokens()
                     .renew(
                         request.getDelegationToken(),
                         requireSession(request.getSessionHandle()).identity())));

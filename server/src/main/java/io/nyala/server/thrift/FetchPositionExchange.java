@@ -86,7 +86,7 @@ final class FetchPositionExchange {
   }
 
   private void sendPosition(Operation operation, FetchPosition position) {
-    if (cookie.isUsable()) {
+    if (cookie.clientNumbersCalls()) {
       cookie.put(operation.id().guid(), position);
     } else {
       positionToSend = position;
@@ -94,7 +94,7 @@ final class FetchPositionExchange {
   }
 
   /** Adds the position that the current call has reached to the call's status. */
-  void addPosition(TStatus status) {
+  void addPositionToStatus(TStatus status) {
     FetchPosition position = positionToSend;
     if (position != null) {
       status.addToInfoMessages(POSITION_PREFIX + position.encode());
@@ -105,7 +105,7 @@ final class FetchPositionExchange {
    * Prepares a new statement so that another coordinator can continue it later, if the statement
    * only reads and its session can be taken over.
    */
-  void prepare(Operation operation, StatementRequest request) {
+  void prepareForTakeover(Operation operation, StatementRequest request) {
     operations
         .takeovers()
         .find(ReadTakeover.class)
@@ -117,7 +117,7 @@ final class FetchPositionExchange {
    * Prepares a new metadata call so that another coordinator can continue it later, if the call's
    * session can be taken over.
    */
-  void prepare(Operation operation, MetadataRequest request) {
+  void prepareForTakeover(Operation operation, MetadataRequest request) {
     operations
         .takeovers()
         .find(ReadTakeover.class)
@@ -141,9 +141,12 @@ final class FetchPositionExchange {
       // Nyala's driver asks for the columns before any rows, so it is still at the first row. A
       // client that uses the cookie may already have fetched rows.
       Optional<FetchPosition> before =
-          cookie.isUsable() ? clientPositionOf(operation) : Optional.of(FetchPosition.START);
+          cookie.clientNumbersCalls()
+              ? clientPositionOf(operation)
+              : Optional.of(FetchPosition.START);
       before.ifPresent(
-          position -> sendPosition(operation, read.get().positionAfterColumns(position, schema)));
+          position ->
+              sendPosition(operation, read.get().positionAfterSchemaSent(position, schema)));
     }
   }
 
@@ -180,7 +183,7 @@ final class FetchPositionExchange {
   }
 
   /** Removes the position of a result from the cookie when the client closes the result. */
-  void forget(UUID operation) {
+  void forgetPosition(UUID operation) {
     cookie.remove(operation);
   }
 }

@@ -53,10 +53,10 @@ final class HandleResolver {
    * Stores a new session in ZooKeeper, so that other coordinators can take it over. Does so only if
    * the client uses HTTP or requests failover.
    */
-  void share(Session session, boolean isRequested) {
+  void shareForTakeover(Session session, boolean isRequested) {
     if (isHttp() || isRequested) {
       takeover.ifPresent(shared -> shared.share(session));
-      bind(session);
+      bindToConnection(session);
     }
   }
 
@@ -64,9 +64,9 @@ final class HandleResolver {
    * Binds the session to this connection. When the connection ends, the client has a limited time
    * to reconnect before the session is closed.
    */
-  void bind(Session session) {
+  void bindToConnection(Session session) {
     if (!isHttp() && takeover.isPresent()) {
-      takeover.get().bind(session, connectionId);
+      takeover.get().bindToConnection(session, connectionId);
     }
   }
 
@@ -81,7 +81,7 @@ final class HandleResolver {
             .isEmpty()) {
       throw new NyalaException(ErrorCode.INVALID_HANDLE, "Invalid SessionHandle: " + handle.guid());
     }
-    return sessions.require(handle.guid(), handle.secret(), caller);
+    return sessions.requireSession(handle.guid(), handle.secret(), caller);
   }
 
   FoundOperation findOperation(UnverifiedHandle handle, UserIdentity caller) {
@@ -107,7 +107,7 @@ final class HandleResolver {
             session, HandleId.of(handle.guid(), handle.secret()), handle, Optional.empty());
       }
     }
-    Operation operation = operations.require(handle.guid(), handle.secret(), caller);
+    Operation operation = operations.requireOperation(handle.guid(), handle.secret(), caller);
     return new FoundOperation(operation.session(), operation.id(), handle, Optional.of(operation));
   }
 
@@ -128,7 +128,7 @@ final class HandleResolver {
    * Returns the operation of a handle. If the operation is not open on this coordinator, takes it
    * over first.
    */
-  Operation open(FoundOperation found, TakeoverCall call) {
+  Operation getOrTakeOver(FoundOperation found, TakeoverCall call) {
     return found
         .open()
         .orElseGet(
@@ -162,7 +162,7 @@ final class HandleResolver {
 
   /** Closes an operation. An operation of another coordinator is closed without being restarted. */
   void close(FoundOperation found) {
-    bind(found.session());
+    bindToConnection(found.session());
     found
         .open()
         .ifPresentOrElse(

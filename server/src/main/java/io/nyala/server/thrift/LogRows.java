@@ -20,7 +20,7 @@ final class LogRows {
 
   static ResultPage toResultPage(List<String> lines) {
     RowBatchBuilder rows = new RowBatchBuilder(SCHEMA);
-    lines.forEach(rows::add);
+    lines.forEach(rows::addRow);
     VectorBatch batch = rows.build();
     return new ResultPage(SCHEMA, 0, List.of(new ResultPage.Slice(batch, 0, batch.size())));
   }

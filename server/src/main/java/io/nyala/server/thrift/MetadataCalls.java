@@ -50,7 +50,7 @@ abstract class MetadataCalls implements TCLIService.Iface {
   }
 
   /** Returns the object that tracks how many rows of each result this client has received. */
-  FetchPositionExchange reads() {
+  FetchPositionExchange fetchPositions() {
     return fetchPositionExchange;
   }
 
@@ -61,7 +61,7 @@ abstract class MetadataCalls implements TCLIService.Iface {
    * Suspends the call while the session's resource pool has used up its CPU share and other pools
    * need the processors.
    */
-  abstract void awaitTurn(@Nullable TSessionHandle handle);
+  abstract void awaitProcessorTurn(@Nullable TSessionHandle handle);
 
   /** Runs a call and returns its Thrift status: success, or an error status if the call throws. */
   static TStatus runForStatus(Runnable call) {
@@ -78,11 +78,11 @@ abstract class MetadataCalls implements TCLIService.Iface {
       TSessionHandle handle, MetadataRequest call, Consumer<TOperationHandle> answer) {
     return runForStatus(
         () -> {
-          awaitTurn(handle);
+          awaitProcessorTurn(handle);
           Session session = requireSession(handle);
           Operation operation =
               operations.runMetadataCall(session, call.kind(), () -> call.run(metadata, session));
-          fetchPositionExchange.prepare(operation, call);
+          fetchPositionExchange.prepareForTakeover(operation, call);
           answer.accept(Handles.toOperationHandle(operation));
         });
   }

@@ -27,7 +27,7 @@ final class OperationStatus {
 
   private OperationStatus() {}
 
-  static void describe(
+  static void fillResponse(
       Operation operation, boolean withProgress, TGetOperationStatusResp response) {
     OperationState state = operation.state();
     response.setOperationState(toThriftState(state));
@@ -97,7 +97,7 @@ final class OperationStatus {
     return new TProgressUpdateResp(
         PROGRESS_HEADERS,
         rows,
-        progress.fraction(),
+        progress.completedFraction(),
         operation.state().isTerminal()
             ? TJobExecutionStatus.COMPLETE
             : TJobExecutionStatus.IN_PROGRESS,

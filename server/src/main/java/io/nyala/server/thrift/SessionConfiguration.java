@@ -75,7 +75,7 @@ final class SessionConfiguration {
         continue;
       }
       if (key.equals(DATABASE_KEY)) {
-        metadata.requireDatabase(session, value);
+        metadata.requireUsableDatabase(session, value);
         session.useDatabase(value);
       } else if (key.startsWith(HIVECONF_PREFIX)) {
         applySetting(session, key.substring(HIVECONF_PREFIX.length()), value);

@@ -198,10 +198,10 @@ final class ThriftColumnWriter {
       case INTERVAL_YEAR_MONTH -> DateText.appendYearMonthInterval(value, textBuffer);
       default -> textBuffer.appendLong(value);
     }
-    putText();
+    putTextBuffer();
   }
 
-  private void putText() {
+  private void putTextBuffer() {
     reply.putInt(textBuffer.size());
     reply.putBytes(textBuffer.array(), 0, textBuffer.size());
   }
@@ -281,7 +281,7 @@ final class ThriftColumnWriter {
         } else {
           DateText.appendTimestamp(seconds[i], nanos[i], textBuffer);
         }
-        putText();
+        putTextBuffer();
       }
     }
   }
@@ -295,7 +295,7 @@ final class ThriftColumnWriter {
       if (!vector.isNull(i)) {
         printer.append(type, view, i, textBuffer);
       }
-      putText();
+      putTextBuffer();
     }
   }
 
@@ -310,7 +310,7 @@ final class ThriftColumnWriter {
       }
       textBuffer.reset();
       NumberText.appendDecimal(vector.high()[i], vector.low()[i], scale, textBuffer);
-      putText();
+      putTextBuffer();
     }
   }
 }

@@ -78,14 +78,14 @@ public final class ThriftEndpoint implements MessageHandler {
   /**
    * Lets sessions move between this coordinator and others. Call this method before the ports open.
    */
-  public ThriftEndpoint withTakeover(SessionTakeover sessionTakeover) {
+  public ThriftEndpoint enableTakeover(SessionTakeover sessionTakeover) {
     sessionTakeoverIfEnabled = Optional.of(sessionTakeover);
     return this;
   }
 
   @Override
   public @Nullable ByteBuffer handle(Peer peer, ByteBuffer message) throws TException {
-    return onCallingThread(workers -> handleAsync(peer, message, workers));
+    return runOnCallingThread(workers -> handleAsync(peer, message, workers));
   }
 
   @Override
@@ -93,7 +93,7 @@ public final class ThriftEndpoint implements MessageHandler {
       Peer peer, ByteBuffer message, Executor workers) {
     ClientCalls calls =
         callsByConnectionId.computeIfAbsent(
-            peer.connectionId(), id -> newClientCalls(id, authority(peer), () -> identify(peer)));
+            peer.connectionId(), id -> newClientCalls(id, authorityOf(peer), () -> identify(peer)));
     return new ThriftMessage(calls, message, calls::setCurrentCallHeader, workers).process();
   }
 
@@ -109,10 +109,10 @@ public final class ThriftEndpoint implements MessageHandler {
    * QUEUE_FULL, which tells the client to try again.
    */
   @Override
-  public @Nullable ByteBuffer refuse(Peer peer, ByteBuffer message, int maxConnections)
+  public @Nullable ByteBuffer refuseOverLimit(Peer peer, ByteBuffer message, int maxConnections)
       throws TException {
     return handle(
-        authority(peer),
+        authorityOf(peer),
         () -> {
           throw new NyalaException(
               ErrorCode.QUEUE_FULL,
@@ -126,7 +126,7 @@ public final class ThriftEndpoint implements MessageHandler {
   @Override
   public Claimant claimantOf(Peer peer) {
     return claimantOf(
-        new AuthenticatedName(authority(peer), peer.principal()),
+        new AuthenticatedName(authorityOf(peer), peer.principal()),
         Long.toString(peer.connectionId()));
   }
 
@@ -158,7 +158,8 @@ public final class ThriftEndpoint implements MessageHandler {
       AuthenticatedName.Authority authority, Supplier<UserIdentity> caller, ByteBuffer message)
       throws TException {
     PositionCookie noCookie = new PositionCookie(Optional.empty());
-    return onCallingThread(workers -> handleAsync(authority, caller, message, noCookie, workers));
+    return runOnCallingThread(
+        workers -> handleAsync(authority, caller, message, noCookie, workers));
   }
 
   /**
@@ -175,7 +176,7 @@ public final class ThriftEndpoint implements MessageHandler {
       PositionCookie positions,
       Executor workers) {
     ClientCalls calls = newClientCalls(NO_CONNECTION, authority, caller);
-    calls.reads().useCookie(positions);
+    calls.fetchPositions().useCookie(positions);
     return new ThriftMessage(calls, message, calls::setCurrentCallHeader, workers).process();
   }
 
@@ -183,7 +184,7 @@ public final class ThriftEndpoint implements MessageHandler {
    * Runs all calls of a message and returns the reply. The calling thread is the only worker
    * thread.
    */
-  private static @Nullable ByteBuffer onCallingThread(
+  private static @Nullable ByteBuffer runOnCallingThread(
       Function<Executor, CompletableFuture<@Nullable ByteBuffer>> start) throws TException {
     BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     CompletableFuture<@Nullable ByteBuffer> answer = start.apply(tasks::add);
@@ -216,7 +217,7 @@ public final class ThriftEndpoint implements MessageHandler {
         sessionTakeoverIfEnabled);
   }
 
-  private static AuthenticatedName.Authority authority(Peer peer) {
+  private static AuthenticatedName.Authority authorityOf(Peer peer) {
     return switch (peer.mechanism()) {
       case GssapiAcceptor.MECHANISM -> AuthenticatedName.Authority.KERBEROS;
       case PlainAcceptor.MECHANISM -> AuthenticatedName.Authority.LDAP;
@@ -229,7 +230,7 @@ public final class ThriftEndpoint implements MessageHandler {
 
   private UserIdentity identify(Peer peer) {
     return identityResolver.identify(
-        new AuthenticatedName(authority(peer), peer.principal()),
+        new AuthenticatedName(authorityOf(peer), peer.principal()),
         peer.remoteAddress().getAddress().getHostAddress());
   }
 
@@ -243,7 +244,7 @@ public final class ThriftEndpoint implements MessageHandler {
    * method directly.
    */
   public void recordRefusedLogin(String address, String reason) {
-    loginAudit.recordRefused(address, reason);
+    loginAudit.recordRefusedLogin(address, reason);
   }
 
   /**
@@ -252,7 +253,7 @@ public final class ThriftEndpoint implements MessageHandler {
    */
   @Override
   public void onClosedDuringRequest(Peer peer) {
-    sessions.openedBy(peer.connectionId()).stream()
+    sessions.sessionsOpenedBy(peer.connectionId()).stream()
         .filter(session -> !session.canBeTakenOver())
         .forEach(operations::cancelSessionOperations);
   }

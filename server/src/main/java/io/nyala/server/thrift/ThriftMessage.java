@@ -42,7 +42,7 @@ final class ThriftMessage {
     this.processor = new TCLIService.Processor<>(calls);
     this.calls = calls;
     this.suspension = calls.suspension();
-    this.fetchPositionExchange = calls.reads();
+    this.fetchPositionExchange = calls.fetchPositions();
     this.onCallBegin = onCallBegin;
     this.workers = workers;
     this.bytes = message.array();
@@ -87,7 +87,7 @@ final class ThriftMessage {
     try {
       runRemainingCalls();
     } catch (CallSuspension.Suspended suspended) {
-      waitsForTurn = suspension.waitsForTurn(suspended);
+      waitsForTurn = suspension.isWaitingForTurn(suspended);
       throw suspended;
     } finally {
       if (!waitsForTurn) {

@@ -63,8 +63,8 @@ final class UploadCalls {
     }
     UploadChunk chunk =
         UploadChunk.parse(path, requireNonNullElse(request.getValues(), new byte[0]));
-    Operation operation = operations.require(chunk.operationId(), session);
-    StatementUpload upload = operation.upload().orElseThrow(UploadCalls::takesNoFilesError);
+    Operation operation = operations.requireOperation(chunk.operationId(), session);
+    StatementUpload upload = operation.upload().orElseThrow(UploadCalls::noMoreFilesExpectedError);
     return switch (upload.offer(chunk, OFFER_TIMEOUT)) {
       case ACCEPTED -> Statuses.success();
       case BUSY -> new TStatus(TStatusCode.STILL_EXECUTING_STATUS);
@@ -78,11 +78,11 @@ final class UploadCalls {
    */
   private static TStatus answerAfterClose(Operation operation) throws InterruptedException {
     return operation.awaitRowsOrEnd(OFFER_TIMEOUT).isTerminal() || operation.hasResultSet()
-        ? Statuses.error(operation.failure().orElseGet(UploadCalls::takesNoFilesError))
+        ? Statuses.error(operation.failure().orElseGet(UploadCalls::noMoreFilesExpectedError))
         : new TStatus(TStatusCode.STILL_EXECUTING_STATUS);
   }
 
-  private static NyalaException takesNoFilesError() {
+  private static NyalaException noMoreFilesExpectedError() {
     return new NyalaException(
         ErrorCode.PROTOCOL_ERROR,
         "The client sent bytes for a statement that accepts no more files");

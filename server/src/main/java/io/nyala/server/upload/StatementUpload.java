@@ -34,7 +34,7 @@ public final class StatementUpload {
   private volatile @Nullable UploadDirectory completedDirectory;
 
   /** The result of {@link #offer}. */
-  public enum Answer {
+  public enum OfferResult {
     /** The statement has accepted the chunk, in this call or in an earlier call. */
     ACCEPTED,
     /** The statement is not ready for a chunk yet. The client must send the chunk again. */
@@ -48,7 +48,7 @@ public final class StatementUpload {
    *
    * @throws NyalaException PROTOCOL_ERROR if an earlier chunk is missing
    */
-  public synchronized Answer offer(UploadChunk chunk, Duration timeout)
+  public synchronized OfferResult offer(UploadChunk chunk, Duration timeout)
       throws InterruptedException {
     if (chunk.number() > nextChunkNumber) {
       throw new NyalaException(
@@ -61,20 +61,20 @@ public final class StatementUpload {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (chunk.number() == nextChunkNumber && !closed && !isWaitingForChunk) {
       if (!waitUntil(deadline)) {
-        return Answer.BUSY;
+        return OfferResult.BUSY;
       }
     }
     if (chunk.number() < nextChunkNumber) {
-      return Answer.ACCEPTED;
+      return OfferResult.ACCEPTED;
     }
     if (closed) {
-      return Answer.CLOSED;
+      return OfferResult.CLOSED;
     }
     acceptedChunk = chunk;
     isWaitingForChunk = false;
     nextChunkNumber++;
     notifyAll();
-    return Answer.ACCEPTED;
+    return OfferResult.ACCEPTED;
   }
 
   /**
@@ -137,7 +137,7 @@ public final class StatementUpload {
   /**
    * Returns the directory with the client's files, or empty until {@link #receive} has succeeded.
    */
-  public Optional<UploadDirectory> received() {
+  public Optional<UploadDirectory> receivedDirectory() {
     return Optional.ofNullable(completedDirectory);
   }
 

@@ -16,7 +16,7 @@ public interface LiveStatement {
   }
 
   /** Returns the application name that the client has reported; empty if there is none. */
-  default String application() {
+  default String applicationName() {
     return "";
   }
 
@@ -39,7 +39,7 @@ public interface LiveStatement {
   }
 
   /** Returns the number of rows that the statement has produced for its client so far. */
-  default long returnedRows() {
+  default long returnedRowCount() {
     return 0;
   }
 }

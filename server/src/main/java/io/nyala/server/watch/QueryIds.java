@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** Creates and reads query ids. An id has the form {@code nyala_<time in UTC>_<random UUID>}. */
 public final class QueryIds {
-  private static final Pattern FORM = Pattern.compile("nyala_(\\d{14})_.*");
+  private static final Pattern ID_PATTERN = Pattern.compile("nyala_(\\d{14})_.*");
   private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("yyyyMMddHHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -26,8 +26,8 @@ public final class QueryIds {
    * Returns the creation time that is encoded in an id, in milliseconds since the epoch and rounded
    * down to a second. Returns empty if the id has another form.
    */
-  public static OptionalLong timeIn(String queryId) {
-    Matcher id = FORM.matcher(queryId);
+  public static OptionalLong creationTimeMillis(String queryId) {
+    Matcher id = ID_PATTERN.matcher(queryId);
     try {
       return id.matches()
           ? OptionalLong.of(TIME_FORMAT.parse(id.group(1), Instant::from).toEpochMilli())

@@ -36,7 +36,7 @@ public final class StatementObservers {
   }
 
   /** Returns a listener that forwards the events of the statement to all observers. */
-  public StatementWatch watch(WatchedStatement statement) {
+  public StatementWatch createListenerFor(WatchedStatement statement) {
     List<StatementWatch> watches = new ArrayList<>(observers.size());
     observers.forEach(
         observer ->
@@ -61,18 +61,18 @@ public final class StatementObservers {
   private record CompositeWatch(String queryId, List<StatementWatch> watches)
       implements StatementWatch {
     @Override
-    public void authorized(AccessAction action, TableName table) {
-      watches.forEach(watch -> runOrLogFailure(queryId, () -> watch.authorized(action, table)));
+    public void onAuthorized(AccessAction action, TableName table) {
+      watches.forEach(watch -> runOrLogFailure(queryId, () -> watch.onAuthorized(action, table)));
     }
 
     @Override
-    public void running(ProfileSource source) {
-      watches.forEach(watch -> runOrLogFailure(queryId, () -> watch.running(source)));
+    public void onRunStarted(ProfileSource source) {
+      watches.forEach(watch -> runOrLogFailure(queryId, () -> watch.onRunStarted(source)));
     }
 
     @Override
-    public void profile(QueryProfile profile) {
-      watches.forEach(watch -> runOrLogFailure(queryId, () -> watch.profile(profile)));
+    public void onProfile(QueryProfile profile) {
+      watches.forEach(watch -> runOrLogFailure(queryId, () -> watch.onProfile(profile)));
     }
 
     @Override
@@ -90,20 +90,20 @@ public final class StatementObservers {
     }
 
     @Override
-    public void lineage(StatementLineage lineage) {
-      watches.forEach(watch -> runOrLogFailure(queryId, () -> watch.lineage(lineage)));
+    public void onLineage(StatementLineage lineage) {
+      watches.forEach(watch -> runOrLogFailure(queryId, () -> watch.onLineage(lineage)));
     }
 
     @Override
-    public void cost(Cost cost, boolean isProtected) {
-      watches.forEach(watch -> runOrLogFailure(queryId, () -> watch.cost(cost, isProtected)));
+    public void onCost(Cost cost, boolean isProtected) {
+      watches.forEach(watch -> runOrLogFailure(queryId, () -> watch.onCost(cost, isProtected)));
     }
 
     @Override
-    public void ended(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis) {
+    public void onEnded(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis) {
       watches.forEach(
           watch ->
-              runOrLogFailure(queryId, () -> watch.ended(failure, modifiedRows, endedAtMillis)));
+              runOrLogFailure(queryId, () -> watch.onEnded(failure, modifiedRows, endedAtMillis)));
     }
   }
 }

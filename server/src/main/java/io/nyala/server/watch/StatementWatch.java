@@ -20,19 +20,19 @@ public interface StatementWatch {
    * Receives each privilege on a table or view that was granted to the statement, possibly more
    * than once. Temporary tables are not reported, nor are the tables that a view reads.
    */
-  default void authorized(AccessAction action, TableName table) {}
+  default void onAuthorized(AccessAction action, TableName table) {}
 
   /**
    * Is called when the statement begins a run on the executors. The query profile can be built from
    * {@code source} at any later time, on any thread.
    */
-  default void running(ProfileSource source) {}
+  default void onRunStarted(ProfileSource source) {}
 
   /**
    * Receives the profile (the counters of all operators) of each run of the statement on the
    * executors. The profile holds only what the statement's user may see.
    */
-  default void profile(QueryProfile profile) {}
+  default void onProfile(QueryProfile profile) {}
 
   /**
    * Returns whether this listener needs the statement's lineage. {@code isWrite} is true for a
@@ -43,15 +43,16 @@ public interface StatementWatch {
   }
 
   /** Receives the lineage of a query or write that is about to run. */
-  default void lineage(StatementLineage lineage) {}
+  default void onLineage(StatementLineage lineage) {}
 
   /**
-   * Receives the statement's cost on the coordinator and the executors, just before {@link #ended}.
+   * Receives the statement's cost on the coordinator and the executors, just before {@link
+   * #onEnded}.
    *
    * @param isProtected whether the cost must be hidden from the statement's user, because the cost
    *     would reveal how much data the security policies hide from that user
    */
-  default void cost(Cost cost, boolean isProtected) {}
+  default void onCost(Cost cost, boolean isProtected) {}
 
   /**
    * Is called once, when the work of the statement has ended.
@@ -59,5 +60,5 @@ public interface StatementWatch {
    * @param failure empty if the statement has succeeded
    * @param modifiedRows the number of rows that were written; -1 if there is no such number
    */
-  void ended(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis);
+  void onEnded(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis);
 }

@@ -3,7 +3,7 @@ package io.nyala.server.web;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.HttpScheme;
 import io.nyala.security.authentication.RefusalHint;
-import io.nyala.security.authentication.SessionCookie;
+import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.identity.AuthenticatedName;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.server.http.HttpKeys;
@@ -54,7 +54,7 @@ public final class BrowserLogins {
 
   private final LoginServices loginServices;
   private final Duration loginLifetime;
-  private final SessionCookie cookieSigner;
+  private final SessionCookieSigner cookieSigner;
   private final LoginCodes loginLinkCodes;
 
   /**
@@ -65,7 +65,7 @@ public final class BrowserLogins {
   public BrowserLogins(LoginServices loginServices, Duration loginLifetime, InstantSource clock) {
     this.loginServices = loginServices;
     this.loginLifetime = loginLifetime;
-    this.cookieSigner = new SessionCookie(loginLifetime, clock);
+    this.cookieSigner = new SessionCookieSigner(loginLifetime, clock);
     this.loginLinkCodes = new LoginCodes(clock);
   }
 
@@ -83,7 +83,7 @@ public final class BrowserLogins {
    */
   UserIdentity authenticate(Request request, Response response) {
     AuthenticatedName name =
-        nameInCookie(request).orElseGet(() -> authenticateByKerberos(request, response));
+        userFromCookie(request).orElseGet(() -> authenticateByKerberos(request, response));
     return identify(name, request);
   }
 
@@ -91,7 +91,7 @@ public final class BrowserLogins {
    * Returns the user in the cookie of a password or link login. Returns empty if there is no valid
    * cookie, or if the request has an Authorization header.
    */
-  Optional<AuthenticatedName> nameInCookie(Request request) {
+  Optional<AuthenticatedName> userFromCookie(Request request) {
     if (request.getHeaders().contains(HttpHeader.AUTHORIZATION)) {
       return Optional.empty();
     }
@@ -111,7 +111,8 @@ public final class BrowserLogins {
             () ->
                 unauthorizedError(
                     RefusalHint.appendTo(
-                        "Authentication required", request.getAttribute(RefusalHint.ATTRIBUTE))));
+                        "Authentication required",
+                        request.getAttribute(RefusalHint.REQUEST_ATTRIBUTE))));
   }
 
   private UserIdentity identify(AuthenticatedName name, Request request) {
@@ -133,7 +134,7 @@ public final class BrowserLogins {
     }
     AuthenticatedName name = authenticateByKerberos(request, response);
     UserIdentity identity = identify(name, request);
-    requireEnabled();
+    requireCookieLoginEnabled();
     // The code is in the fragment of the URL, which browsers never send to a server or a proxy.
     return Map.of(
         "user", identity.user(),
@@ -147,14 +148,14 @@ public final class BrowserLogins {
    * @param code ignored if the request has a password in its Authorization header
    */
   Map<String, Object> logIn(Request request, Response response, String code) {
-    requireEnabled();
+    requireCookieLoginEnabled();
     String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
     AuthenticatedName name =
         header != null && header.startsWith(BASIC)
             ? checkPassword(request, header.substring(BASIC.length()))
             : redeemCode(request, code);
     UserIdentity identity = identify(name, request);
-    loginServices.audit().recordAccepted(identity, "web");
+    loginServices.audit().recordAcceptedLogin(identity, "web");
     LOG.info("{} logged in to the web interface from {}", name.name(), identity.clientAddress());
     String cookie = cookieSigner.issue(name, identity.clientAddress(), Instant.MAX);
     Response.addCookie(response, cookieBuilder(request, cookie).build());
@@ -191,7 +192,7 @@ public final class BrowserLogins {
     return Map.of();
   }
 
-  private void requireEnabled() {
+  private void requireCookieLoginEnabled() {
     if (loginLifetime.isZero()) {
       throw WebException.forbidden(
           "Login links and passwords are disabled, because "
@@ -223,7 +224,7 @@ public final class BrowserLogins {
   private WebException auditedRefusalError(Request request, String reason, String message) {
     String address = Request.getRemoteAddr(request);
     LOG.info("a login to the web interface from {} was refused: {}", address, reason);
-    loginServices.audit().recordRefused(address, reason);
+    loginServices.audit().recordRefusedLogin(address, reason);
     return unauthorizedError(message);
   }
 

@@ -24,7 +24,7 @@ public final class QueryProfileRoutes {
    * The search for other runs of a statement begins this long before the start of the displayed
    * query, and extends to the present. The limit keeps the search cheap.
    */
-  private static final Duration OTHER_RUNS_PERIOD = Duration.ofDays(8);
+  private static final Duration OTHER_RUNS_LOOKBACK = Duration.ofDays(8);
 
   private final QueryHistory history;
   private final Clock clock;
@@ -53,8 +53,8 @@ public final class QueryProfileRoutes {
   }
 
   public void addTo(WebRoutes routes) {
-    routes.get("/api/ui/queries/{id}", this::profiledQuery);
-    routes.get("/api/ui/queries/{id}/runs", this::otherRuns);
+    routes.addGet("/api/ui/queries/{id}", this::profiledQuery);
+    routes.addGet("/api/ui/queries/{id}/runs", this::otherRuns);
   }
 
   private ProfiledQuery profiledQuery(WebRequest request) {
@@ -79,7 +79,7 @@ public final class QueryProfileRoutes {
         QuerySearch.latest(MAX_OTHER_RUNS + 1)
             .withUser(query.user())
             .withFingerprint(query.fingerprint())
-            .from(query.startedAtMillis() - OTHER_RUNS_PERIOD.toMillis());
+            .withStartFrom(query.startedAtMillis() - OTHER_RUNS_LOOKBACK.toMillis());
     List<QueryRecord> found =
         query.fingerprint().isEmpty() ? List.of() : view.search(search).queries();
     return new OtherRuns(

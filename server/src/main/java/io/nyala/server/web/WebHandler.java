@@ -58,7 +58,7 @@ public final class WebHandler extends Handler.Abstract {
   private final BrowserLogins logins;
   private final Predicate<UserIdentity> isAdministrator;
   private final StaticFiles files = new StaticFiles();
-  private final ActiveRequests activeRequests = new ActiveRequests();
+  private final ConcurrentRequestLimiter requestLimiter = new ConcurrentRequestLimiter();
 
   /**
    * Creates the handler.
@@ -81,7 +81,7 @@ public final class WebHandler extends Handler.Abstract {
       StaticFiles.send(file.get(), request, response, callback);
       return true;
     }
-    List<RouteMatch> matches = routes.matching(path);
+    List<RouteMatch> matches = routes.findMatches(path);
     if (matches.isEmpty() && !LOGIN_PATHS.contains(path) && !path.startsWith("/api/ui/")) {
       return false;
     }
@@ -115,10 +115,10 @@ public final class WebHandler extends Handler.Abstract {
       return Map.of(
           "user", identity.user(),
           "isAdministrator", isAdministratorRequest,
-          "canLogOut", logins.nameInCookie(request).isPresent());
+          "canLogOut", logins.userFromCookie(request).isPresent());
     }
     RouteMatch route = routeForMethod(matches, request, response);
-    return activeRequests.run(
+    return requestLimiter.run(
         identity.user(),
         () ->
             route

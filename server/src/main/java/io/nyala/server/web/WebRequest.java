@@ -42,7 +42,7 @@ public record WebRequest(
   }
 
   /** Returns a parameter of the query string; empty if the parameter is missing or blank. */
-  public Optional<String> parameter(String name) {
+  public Optional<String> queryParameter(String name) {
     return Optional.ofNullable(parameters.get(name)).filter(value -> !value.isBlank());
   }
 
@@ -52,7 +52,7 @@ public record WebRequest(
    * @throws WebException with status 400 if the value is not a number from min to max
    */
   public long longParameter(String name, long defaultValue, long min, long max) {
-    Optional<String> text = parameter(name);
+    Optional<String> text = queryParameter(name);
     if (text.isEmpty()) {
       return defaultValue;
     }

@@ -41,15 +41,15 @@ public final class WebRoutes {
    * Adds a route for GET. The action must have no side effects, because a page of another site can
    * make a browser send a GET request.
    */
-  public void get(String pattern, RouteAction action) {
+  public void addGet(String pattern, RouteAction action) {
     add("GET", pattern, action);
   }
 
-  public void post(String pattern, RouteAction action) {
+  public void addPost(String pattern, RouteAction action) {
     add("POST", pattern, action);
   }
 
-  public void put(String pattern, RouteAction action) {
+  public void addPut(String pattern, RouteAction action) {
     add("PUT", pattern, action);
   }
 
@@ -62,7 +62,7 @@ public final class WebRoutes {
   }
 
   /** Returns the routes that match a URL-encoded path, whatever their HTTP method. */
-  List<RouteMatch> matching(String encodedPath) {
+  List<RouteMatch> findMatches(String encodedPath) {
     List<String> segments = List.of(encodedPath.split("/", -1));
     return routes.stream().flatMap(route -> match(route, segments).stream()).toList();
   }

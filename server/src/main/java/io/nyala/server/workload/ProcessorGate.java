@@ -66,7 +66,7 @@ public final class ProcessorGate {
   /** The permission for one task to use a processor. The owner must call {@link #end}. */
   public final class Turn {
     private final String pool;
-    private final ProcessorShares.Account account;
+    private final ProcessorShares.PoolUsage account;
     private final CompletableFuture<Void> granted = new CompletableFuture<>();
     private final long requestNanos = clock.getAsLong();
 
@@ -76,7 +76,7 @@ public final class ProcessorGate {
     private long extensionEndNanos;
     private boolean hasEnded;
 
-    private Turn(String pool, ProcessorShares.Account account) {
+    private Turn(String pool, ProcessorShares.PoolUsage account) {
       this.pool = pool;
       this.account = account;
     }
@@ -234,7 +234,7 @@ public final class ProcessorGate {
    * Returns whether a pool is below its CPU share while at least one other pool has recently had
    * work.
    */
-  boolean isLightBesideOthers(String pool) {
+  boolean isLightWhileOthersActive(String pool) {
     synchronized (lock) {
       return shares.poolCount() > 1 && !shares.isHeavy(pool);
     }
@@ -251,8 +251,8 @@ public final class ProcessorGate {
    * Makes the claimant's pool count as active while one of its statements runs. Returns the action
    * that the caller must run once, when the statement has ended.
    */
-  Runnable openStatement(Claimant claimant) {
-    ProcessorShares.Account account;
+  Runnable beginStatement(Claimant claimant) {
+    ProcessorShares.PoolUsage account;
     synchronized (lock) {
       account = shares.openStatement(claimant.pool(), claimant.weight());
     }

@@ -53,9 +53,9 @@ public final class StatementScheduler implements AutoCloseable {
       Math.max(16, 2 * Runtime.getRuntime().availableProcessors());
 
   private final ActivePools pools;
-  private final StatementCounts statementCountLimiter;
-  private final LongStatementTexts longTextMemoryLimiter =
-      new LongStatementTexts(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_WAITING_CHARACTER);
+  private final StatementCountLimiter statementCountLimiter;
+  private final StatementTextLimiter longTextMemoryLimiter =
+      new StatementTextLimiter(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_WAITING_CHARACTER);
   private final FairThreadPool compilationThreads;
   private final FairThreadPool statementThreads;
 
@@ -87,7 +87,8 @@ public final class StatementScheduler implements AutoCloseable {
         StatementWorkload workload, String sessionId, String text, CancellationToken cancellation) {
       this.workload = workload;
       this.claimant = workload.claimant(sessionId);
-      this.isKill = text.length() <= MAX_KILL_STATEMENT_LENGTH && StatementOutline.isKill(text);
+      this.isKill =
+          text.length() <= MAX_KILL_STATEMENT_LENGTH && StatementOutline.isKillQuery(text);
       this.cancellation = cancellation;
       this.releaseTextReservation = longTextMemoryLimiter.reserve(text.length());
       try {
@@ -97,7 +98,7 @@ public final class StatementScheduler implements AutoCloseable {
         releaseTextReservation.run();
         throw e;
       }
-      this.reportEndToProcessorGate = processorGate.openStatement(claimant);
+      this.reportEndToProcessorGate = processorGate.beginStatement(claimant);
     }
 
     /**
@@ -128,9 +129,9 @@ public final class StatementScheduler implements AutoCloseable {
      * @return a future that completes when the task is queued for a thread. It fails with a {@link
      *     RejectedExecutionException} if the scheduler is closed
      */
-    public CompletableFuture<Void> compile(Runnable task) {
-      if (processorGate.isLightBesideOthers(claimant.pool())) {
-        lightPoolListener.accept(workload.share());
+    public CompletableFuture<Void> submitCompilation(Runnable task) {
+      if (processorGate.isLightWhileOthersActive(claimant.pool())) {
+        lightPoolListener.accept(workload.poolShare());
       }
       ProcessorGate.Turn turn = processorGate.request(claimant);
       CompletableFuture<Void> ready = turn.whenGranted().copy();
@@ -153,19 +154,19 @@ public final class StatementScheduler implements AutoCloseable {
 
     /**
      * Executes the compiled statement on a thread of the scheduler. Handles cancellation like
-     * {@link #compile}.
+     * {@link #submitCompilation}.
      */
-    public void run(Runnable task) {
+    public void submitExecution(Runnable task) {
       releaseTextReservation.run();
       // The task calls endWait() under this lock. Holding the lock here makes beginWait() come
       // first.
       synchronized (this) {
         FairThreadPool.Submission submission = submit(statementThreads, () -> endWaitAndRun(task));
         workload.setThreadSlotRelease(submission::releaseSlot);
-        if (submission.place().isPresent()) {
+        if (submission.queuePlace().isPresent()) {
           workload.beginWait(
               STATEMENT_THREAD,
-              () -> submission.place().map(place -> WaitStatus.of(STATEMENT_THREAD, place)));
+              () -> submission.queuePlace().map(place -> WaitStatus.of(STATEMENT_THREAD, place)));
         }
       }
     }
@@ -242,7 +243,7 @@ public final class StatementScheduler implements AutoCloseable {
             System::nanoTime,
             this::scheduleGateCheck);
     this.pools = pools;
-    this.statementCountLimiter = new StatementCounts(maxRunning, maxWaiting);
+    this.statementCountLimiter = new StatementCountLimiter(maxRunning, maxWaiting);
     int sharedCompilations = Math.min(maxRunning, MAX_SHARED_COMPILATIONS);
     this.compilationThreads =
         new FairThreadPool(
@@ -276,7 +277,7 @@ public final class StatementScheduler implements AutoCloseable {
    * Sets a listener that is called before the compilation of a statement whose pool is below its
    * CPU share, if other pools have work too. The listener must not block.
    */
-  public void onStatementOfLightPool(Consumer<PoolShare> listener) {
+  public void setLightPoolListener(Consumer<PoolShare> listener) {
     lightPoolListener = listener;
   }
 

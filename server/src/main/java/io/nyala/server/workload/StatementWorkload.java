@@ -129,7 +129,7 @@ public final class StatementWorkload {
     return pool;
   }
 
-  public PoolShare share() {
+  public PoolShare poolShare() {
     return pool.share();
   }
 
@@ -142,7 +142,7 @@ public final class StatementWorkload {
    * pool has it, or if {@link #confirmKind} could select another pool.
    */
   public boolean mayHaveLimit(PoolLimit limit) {
-    return pool.has(limit) || pools.selectsByStatementKind();
+    return pool.hasLimit(limit) || pools.selectsByStatementKind();
   }
 
   /**
@@ -168,12 +168,12 @@ public final class StatementWorkload {
           new NyalaException(
               ErrorCode.POOL_LIMIT,
               "The statement was cancelled, because it has run longer than "
-                  + limits.describe(RUN_TIME, CANCEL)
+                  + limits.describeThreshold(RUN_TIME, CANCEL)
                   + " allows. Read less data, or ask an administrator for a pool with a higher"
                   + " limit"));
     }
     if (millis > limits.threshold(RUN_TIME, WARN)) {
-      warn("The statement has run longer than " + limits.describe(RUN_TIME, WARN) + ".");
+      warn("The statement has run longer than " + limits.describeThreshold(RUN_TIME, WARN) + ".");
     }
     return Optional.empty();
   }

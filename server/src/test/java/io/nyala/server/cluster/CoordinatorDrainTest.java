@@ -52,7 +52,7 @@ final class CoordinatorDrainTest {
     CoordinatorDrain drain =
         new CoordinatorDrain(
             first.sessions, first.operations, List.of(work), notice, first.takeover::handOver);
-    drain.begin();
+    drain.stopAcceptingWork();
     return drain;
   }
 
@@ -76,9 +76,10 @@ final class CoordinatorDrainTest {
   void duringTheNoticeAllCallsAreServed() throws Exception {
     CoordinatorDrain drain = begin(Duration.ofHours(1));
     assertThat(isStopped).isTrue();
-    assertThat(drain.remaining()).containsExactly("load balancers to notice the drain");
+    assertThat(drain.advanceAndListRemaining())
+        .containsExactly("load balancers to notice the drain");
     assertThat(open().run("SELECT 1")).hasSize(1);
-    assertThat(drain.remaining()).contains("1 active session");
+    assertThat(drain.advanceAndListRemaining()).contains("1 active session");
   }
 
   @Test
@@ -87,15 +88,15 @@ final class CoordinatorDrainTest {
     client.run("use sales");
     compactions.set(2);
     CoordinatorDrain drain = begin(Duration.ZERO);
-    assertThat(drain.remaining()).contains("2 compactions");
+    assertThat(drain.advanceAndListRemaining()).contains("2 compactions");
 
     assertThat(tryToOpen().getSqlState()).isEqualTo("08S02");
     assertThat(executeRepeatably(client, "use other").getStatus().getSqlState()).isEqualTo("08S02");
     assertThat(client.run("select current_database()")).containsExactly("sales"); // Hive's driver
 
     compactions.set(0);
-    awaitThat(() -> drain.remaining().isEmpty());
-    assertThat(first.sessions.all()).isEmpty();
+    awaitThat(() -> drain.advanceAndListRemaining().isEmpty());
+    assertThat(first.sessions.openSessions()).isEmpty();
     first.close();
     assertThat(client.at(pair.second).run("select current_database()")).containsExactly("sales");
   }
@@ -109,14 +110,17 @@ final class CoordinatorDrainTest {
     TOperationHandle finished = client.execute("SELECT 1").getOperationHandle();
     CoordinatorDrain drain = begin(Duration.ZERO);
     awaitThat(
-        () -> drain.remaining().containsAll(List.of("1 running statement", "1 unfetched result")));
+        () ->
+            drain
+                .advanceAndListRemaining()
+                .containsAll(List.of("1 running statement", "1 unfetched result")));
 
     assertSuccess(executeRepeatably(client, "use sales").getStatus());
     assertSuccess(client.fetch(finished).getStatus());
     assertSuccess(client.thrift.CloseOperation(new TCloseOperationReq(finished)).getStatus());
-    assertThat(drain.remaining()).contains("1 running statement");
+    assertThat(drain.advanceAndListRemaining()).contains("1 running statement");
     assertSuccess(client.thrift.CancelOperation(new TCancelOperationReq(running)).getStatus());
-    awaitThat(() -> drain.remaining().isEmpty());
+    awaitThat(() -> drain.advanceAndListRemaining().isEmpty());
   }
 
   @Test
@@ -124,9 +128,9 @@ final class CoordinatorDrainTest {
     Session bound =
         first.sessions.open(TestEndpoint.identities().identify("bob@NYALA.TEST", "127.0.0.1"), 7);
     CoordinatorDrain drain = begin(Duration.ZERO);
-    assertThat(drain.remaining()).containsExactly("1 session that cannot move");
+    assertThat(drain.advanceAndListRemaining()).containsExactly("1 session that cannot move");
     first.sessions.close(bound);
-    assertThat(drain.remaining()).isEmpty();
+    assertThat(drain.advanceAndListRemaining()).isEmpty();
   }
 
   @Test
@@ -146,9 +150,9 @@ final class CoordinatorDrainTest {
     CoordinatorDrain drain =
         new CoordinatorDrain(
             first.sessions, first.operations, List.of(), Duration.ZERO, startStatement);
-    drain.begin();
-    awaitThat(() -> first.sessions.all().get(0).isIdleFor(Duration.ZERO));
-    assertThat(drain.remaining()).containsExactly("1 running statement");
+    drain.stopAcceptingWork();
+    awaitThat(() -> first.sessions.openSessions().get(0).isIdleFor(Duration.ZERO));
+    assertThat(drain.advanceAndListRemaining()).containsExactly("1 running statement");
   }
 
   @Test
@@ -160,7 +164,7 @@ final class CoordinatorDrainTest {
       random.nextBytes(noise);
       client.run("set big" + i + "=" + HexFormat.of().formatHex(noise));
     }
-    assertThat(begin(Duration.ZERO).remaining()).isNotEmpty();
+    assertThat(begin(Duration.ZERO).advanceAndListRemaining()).isNotEmpty();
     assertSuccess(executeRepeatably(client, "use sales").getStatus());
   }
 }

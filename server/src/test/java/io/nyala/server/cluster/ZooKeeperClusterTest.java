@@ -168,7 +168,7 @@ final class ZooKeeperClusterTest {
     assertThat(membership.executors()).extracting(ExecutorNode::id).containsExactly("right");
 
     List<List<ExecutorNode>> reports = new CopyOnWriteArrayList<>();
-    closeLater(membership.listen(reports::add));
+    closeLater(membership.addListener(reports::add));
     right.markDraining();
     assertThat(await(() -> !reports.isEmpty())).isTrue();
     assertThat(reports.get(0)).extracting(ExecutorNode::id).contains("right");
@@ -213,7 +213,7 @@ final class ZooKeeperClusterTest {
   void onlyTheRemovalOfTheDiscoveryNodeBySomebodyElseIsReported() throws Exception {
     AtomicInteger removals = new AtomicInteger();
     closeLater(PublishedServer.publish(connect(FIRST), NAMESPACE, "c1-", "", PATIENCE))
-        .onRemoval(removals::incrementAndGet);
+        .runOnExternalRemoval(removals::incrementAndGet);
     String path = NAMESPACE + "/c1-0000000000";
     long firstSession = ownerOf(path);
     server.expire(firstSession);
@@ -230,7 +230,7 @@ final class ZooKeeperClusterTest {
         closeLater(PublishedServer.publish(connect(FIRST), NAMESPACE, "c1-", "", PATIENCE));
     tree().setACL(NAMESPACE, ZooDefs.Ids.OPEN_ACL_UNSAFE, 1);
     AtomicInteger removals = new AtomicInteger();
-    published.onRemoval(removals::incrementAndGet);
+    published.runOnExternalRemoval(removals::incrementAndGet);
     for (int i = 0; i < 5; i++) {
       assertThat(await(() -> removeAsAdministrator(NAMESPACE + "/c1-0000000000"))).isTrue();
     }
@@ -258,8 +258,8 @@ final class ZooKeeperClusterTest {
     ClockComparison behind =
         ClockComparison.measure(connection, Clock.offset(Clock.systemUTC(), Duration.ofHours(-2)));
     assertThat(behind.offsetMillis()).isBetween(-7_200_000L, -7_000_000L);
-    assertThat(behind.problem(Duration.ofHours(2))).isEmpty();
-    assertThat(behind.problem(Duration.ofSeconds(10)).orElseThrow())
+    assertThat(behind.clockSkewError(Duration.ofHours(2))).isEmpty();
+    assertThat(behind.clockSkewError(Duration.ofSeconds(10)).orElseThrow())
         .contains(
             "this host showed " + behind.localTime(),
             "leader showed " + behind.localTime().minusMillis(behind.offsetMillis()));

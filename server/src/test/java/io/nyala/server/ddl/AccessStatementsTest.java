@@ -93,10 +93,10 @@ final class AccessStatementsTest {
     settings.put("nyala.policy.admin.url", "http://localhost:" + admin.port());
     settings.put("nyala.work.dir", directory.resolve("coordinator").toString());
     login =
-        KerberosLogin.initiator(
+        KerberosLogin.logInAsInitiator(
             TestEndpoint.SERVICE + "@NYALA.TEST", TestEndpoint.REALM.keytab(TestEndpoint.SERVICE));
     policies = PolicyEnforcement.open(new SiteConfiguration(settings), login, user -> Set.of());
-    policies.ready().get(2, TimeUnit.MINUTES);
+    policies.whenPoliciesAvailable().get(2, TimeUnit.MINUTES);
     statements = new StatementRegistry(false);
     new AccessStatements(policies.privilegeStore()).addTo(statements);
   }
@@ -335,6 +335,6 @@ final class AccessStatementsTest {
                       policies.privilegeStore().createRole(root, "untold");
                     }))
         .hasMessage("early");
-    assertThat(policies.privilegeStore().roles(root)).contains("told").doesNotContain("untold");
+    assertThat(policies.privilegeStore().listRoles(root)).contains("told").doesNotContain("untold");
   }
 }

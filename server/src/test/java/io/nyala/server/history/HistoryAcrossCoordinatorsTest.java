@@ -47,11 +47,11 @@ final class HistoryAcrossCoordinatorsTest {
     assertThat(states(first)).containsExactly(RUNNING);
 
     second.finish(statement);
-    second.storage().report();
+    second.storage().publishReport();
     cluster.advance(Duration.ofSeconds(1));
     assertThat(states(first)).containsExactly(FINISHED);
 
-    second.storage().writeEnded();
+    second.storage().writeEndedStatements();
     cluster.advance(Duration.ofSeconds(1));
     assertThat(states(first)).containsExactly(FINISHED);
     assertThat(states(second)).containsExactly(FINISHED);
@@ -64,7 +64,7 @@ final class HistoryAcrossCoordinatorsTest {
   @Test
   void quickStatementsAndAnIdleCoordinatorDoNotWriteToZooKeeper() throws IOException {
     first.run("ann", "select 1");
-    first.storage().report();
+    first.storage().publishReport();
     first.tick();
 
     assertThat(cluster.zooKeeper.writeCount()).isZero();
@@ -78,10 +78,10 @@ final class HistoryAcrossCoordinatorsTest {
     second.kill();
     assertThat(states(first)).containsExactly(LOST, FINISHED);
 
-    first.storage().maintain();
+    first.storage().runMaintenanceIfLeader();
     assertThat(cluster.zooKeeper.namesBelow("history")).hasSize(1);
     cluster.advance(HistoryStorage.LOSS_CONFIRMATION_TIME);
-    first.storage().maintain();
+    first.storage().runMaintenanceIfLeader();
 
     assertThat(cluster.zooKeeper.namesBelow("history")).isEmpty();
     assertThat(states(cluster.start("third"))).containsExactly(LOST, FINISHED);
@@ -92,14 +92,14 @@ final class HistoryAcrossCoordinatorsTest {
     Begun statement = second.begin("ann", "select 1");
     second.tick();
     second.finish(statement);
-    second.storage().writeEnded();
+    second.storage().writeEndedStatements();
     second.kill();
     cluster.advance(Duration.ofDays(2));
     assertThat(states(first)).containsExactly(FINISHED);
 
-    first.storage().maintain();
+    first.storage().runMaintenanceIfLeader();
     cluster.advance(HistoryStorage.LOSS_CONFIRMATION_TIME);
-    first.storage().maintain();
+    first.storage().runMaintenanceIfLeader();
     assertThat(states(first)).containsExactly(FINISHED);
   }
 
@@ -120,7 +120,7 @@ final class HistoryAcrossCoordinatorsTest {
   void aCoordinatorThatStopsStoresAllItsStatements() throws IOException {
     second.run("ann", "select 1");
     second.begin("ann", "select 2");
-    second.storage().report();
+    second.storage().publishReport();
     second.storage().close();
 
     assertThat(cluster.zooKeeper.namesBelow("history")).isEmpty();
@@ -131,9 +131,9 @@ final class HistoryAcrossCoordinatorsTest {
   void statementsWaitInMemoryAndInZooKeeperWhileHdfsIsDown() throws IOException {
     cluster.files.isDown = true;
     second.run("ann", "select 1");
-    assertThatThrownBy(second.storage()::writeEnded).isInstanceOf(IOException.class);
+    assertThatThrownBy(second.storage()::writeEndedStatements).isInstanceOf(IOException.class);
     cluster.advance(Duration.ofSeconds(10));
-    second.storage().report();
+    second.storage().publishReport();
     assertThat(states(first)).containsExactly(FINISHED);
     assertThat(page(first).warning()).hasValueSatisfying(text -> assertThat(text).contains("HDFS"));
 
@@ -147,7 +147,7 @@ final class HistoryAcrossCoordinatorsTest {
   void aBatchWhoseAcknowledgementWasLostIsNotStoredTwice() throws IOException {
     first.run("ann", "select 1");
     cluster.files.losesAcknowledgements = true;
-    assertThatThrownBy(first.storage()::writeEnded).isInstanceOf(IOException.class);
+    assertThatThrownBy(first.storage()::writeEndedStatements).isInstanceOf(IOException.class);
     cluster.files.losesAcknowledgements = false;
     first.run("ann", "select 2");
     first.tick();

@@ -94,7 +94,7 @@ final class HistoryCluster {
         connection,
         new QueryHistory(
             name,
-            new QueryHistory.Viewers(
+            new QueryHistory.AccessRules(
                 new MonitoringAccess(policies, Set.of("hue")), recording, entry -> {}),
             Optional.of(new QueryHistory.Stores(new HistoryDirectory(files, root), shared, config)),
             clock));
@@ -136,7 +136,7 @@ final class HistoryCluster {
     }
 
     void finish(Begun statement) {
-      statement.watch().ended(Optional.empty(), -1, now());
+      statement.watch().onEnded(Optional.empty(), -1, now());
     }
 
     String run(String user, String text) {
@@ -147,8 +147,8 @@ final class HistoryCluster {
 
     /** Runs the jobs of one second, and lets that second pass. */
     void tick() throws IOException {
-      storage().writeEnded();
-      storage().report();
+      storage().writeEndedStatements();
+      storage().publishReport();
       advance(Duration.ofSeconds(1));
     }
 

@@ -136,11 +136,11 @@ final class HistoryFilesTest {
     killed.tick();
     killed.kill();
     Member survivor = cluster.start("first");
-    survivor.storage().maintain();
+    survivor.storage().runMaintenanceIfLeader();
     assertThat(files(".index")).isEmpty();
 
-    cluster.advance(HistoryRetention.ABANDONED_AGE);
-    survivor.storage().maintain();
+    cluster.advance(HistoryRetention.ABANDONED_SEGMENT_AGE);
+    survivor.storage().runMaintenanceIfLeader();
     assertThat(files(".index")).hasSize(1);
     assertThat(statements()).containsExactly("select a");
   }
@@ -158,7 +158,7 @@ final class HistoryFilesTest {
   @Test
   void daysBeforeTheRetentionPeriodAreDeleted() throws IOException {
     cluster.config = new HistoryConfig(Duration.ofDays(2), 1 << 30);
-    storeOneStatementEach(Duration.ofDays(1)).storage().maintain();
+    storeOneStatementEach(Duration.ofDays(1)).storage().runMaintenanceIfLeader();
 
     assertThat(statements()).map(text -> text.charAt(7)).containsExactly('d', 'c', 'b');
   }
@@ -166,7 +166,7 @@ final class HistoryFilesTest {
   @Test
   void theOldestFilesAreDeletedAboveTheSizeLimit() throws IOException {
     cluster.config = new HistoryConfig(Duration.ofDays(30), 28_000);
-    storeOneStatementEach(Duration.ofHours(1)).storage().maintain();
+    storeOneStatementEach(Duration.ofHours(1)).storage().runMaintenanceIfLeader();
 
     assertThat(statements()).map(text -> text.charAt(7)).containsExactly('d', 'c');
   }
@@ -223,7 +223,7 @@ final class HistoryFilesTest {
       cluster.advance(Duration.ofHours(1));
     }
     member.tick();
-    member.storage().maintain();
+    member.storage().runMaintenanceIfLeader();
 
     HistoryView view = cluster.start("reader").as(ADMIN);
     assertThat(view.find(ofBob)).isPresent();

@@ -44,7 +44,7 @@ final class HistoryViewTest {
     Begun statement = coordinator.begin(user, text);
     statement
         .watch()
-        .ended(
+        .onEnded(
             Optional.of(new NyalaException(ErrorCode.SEMANTIC_ERROR, message)), -1, cluster.now());
     return statement.queryId();
   }
@@ -141,7 +141,7 @@ final class HistoryViewTest {
               .build();
       queries.add(query);
       TestHistories.add(member.history, query, Optional.empty());
-      member.storage().writeEnded();
+      member.storage().writeEndedStatements();
     }
     member.storage().close();
     queries.sort((a, b) -> Long.compare(b.startedAtMillis(), a.startedAtMillis()));
@@ -174,8 +174,8 @@ final class HistoryViewTest {
     assertThat(cluster.files.openedCount(".queries")).isLessThanOrEqualTo(5);
     assertThat(cluster.files.openedCount(".index")).isGreaterThan(20);
 
-    assertFinds(view, ten.until(middle), all, query -> query.startedAtMillis() < middle);
-    assertFinds(view, ALL.from(middle), all, query -> query.startedAtMillis() >= middle);
+    assertFinds(view, ten.withStartBefore(middle), all, query -> query.startedAtMillis() < middle);
+    assertFinds(view, ALL.withStartFrom(middle), all, query -> query.startedAtMillis() >= middle);
     assertFinds(view, ten.withPool("p1"), all, query -> query.pool().equals("p1"));
     assertFinds(view, ALL.withText("SELECT C3"), all, query -> query.statement().endsWith("3"));
     assertFinds(
@@ -196,7 +196,7 @@ final class HistoryViewTest {
 
     assertThat(member.as("ann").search(ALL).queries())
         .filteredOn(QueryRecord::hasProfile)
-        .hasSize(QueryRecorder.QUICK_PROFILES_PER_SECOND + 1);
+        .hasSize(QueryRecorder.MAX_QUICK_PROFILES_PER_SECOND + 1);
     assertThat(member.as("ann").profile(failed)).isPresent();
   }
 
@@ -207,7 +207,7 @@ final class HistoryViewTest {
     for (int i = 0; i < QueryRecorder.MAX_UNWRITTEN_PROFILES; i++) {
       flood.add(fail(member, "ann", "select x", "no column x"));
     }
-    for (int i = 0; i < QueryRecorder.QUICK_PROFILES_PER_SECOND; i++) {
+    for (int i = 0; i < QueryRecorder.MAX_QUICK_PROFILES_PER_SECOND; i++) {
       member.run("ann", "select 1");
     }
     String quickAfter = member.run("bob", "select 1");
@@ -245,7 +245,8 @@ final class HistoryViewTest {
   }
 
   private static void addEnded(QueryRecorder recorder, String id, String user, int characters) {
-    LocalQuery statement = LocalQuery.withoutProfile(QueryRecord.builder(id, user, 0).build());
+    InMemoryQuery statement =
+        InMemoryQuery.withoutProfile(QueryRecord.builder(id, user, 0).build());
     recorder.addEnded(statement, user, characters, false);
   }
 }

@@ -14,7 +14,7 @@ public final class TestHistories {
   public static QueryHistory inMemory(MonitoringAccess access) {
     return new QueryHistory(
         "local",
-        new QueryHistory.Viewers(access, StatementRecording.REDACTED, entry -> {}),
+        new QueryHistory.AccessRules(access, StatementRecording.REDACTED, entry -> {}),
         Optional.empty(),
         Clock.systemUTC());
   }
@@ -22,8 +22,9 @@ public final class TestHistories {
   /** Adds a statement that is never updated, so an unfinished statement stays unfinished. */
   public static void add(
       QueryHistory history, QueryRecord query, Optional<ProfileDocument> profile) {
-    LocalQuery statement =
-        new LocalQuery.Complete(query.toBuilder().hasProfile(profile.isPresent()).build(), profile);
+    InMemoryQuery statement =
+        new InMemoryQuery.Prebuilt(
+            query.toBuilder().hasProfile(profile.isPresent()).build(), profile);
     if (query.state().isEnded()) {
       history
           .recorder()

@@ -77,7 +77,7 @@ final class HostileRequestsTest {
   }
 
   private static KerberosLogin login(String name) {
-    return KerberosLogin.initiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
+    return KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
   }
 
   @AfterAll
@@ -151,7 +151,7 @@ final class HostileRequestsTest {
                           Damage.of(messages.next(), client.random)));
             }
             endpoint.logins.clear();
-            for (Session session : List.copyOf(endpoint.sessions.all())) {
+            for (Session session : List.copyOf(endpoint.sessions.openSessions())) {
               endpoint.sessions.close(session); // those of others too, who then open new ones
             }
           });

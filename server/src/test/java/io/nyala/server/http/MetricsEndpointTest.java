@@ -97,7 +97,7 @@ final class MetricsEndpointTest {
   }
 
   private static KerberosLogin login(String name) {
-    return KerberosLogin.initiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
+    return KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
   }
 
   private static StatusServer open(String tokenFile) throws IOException {
@@ -194,9 +194,10 @@ final class MetricsEndpointTest {
 
   @Test
   void statementsCountByPoolAndStateButNotByUser() throws Exception {
-    watch("ann", "etl").ended(Optional.empty(), 7, 1_200);
-    watch("ann", "etl").ended(Optional.of(new NyalaException(ErrorCode.TIMED_OUT, "")), -1, 9_000);
-    watch("bob", "x").ended(Optional.of(new NyalaException(ErrorCode.QUEUE_FULL, "")), -1, 1_000);
+    watch("ann", "etl").onEnded(Optional.empty(), 7, 1_200);
+    watch("ann", "etl")
+        .onEnded(Optional.of(new NyalaException(ErrorCode.TIMED_OUT, "")), -1, 9_000);
+    watch("bob", "x").onEnded(Optional.of(new NyalaException(ErrorCode.QUEUE_FULL, "")), -1, 1_000);
     StatementWatch unused = watch("bob", "x");
     assertThat(scrape())
         .contains(

@@ -66,7 +66,7 @@ final class PolicyAdminRoutesTest {
   }
 
   private static KerberosLogin login(String name) {
-    return KerberosLogin.initiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
+    return KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
   }
 
   @AfterAll

@@ -38,7 +38,7 @@ final class StatusServerTest {
   @TempDir private Path directory;
 
   private static KerberosLogin login(String name) {
-    return KerberosLogin.initiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
+    return KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
   }
 
   private static String get(StatusServer server, KerberosLogin login, String path)

@@ -67,8 +67,8 @@ final class BalancerPrincipalsTest {
                 "nyala.thrift.http.port", "0",
                 "nyala.kerberos.balancer.principals", principals,
                 "nyala.kerberos.balancer.keytab", balancerKeytab)),
-        KerberosLogin.acceptor(TestEndpoint.SERVICE + "@NYALA.TEST", keytab),
-        KerberosLogin.acceptor("HTTP/localhost@NYALA.TEST", keytab),
+        KerberosLogin.logInAsAcceptor(TestEndpoint.SERVICE + "@NYALA.TEST", keytab),
+        KerberosLogin.logInAsAcceptor("HTTP/localhost@NYALA.TEST", keytab),
         TestEndpoint.identities(),
         Optional.empty(),
         endpoint.calls);
@@ -131,7 +131,7 @@ final class BalancerPrincipalsTest {
   @Test
   void healthNeedsNoLoginAndOpensNothingElse() throws IOException {
     AtomicBoolean isDraining = new AtomicBoolean();
-    ports.health().orElseThrow().failWhile(isDraining::get);
+    ports.health().orElseThrow().reportUnavailableWhile(isDraining::get);
     assertThat(request("GET /health"))
         .startsWith("HTTP/1.1 200")
         .endsWith("\r\n\r\nok\n")

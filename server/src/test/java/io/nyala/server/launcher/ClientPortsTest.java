@@ -95,7 +95,7 @@ final class ClientPortsTest {
   }
 
   private static KerberosLogin keytab(String name) {
-    return KerberosLogin.initiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
+    return KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
   }
 
   private static Map<String, String> settings() throws IOException {

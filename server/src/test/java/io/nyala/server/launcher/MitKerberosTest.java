@@ -38,7 +38,7 @@ class MitKerberosTest {
       System.setProperty(KRB5_CONF, kdc.krb5Conf().toString());
       try (KerberosLogin login = login(kdc, SERVICE);
           KerberosLogin http = login(kdc, "HTTP/localhost");
-          KerberosLogin client = KerberosLogin.initiator("alice@" + MitKdc.REALM, alice);
+          KerberosLogin client = KerberosLogin.logInAsInitiator("alice@" + MitKdc.REALM, alice);
           ClientPorts ports = open(login, http, endpoint);
           OwnDriver driver = new OwnDriver()) {
         String thrift = url(ports, "thrift", SERVICE, alice);
@@ -50,7 +50,7 @@ class MitKerberosTest {
             .isInstanceOfSatisfying(
                 SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("28000"));
 
-        SpnegoAcceptor.Accepted accepted =
+        SpnegoAcceptor.AcceptedClient accepted =
             new SpnegoAcceptor(http).accept(client.callAsPrincipal(MitKerberosTest::spnegoToken));
         assertThat(accepted.principal()).isEqualTo("alice@" + MitKdc.REALM);
       }
@@ -60,7 +60,7 @@ class MitKerberosTest {
   }
 
   private static KerberosLogin login(MitKdc kdc, String name) throws Exception {
-    return KerberosLogin.initiator(name + "@" + MitKdc.REALM, kdc.keytab(name));
+    return KerberosLogin.logInAsInitiator(name + "@" + MitKdc.REALM, kdc.keytab(name));
   }
 
   private static ClientPorts open(KerberosLogin login, KerberosLogin http, TestEndpoint endpoint)

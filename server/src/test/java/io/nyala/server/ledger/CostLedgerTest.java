@@ -96,7 +96,10 @@ class CostLedgerTest {
 
     CostMeter charge(String user, long calls) {
       CostMeter meter =
-          costs.open(user, StatementWorkload.inPersonalPool(user), new CancellationToken()).meter();
+          costs
+              .startMeasuringStatement(
+                  user, StatementWorkload.inPersonalPool(user), new CancellationToken())
+              .meter();
       meter.add(Cost.ofCalls(calls, 0));
       return meter;
     }
@@ -185,10 +188,10 @@ class CostLedgerTest {
   void statementIsSplitAtMidnightEvenIfTheClockGoesBack() {
     CostMeter running = first.charge("alice", 1);
     now = now.plus(Duration.ofHours(2));
-    running.addRemote(Cost.ofCalls(10, 0));
+    running.addRemoteCost(Cost.ofCalls(10, 0));
     first.save();
     now = now.minus(Duration.ofHours(2));
-    running.addRemote(Cost.ofCalls(100, 0));
+    running.addRemoteCost(Cost.ofCalls(100, 0));
     first.save();
     assertThat(first.calls()).isEqualTo(Map.of("10 alice", 1L, "11 alice", 110L));
   }
@@ -248,8 +251,8 @@ class CostLedgerTest {
   @Test
   void pageShowsUsersOnlyTheirOwnUnprotectedCosts() throws Exception {
     CostMeter meter = first.charge("alice", 1);
-    meter.markProtected();
-    meter.addRemote(Cost.ofCalls(10, 0));
+    meter.markHiddenFromUser();
+    meter.addRemoteCost(Cost.ofCalls(10, 0));
     first.charge("bob", 100);
     first.save();
     TestAccessControl policies = new TestAccessControl();

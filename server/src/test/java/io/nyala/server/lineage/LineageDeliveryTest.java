@@ -61,8 +61,8 @@ final class LineageDeliveryTest {
   }
 
   private static void run(StatementWatch watch, Optional<NyalaException> failure) {
-    watch.lineage(LINEAGE);
-    watch.ended(failure, 1, 2_000);
+    watch.onLineage(LINEAGE);
+    watch.onEnded(failure, 1, 2_000);
   }
 
   @Test
@@ -141,7 +141,7 @@ final class LineageDeliveryTest {
             });
     try (LineageEvents events = open(Map.of("nyala.lineage.openlineage.log", "true"))) {
       observers.add(events::watch);
-      run(observers.watch(STATEMENT), Optional.empty());
+      run(observers.createListenerFor(STATEMENT), Optional.empty());
     }
     assertThat(received).hasSize(2);
   }

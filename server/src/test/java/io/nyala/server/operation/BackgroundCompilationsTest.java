@@ -114,7 +114,7 @@ final class BackgroundCompilationsTest {
     assertThat(operation.failure().orElseThrow().code()).isEqualTo(ErrorCode.TABLE_NOT_FOUND);
     assertThat(operation.failure().orElseThrow())
         .hasMessage("Error while compiling statement: FAILED: Table not found");
-    assertThat(operations.all()).containsExactly(operation);
+    assertThat(operations.unclosedOperations()).containsExactly(operation);
   }
 
   @Test
@@ -124,7 +124,7 @@ final class BackgroundCompilationsTest {
     variables.settings().set("hivevar:write", "insert into t");
     assertThat(start(variables, "from slow ${write} select a").hasResultSet()).isFalse();
     Session prepared = openSession();
-    prepared.definitions().prepare("slow", new PreparedText(List.of("select ", "")));
+    prepared.definitions().addPrepared("slow", new PreparedText(List.of("select ", "")));
     Operation query = start(prepared, "execute slow using 1");
     assertThat(query.hasResultSet()).isTrue();
     release.countDown();
@@ -153,6 +153,6 @@ final class BackgroundCompilationsTest {
   void aSynchronousRequestGetsTheErrorItself() {
     assertThatThrownBy(() -> operations.execute(session, "select missing", false, Duration.ZERO))
         .hasMessageContaining("Table not found");
-    assertThat(operations.all()).isEmpty();
+    assertThat(operations.unclosedOperations()).isEmpty();
   }
 }

@@ -79,7 +79,7 @@ final class OperationServiceTest {
     OperationService operations =
         service(
             (session, queryId, text, listener) -> {
-              seen.addAll(service.get(0).all());
+              seen.addAll(service.get(0).unclosedOperations());
               seen.forEach(service.get(0)::close);
               return NUMBERS;
             });
@@ -111,7 +111,7 @@ final class OperationServiceTest {
           .asInstanceOf(type(NyalaException.class))
           .returns(ErrorCode.TIMED_OUT, NyalaException::code);
       assertThat(Thread.interrupted()).isFalse();
-      assertThat(operations.all()).isEmpty();
+      assertThat(operations.unclosedOperations()).isEmpty();
     }
   }
 
@@ -134,7 +134,7 @@ final class OperationServiceTest {
       assertThat(operations.queries())
           .hasSize(2)
           .allSatisfy(query -> assertThat(query.statement()).hasSize(4_096).endsWith("..."));
-      assertThat(operations.all())
+      assertThat(operations.unclosedOperations())
           .allSatisfy(kept -> assertThat(kept.retainedCharacters()).isLessThan(1 << 18));
     }
   }
@@ -158,14 +158,14 @@ final class OperationServiceTest {
     for (int i = 0; i < 22; i++) {
       made.add(ended(operations, session, "select " + i));
     }
-    assertThat(operations.all())
+    assertThat(operations.unclosedOperations())
         .hasSize(21)
         .contains(others, made.get(2))
         .doesNotContain(made.get(0), made.get(1));
     for (int i = 0; i < 20; i++) {
       ended(operations, session, "large " + i);
     }
-    assertThat(operations.all()).hasSizeLessThan(18).contains(others);
+    assertThat(operations.unclosedOperations()).hasSizeLessThan(18).contains(others);
     operations.close();
   }
 
@@ -193,7 +193,7 @@ final class OperationServiceTest {
           .isNotSameAs(first);
 
       Operation second = operations.execute(session, insert);
-      operations.require(second.id().guid(), second.id().secretBytes(), ALICE);
+      operations.requireOperation(second.id().guid(), second.id().secretBytes(), ALICE);
       Operation third = operations.execute(session, insert);
       assertThat(third).as("the client has the handle of the second").isNotSameAs(second);
       operations.close(third);
@@ -222,7 +222,7 @@ final class OperationServiceTest {
         System.gc();
       }
       assertThat(text.get()).isNull();
-      assertThat(operations.all()).hasSize(1);
+      assertThat(operations.unclosedOperations()).hasSize(1);
     }
   }
 
@@ -287,7 +287,7 @@ final class OperationServiceTest {
                         throw new IllegalStateException("interrupted");
                       }))
           .hasMessage("The client closed its connection");
-      assertThat(operations.all()).isEmpty();
+      assertThat(operations.unclosedOperations()).isEmpty();
       client.join();
     }
   }
@@ -318,7 +318,7 @@ final class OperationServiceTest {
         () -> {
           running.countDown();
           awaitQuietly(new CountDownLatch(1));
-          CancellationToken.beginChange();
+          CancellationToken.beforeExternalChange();
           changed.set("something");
         };
     try (OperationService operations =
@@ -343,10 +343,10 @@ final class OperationServiceTest {
     AtomicReference<String> changed = new AtomicReference<>("nothing");
     Runnable change =
         () -> {
-          CancellationToken.beginChange();
+          CancellationToken.beforeExternalChange();
           running.countDown();
           awaitQuietly(answered);
-          CancellationToken.beginChange();
+          CancellationToken.beforeExternalChange();
           changed.set("everything");
         };
     try (OperationService operations =

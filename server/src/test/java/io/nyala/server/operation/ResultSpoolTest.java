@@ -77,21 +77,21 @@ final class ResultSpoolTest {
     ResultSpool spool = spool(1 << 20);
     spool.accept(numbers(0, 10));
     spool.accept(numbers(10, 10));
-    assertThat(spool.retract()).isTrue();
+    assertThat(spool.prepareForRerun()).isTrue();
     assertThat(results.reservedBytes()).isZero();
     spool.accept(numbers(100, 5));
     ResultPage page = spool.fetch(0, 100, 1 << 20);
     assertThat(page.rowCount()).isEqualTo(5);
     assertThat(first(page)).isEqualTo(100);
     spool.close();
-    assertThat(spool.retract()).isFalse();
+    assertThat(spool.prepareForRerun()).isFalse();
   }
 
   @Test
   void postponedHashesAreComputedWhenTheBufferIsFull() throws Exception {
     ResultSpool spool =
         new ResultSpool(
-            new ResultSpool.Layout(NUMBERS, PromisedOrder.ANY, 7),
+            new ResultSpool.ResultDescription(NUMBERS, PromisedOrder.ANY, 7),
             10_000,
             token,
             ready::countDown,
@@ -109,7 +109,7 @@ final class ResultSpoolTest {
     producer.join();
 
     // The second run has another order, so only the hashes can find the fetched rows.
-    assertThat(spool.retract()).isTrue();
+    assertThat(spool.prepareForRerun()).isTrue();
     spool.accept(numbers(1_000, 5));
     spool.accept(numbers(0, 1_000));
     spool.finish();

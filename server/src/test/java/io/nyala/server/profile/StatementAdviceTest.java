@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class StatementAdviceTest {
   private static List<Advice> adviceOn(ErrorCode failure) {
     return ProfileSource.NONE
-        .document(new StatementFacts(5, 0, "", 0, Optional.of(failure)))
+        .buildDocument(new StatementFacts(5, 0, "", 0, Optional.of(failure)))
         .advice();
   }
 
@@ -41,7 +41,7 @@ final class StatementAdviceTest {
   @Test
   void adviceOnTheQueueNamesTheReason() {
     ProfileDocument profile =
-        ProfileSource.NONE.document(
+        ProfileSource.NONE.buildDocument(
             new StatementFacts(4_000, 3_500, "The pool was full.", 0, Optional.empty()));
     assertThat(profile.phases()).isEqualTo(new Phases(500, 3_500, 0, 0));
     assertThat(profile.advice().get(0).title()).contains("3.5 s");

@@ -12,7 +12,7 @@ import io.nyala.server.function.LibraryFunctions;
 import io.nyala.server.launcher.MarkdownList;
 import io.nyala.server.query.StatementProbe.Answer;
 import io.nyala.server.statement.AbstractStatementEntry;
-import io.nyala.server.statement.AbstractStatementEntry.Form;
+import io.nyala.server.statement.AbstractStatementEntry.SyntaxForm;
 import io.nyala.server.statement.StatementSection;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
@@ -82,7 +82,7 @@ final class LanguageReferenceTest {
         page.append("\n\n");
         for (AbstractStatementEntry<?, ?> entry : probe.statements().entries()) {
           if (entry.section() == section) {
-            for (Form form : entry.forms()) {
+            for (SyntaxForm form : entry.forms()) {
               Answer answer =
                   probe.ask(
                       form.example()
@@ -136,7 +136,8 @@ final class LanguageReferenceTest {
   }
 
   /** An example is one of its entry, which names every right that the example asked for. */
-  private static void requireToldOf(AbstractStatementEntry<?, ?> entry, Form form, Answer answer) {
+  private static void requireToldOf(
+      AbstractStatementEntry<?, ?> entry, SyntaxForm form, Answer answer) {
     Object parsed = answer.statement().orElseThrow();
     assertThat(
             parsed instanceof AlterTable alter

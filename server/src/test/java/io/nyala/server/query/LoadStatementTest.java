@@ -105,13 +105,13 @@ class LoadStatementTest {
         .hasMessageEndingWith("does not have [READ] privilege on [file:" + directory + "]");
     assertThat(policies.asked()).contains("DENIED READ file:" + directory + "/hr/layoffs.csv");
     allow("/hr/layoffs.csv");
-    assertThat(load("").explain()).contains("  files: 1");
+    assertThat(load("").explainLines()).contains("  files: 1");
   }
 
   @Test
   void aPatternMatchesNothingThatMayNotBeRead() {
     allow("/*", "/a.csv", "/h*/*", "/x*/*");
-    assertThat(load("/*").explain()).contains("  files: 1");
+    assertThat(load("/*").explainLines()).contains("  files: 1");
     for (String pattern : List.of("/h*/*", "/x*/*")) {
       assertThatThrownBy(() -> load(pattern))
           .hasMessageContaining("No files matching path file:" + directory + pattern);
@@ -121,8 +121,8 @@ class LoadStatementTest {
   /** A name of 255 characters leaves no room for what the server adds. */
   @Test
   void ofALongNameOnlyTheEndingStays() {
-    assertThat(LoadStatement.extension("x".repeat(252) + ".gz")).isEqualTo(".gz");
-    assertThat(LoadStatement.extension("a." + "x".repeat(253))).isEmpty();
-    assertThat(LoadStatement.extension("x")).isEmpty();
+    assertThat(LoadStatement.fileExtension("x".repeat(252) + ".gz")).isEqualTo(".gz");
+    assertThat(LoadStatement.fileExtension("a." + "x".repeat(253))).isEmpty();
+    assertThat(LoadStatement.fileExtension("x")).isEmpty();
   }
 }

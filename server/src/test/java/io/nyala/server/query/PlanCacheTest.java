@@ -51,7 +51,7 @@ class PlanCacheTest {
     PlannerContext context = fixture.context("ann");
     Analysis analysis = fixture.planner().analyze(fixture.planner().parse(text), context);
     PlannedQuery planned =
-        fixture.planner().plan(analysis, context, OptimizerSettings.forExecutors(1));
+        fixture.planner().plan(analysis, context, OptimizerSettings.defaultsForExecutors(1));
     cache.put(
         key(text),
         new PlanCache.Entry(

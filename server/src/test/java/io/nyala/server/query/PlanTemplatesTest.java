@@ -50,7 +50,7 @@ class PlanTemplatesTest {
     QueryStatement query = (QueryStatement) fixture.planner().parse(text);
     Analysis analysis = fixture.planner().analyze(query, context);
     PlannedQuery planned =
-        fixture.planner().plan(analysis, context, OptimizerSettings.forExecutors(1));
+        fixture.planner().plan(analysis, context, OptimizerSettings.defaultsForExecutors(1));
     PlanCache.Entry entry =
         new PlanCache.Entry(
             QueryPlans.resultSchema(analysis, ZoneOffset.UTC),

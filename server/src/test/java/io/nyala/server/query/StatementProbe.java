@@ -35,7 +35,7 @@ import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.server.testing.LocalScheduleEntries;
 import io.nyala.server.upload.StatementUpload;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.ErrorKind;
@@ -78,11 +78,12 @@ final class StatementProbe implements AutoCloseable {
           .table("create table u (a int, b string)")
           .table("create table w (a int, b string)")
           .table(
-              "create table acid (a int, b string) stored as orc tblproperties ('transactional'='true')")
+              "create table acid (a int, b string) stored as orc tblproperties"
+                  + " ('transactional'='true')")
           .table("create table ice (a int, b string) tblproperties ('table_type'='ICEBERG')")
           .table(
               "create table topic (a int, b string) tblproperties ('storage_handler'='"
-                  + RemoteKind.KAFKA.handlerClass()
+                  + RemoteTableKind.KAFKA.handlerClass()
                   + "')")
           .view("v", "select a from t");
   private final Planner planner = new Planner(BuiltInFunctions.registry(), GrammarLimits.DEFAULT);
@@ -206,7 +207,7 @@ final class StatementProbe implements AutoCloseable {
             .open(admin, 1);
     session
         .definitions()
-        .prepare("q", new PreparedText(List.of("explain select a from t where a = ", "")));
+        .addPrepared("q", new PreparedText(List.of("explain select a from t where a = ", "")));
     return new StatementContext(
         new SessionWithSettings(session, session.settings(), Optional.of(new StatementUpload())),
         new AccessContext(admin, "q", "s"),

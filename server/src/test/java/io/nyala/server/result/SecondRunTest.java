@@ -53,7 +53,7 @@ final class SecondRunTest {
   private ResultSpool spool(PromisedOrder order, long limitBytes, ResultMemory room) {
     received.clear();
     return new ResultSpool(
-        new ResultSpool.Layout(SCHEMA, order, 7),
+        new ResultSpool.ResultDescription(SCHEMA, order, 7),
         limitBytes,
         new CancellationToken(),
         () -> {},
@@ -99,7 +99,7 @@ final class SecondRunTest {
     ResultSpool spool = spool(order);
     produce(spool, first, 2);
     fetch(spool, fetched);
-    assertThat(spool.retract()).isTrue();
+    assertThat(spool.prepareForRerun()).isTrue();
     produce(spool, second, 3);
     spool.finish();
     return fetchAll(spool);
@@ -128,7 +128,7 @@ final class SecondRunTest {
           if (!breaksOff) {
             fetch(spool, 1 + random.nextInt(60));
           }
-          assertThat(spool.retract()).isTrue();
+          assertThat(spool.prepareForRerun()).isTrue();
         }
       }
       spool.finish();
@@ -159,7 +159,7 @@ final class SecondRunTest {
     ResultSpool spool = spool(PromisedOrder.ANY);
     produce(spool, List.of(1L, 2L, 3L, 4L), 4);
     fetch(spool, 2);
-    assertThat(spool.retract()).isTrue();
+    assertThat(spool.prepareForRerun()).isTrue();
     produce(spool, List.of(7L, 8L, 1L), 3);
     assertThat(spool.fetch(0, 100, Long.MAX_VALUE).rowCount()).isEqualTo(2);
     NyalaException failure = new NyalaException(ErrorCode.CANCELED, "stopped");
@@ -175,7 +175,7 @@ final class SecondRunTest {
     produce(first, List.of(1L, 2L), 2);
     fetch(first, 2);
     ResultSpool second = spool(PromisedOrder.ANY);
-    second.hashLog().append(0, other.hashLog().takeUncopied().hashes(), 2);
+    second.hashLog().append(0, other.hashLog().takeHashesToCopy().hashes(), 2);
     second.startAt(first.pageEnd().orElseThrow(), true);
     assertThatThrownBy(() -> produce(second, List.of(1L, 2L, 3L, 4L), 4))
         .hasMessageContaining("cannot be continued");
@@ -195,7 +195,7 @@ final class SecondRunTest {
         fetch(spool, from < 580_000 ? 20_000 : 1);
       }
       assertThat(memory.reservedBytes()).isLessThan(6 << 20);
-      assertThat(spool.retract()).isTrue();
+      assertThat(spool.prepareForRerun()).isTrue();
       Collections.reverse(rows);
       CompletableFuture<Void> secondRun =
           CompletableFuture.runAsync(
@@ -217,7 +217,7 @@ final class SecondRunTest {
         spool(PromisedOrder.ANY, 1_000, ResultMemory.of(MemoryPool.root("few", 50_000)));
     produce(spool, List.of(1L), 1);
     fetch(spool, 1);
-    assertThat(spool.retract()).isTrue();
+    assertThat(spool.prepareForRerun()).isTrue();
     assertThatThrownBy(() -> produce(spool, Collections.nCopies(10_000, 2L), 100))
         .hasMessageContaining("no room", "nyala.coordinator.result.disk");
   }

@@ -26,10 +26,10 @@ final class SessionRegistryTest {
     assertThatThrownBy(() -> open("alice", 3)).hasMessageContaining("nyala.session.limit.per.user");
     sessions.closeConnectionSessions(1);
     sessions.close(first);
-    assertThat(sessions.all()).containsExactly(second);
-    assertThat(sessions.openedBy(1)).isEmpty();
+    assertThat(sessions.openSessions()).containsExactly(second);
+    assertThat(sessions.sessionsOpenedBy(1)).isEmpty();
     assertThat(open("alice", 2).isClosed()).isFalse();
-    assertThat(sessions.openedBy(2)).hasSize(2);
+    assertThat(sessions.sessionsOpenedBy(2)).hasSize(2);
     assertThatThrownBy(() -> open("alice", 3)).hasMessageContaining("has 2 open sessions");
   }
 

@@ -106,7 +106,7 @@ class LocationAccessTest {
     assertThatThrownBy(
             () -> mounted.requireLocationAccess(AccessAction.READ, "hdfs://cluster/open/a"))
         .hasMessageContaining("denied");
-    assertThat(mounted.mayRead("hdfs://cluster/open/a/x")).isFalse();
+    assertThat(mounted.mayReadLocation("hdfs://cluster/open/a/x")).isFalse();
     assertThat(mounted.authorizeLocation("/open/b/x")).isEqualTo("hdfs://cluster/open/b/x");
   }
 

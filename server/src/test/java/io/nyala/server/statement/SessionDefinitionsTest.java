@@ -14,12 +14,12 @@ final class SessionDefinitionsTest {
     SessionDefinitions definitions = new SessionDefinitions();
     PreparedText large = new PreparedText(List.of("x".repeat(4 << 20)));
     for (int i = 0; i < 3; i++) {
-      definitions.prepare("p" + i, large);
+      definitions.addPrepared("p" + i, large);
     }
-    assertThatThrownBy(() -> definitions.prepare("p3", large))
+    assertThatThrownBy(() -> definitions.addPrepared("p3", large))
         .isInstanceOf(NyalaException.class)
         .hasMessageContaining("prepared statements would exceed the limit");
-    definitions.prepare("small", new PreparedText(List.of("select ", "")));
+    definitions.addPrepared("small", new PreparedText(List.of("select ", "")));
     assertThat(definitions.requirePrepared("small").withLiterals(List.of("1")))
         .isEqualTo("select  1 ");
   }

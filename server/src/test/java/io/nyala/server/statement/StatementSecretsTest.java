@@ -10,7 +10,8 @@ final class StatementSecretsTest {
   @ValueSource(
       strings = {
         "create connector c type 'x' url 'u' with dcproperties ('hive.sql.dbcp.password'='tiger', 'a'='b')",
-        "-- it's mine\nALTER CONNECTOR `c'` SET DCPROPERTIES (\"hive.sql.dbcp.password\" /* ' */ = \"\\\"tiger\")",
+        "-- it's mine\nALTER CONNECTOR `c'` SET DCPROPERTIES (\"hive.sql.dbcp.password\" /* ' */"
+            + " = \"\\\"tiger\")",
         "create connector c with dcproperties ('hive.sql.dbcp.password'='my' 'tiger')",
         "create connector c with dcproperties ('hive.sql.dbcp.password': 'tiger')",
         "create connector c with dcproperties (hive.sql.dbcp.password='tiger')",
@@ -23,7 +24,7 @@ final class StatementSecretsTest {
         "create table t stored by jdbc tblproperties ('hive.sql.dbcp.password' = 'tiger",
       })
   void hidesPasswords(String statement) {
-    assertThat(StatementSecrets.hide(statement))
+    assertThat(StatementSecrets.hideSecrets(statement))
         .doesNotContain("tiger")
         .contains("'********'")
         .startsWith(statement.substring(0, 24));
@@ -41,6 +42,6 @@ final class StatementSecretsTest {
         "select * from t where 'password' = 'x' or url = 'a?token=1'",
       })
   void keepsOtherStatements(String statement) {
-    assertThat(StatementSecrets.hide(statement)).isSameAs(statement);
+    assertThat(StatementSecrets.hideSecrets(statement)).isSameAs(statement);
   }
 }

@@ -51,7 +51,7 @@ public final class InMemorySessionStorage implements SessionStorage {
   }
 
   @Override
-  public void catchUp(List<TableName> temporaryTables) {}
+  public void refreshMetadata(List<TableName> temporaryTables) {}
 
   @Override
   public void createMarker(String name) {
@@ -69,7 +69,7 @@ public final class InMemorySessionStorage implements SessionStorage {
   }
 
   @Override
-  public List<String> markers() {
+  public List<String> markerNames() {
     return List.copyOf(reachableMarkers());
   }
 }

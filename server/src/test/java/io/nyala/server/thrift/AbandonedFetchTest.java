@@ -158,7 +158,8 @@ final class AbandonedFetchTest {
     HeldFetch next = new HeldFetch(WAITING_CALL + 1);
     assertThat(abandoned.answer().getStatus().getErrorMessage()).contains("a newer fetch");
     assertThat(firstValue(next.answer())).isEqualTo(3 * BATCH_ROWS);
-    assertThat(both.first.sessions.all().get(0).callSequence().canIdentifyRetries()).isTrue();
+    assertThat(both.first.sessions.openSessions().get(0).callSequence().canIdentifyRetries())
+        .isTrue();
   }
 
   @Test
@@ -169,6 +170,6 @@ final class AbandonedFetchTest {
         .isEqualTo(TStatusCode.SUCCESS_STATUS);
     assertThat(abandoned.answer().getStatus().getErrorMessage())
         .contains("has left this coordinator");
-    assertThat(both.second.sessions.all()).hasSize(1);
+    assertThat(both.second.sessions.openSessions()).hasSize(1);
   }
 }

@@ -230,8 +230,8 @@ final class BusyClientsTest {
       client.thrift.send_ExecuteStatement(new TExecuteStatementReq(client.session(), text));
       waiting.add(client);
     }
-    await(() -> endpoint.operations.all().size() == 3);
-    var statements = endpoint.operations.all();
+    await(() -> endpoint.operations.unclosedOperations().size() == 3);
+    var statements = endpoint.operations.unclosedOperations();
     assertThat(new Client(port, "alice").value("user")).isEqualTo("alice");
     statements.forEach(endpoint.operations::cancel);
     for (Client client : waiting) {
@@ -277,7 +277,7 @@ final class BusyClientsTest {
     assertThat(refused.getStatus().getErrorMessage()).contains("Try again later");
     assertThat(new Client(port, "admin").value("user")).isEqualTo("admin");
     assertThat(alice.run("kill query 'q'")).isNotNull();
-    endpoint.operations.all().forEach(endpoint.operations::close);
+    endpoint.operations.unclosedOperations().forEach(endpoint.operations::close);
     assertThat(alice.value("user")).isEqualTo("alice");
   }
 
@@ -292,7 +292,7 @@ final class BusyClientsTest {
     assertThatThrownBy(refused.wire::read).isInstanceOf(IOException.class);
     assertThat(new Client(port, "admin").value("user")).isEqualTo("admin");
     first.wire.close();
-    await(() -> endpoint.sessions.all().size() == 1);
+    await(() -> endpoint.sessions.openSessions().size() == 1);
     assertThat(new Client(port, "alice").value("user")).isEqualTo("alice");
   }
 
@@ -311,14 +311,14 @@ final class BusyClientsTest {
     sender.wire.out.writeInt(200_000);
     sender.wire.out.write(new byte[100_000]);
     sender.wire.out.flush();
-    await(() -> port.transferBytes() > 100_000);
+    await(() -> port.bufferedTransferBytes() > 100_000);
     Client reader = new Client(port, "alice");
     reader.thrift.send_FetchResults(fetch(reader.run("pause")));
-    await(() -> port.transferBytes() > 10_000_000);
+    await(() -> port.bufferedTransferBytes() > 10_000_000);
     assertThat(new Client(port, "alice").value("user")).isEqualTo("alice");
     sender.wire.close();
     reader.wire.close();
-    await(() -> port.transferBytes() == 0);
+    await(() -> port.bufferedTransferBytes() == 0);
   }
 
   @Test
@@ -367,11 +367,11 @@ final class BusyClientsTest {
       assertThat(new String(newestFirst.getInputStream().readNBytes(12), US_ASCII))
           .isEqualTo("HTTP/1.1 200");
     }
-    assertThat(endpoint.sessions.all()).hasSize(16);
+    assertThat(endpoint.sessions.openSessions()).hasSize(16);
   }
 
   private KerberosLogin keytab(String name) {
     return closeLater(
-        KerberosLogin.initiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name)));
+        KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name)));
   }
 }

@@ -127,7 +127,7 @@ final class CallSequenceTest {
       TOperationHandle operation,
       boolean asksBefore)
       throws TException, InterruptedException {
-    for (Operation started : endpoint.operations.all()) {
+    for (Operation started : endpoint.operations.unclosedOperations()) {
       started.awaitRowsOrEnd(PATIENCE); // without a call, whose number would count
     }
     List<Long> pages = new ArrayList<>();
@@ -188,7 +188,7 @@ final class CallSequenceTest {
       ((Messages) client.getOutputProtocol().getTransport()).lossy = true;
       TOperationHandle operation = begin(client, session, "rows " + ROWS);
       assertThat(pages(endpoint, () -> client, operation, false)).containsExactly(PAGES);
-      assertThat(endpoint.operations.all()).hasSize(1);
+      assertThat(endpoint.operations.unclosedOperations()).hasSize(1);
     }
   }
 }

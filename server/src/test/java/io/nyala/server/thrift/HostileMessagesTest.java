@@ -112,7 +112,7 @@ final class HostileMessagesTest {
       }
       endpoint.calls.onClosed(conversation.peer);
       endpoint.logins.clear();
-      assertThat(endpoint.sessions.all()).as("sessions after message %d", i).isEmpty();
+      assertThat(endpoint.sessions.openSessions()).as("sessions after message %d", i).isEmpty();
     }
     System.out.println(understood + " of " + MESSAGES + " damaged messages were understood");
     assertThat(understood).isGreaterThan(MESSAGES / 4);
@@ -204,6 +204,6 @@ final class HostileMessagesTest {
         assertThat(e).isInstanceOf(SocketException.class); // a reset is as good as an orderly end
       }
     }
-    assertThat(endpoint.sessions.all()).isEmpty();
+    assertThat(endpoint.sessions.openSessions()).isEmpty();
   }
 }

@@ -103,7 +103,7 @@ final class JdbcClientsTest {
         .contains("> @product\nApache Hive 4\n")
         .contains("SQLTimeoutException")
         .contains("> @cancel\nERROR 01000 ");
-    assertThat(endpoint.sessions.all()).isNotNull();
+    assertThat(endpoint.sessions.openSessions()).isNotNull();
   }
 
   @ParameterizedTest

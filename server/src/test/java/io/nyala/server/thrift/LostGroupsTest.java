@@ -98,7 +98,7 @@ final class LostGroupsTest {
       assertDone(calls.CancelOperation(new TCancelOperationReq(running)).getStatus());
       assertDone(calls.CloseOperation(new TCloseOperationReq(running)).getStatus());
       assertDone(calls.CloseSession(new TCloseSessionReq(session)).getStatus());
-      assertThat(sessions.all()).isEmpty();
+      assertThat(sessions.openSessions()).isEmpty();
     }
   }
 

@@ -158,7 +158,7 @@ final class ScriptedExecutor implements SqlCompiler {
         Optional.of(schema),
         (consumer, token) -> {
           RowBatchBuilder rows = new RowBatchBuilder(schema);
-          rows.add(value);
+          rows.addRow(value);
           consumer.accept(rows.build());
           return -1;
         });
@@ -176,7 +176,7 @@ final class ScriptedExecutor implements SqlCompiler {
             token.check();
             RowBatchBuilder rows = new RowBatchBuilder(schema);
             for (int i = from; i < Math.min(count, from + 1_000); i++) {
-              rows.add(i, i % 10 == 3 ? null : text);
+              rows.addRow(i, i % 10 == 3 ? null : text);
             }
             consumer.accept(rows.build());
           }

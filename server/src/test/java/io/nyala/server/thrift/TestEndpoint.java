@@ -140,7 +140,7 @@ public final class TestEndpoint implements AutoCloseable {
     takeover =
         SessionTakeover.start(
             setup.config(),
-            new SessionTakeover.TakeoverParts(
+            new SessionTakeover.TakeoverServices(
                 store,
                 setup.storage(),
                 sessions,
@@ -152,7 +152,7 @@ public final class TestEndpoint implements AutoCloseable {
     calls =
         new ThriftEndpoint(
                 sessions, operations, metadata, setup.identities(), Optional.of(tokens), audit)
-            .withTakeover(takeover);
+            .enableTakeover(takeover);
     server =
         SaslFrameServer.start(
             SaslFrameServerOptions.defaults("127.0.0.1", 0),
@@ -203,7 +203,7 @@ public final class TestEndpoint implements AutoCloseable {
     private final Map<String, Long> expiries = new ConcurrentHashMap<>();
 
     @Override
-    public int count(String ownerId) {
+    public int countTokensOf(String ownerId) {
       return (int) expiries.keySet().stream().filter(id -> id.startsWith(ownerId)).count();
     }
 

@@ -16,7 +16,7 @@ final class StatementObserversTest {
     }
 
     @Override
-    public void ended(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis) {}
+    public void onEnded(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis) {}
   }
 
   @Test
@@ -35,9 +35,9 @@ final class StatementObserversTest {
                 () -> {
                   throw new IllegalStateException("broken observer");
                 }));
-    assertThat(observers.watch(statement).wantsLineage(true)).isFalse();
+    assertThat(observers.createListenerFor(statement).wantsLineage(true)).isFalse();
 
     observers.add(unused -> new LineageObserver(() -> true));
-    assertThat(observers.watch(statement).wantsLineage(true)).isTrue();
+    assertThat(observers.createListenerFor(statement).wantsLineage(true)).isTrue();
   }
 }

@@ -31,16 +31,16 @@ final class BrowserLoginsTest {
     }
 
     @Override
-    public String loginAdvice() {
+    public String loginMethodDescription() {
       return "by password";
     }
 
     @Override
-    public Accepted authenticate(String credentials) throws RefusedException {
+    public AcceptedLogin authenticate(String credentials) throws RefusedException {
       if (!credentials.equals(base64("bob:größe"))) {
         throw new RefusedException("the directory does not know the user");
       }
-      return new Accepted(
+      return new AcceptedLogin(
           new AuthenticatedName(Authority.LDAP, "bob"), Optional.empty(), Instant.MAX);
     }
   }

@@ -22,8 +22,8 @@ final class QueryAuditTest {
   private static final String QUERY_OF_ALICE = "/api/ui/queries/q1";
 
   private static TestWebServer openWebServer(AuditLog audit) throws IOException {
-    QueryHistory.Viewers viewers =
-        new QueryHistory.Viewers(TestWebServer.ACCESS, StatementRecording.REDACTED, audit);
+    QueryHistory.AccessRules viewers =
+        new QueryHistory.AccessRules(TestWebServer.ACCESS, StatementRecording.REDACTED, audit);
     QueryHistory history = new QueryHistory("c1", viewers, Optional.empty(), Clock.systemUTC());
     TestHistories.add(history, QueryRecord.builder("q1", "alice", 1_000).build(), Optional.empty());
     return new TestWebServer(new QueryProfileRoutes(history, Clock.systemUTC())::addTo);

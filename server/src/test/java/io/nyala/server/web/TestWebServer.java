@@ -101,7 +101,8 @@ public final class TestWebServer implements AutoCloseable {
   private KerberosLogin kerberosLogin(String user) {
     return kerberosLogins.computeIfAbsent(
         user,
-        name -> KerberosLogin.initiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name)));
+        name ->
+            KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name)));
   }
 
   /** Returns the URL of a path such as {@code /#queries}. */

@@ -25,7 +25,7 @@ final class WebHandlerTest {
   private static final AtomicInteger changeCount = new AtomicInteger();
   private static final Semaphore slowRequestsMayEnd = new Semaphore(0);
   private static final CountDownLatch slowRequestsStarted =
-      new CountDownLatch(ActiveRequests.MAX_PER_USER);
+      new CountDownLatch(ConcurrentRequestLimiter.MAX_PER_USER);
   private static TestWebServer web;
 
   private record Echo(String user, String name, Optional<String> text, long limit, double ratio) {}
@@ -36,16 +36,16 @@ final class WebHandlerTest {
   }
 
   private static void addRoutes(WebRoutes routes) {
-    routes.get(
+    routes.addGet(
         "/api/ui/echo/{name}",
         request ->
             new Echo(
                 request.user() + request.identity().groups(),
                 request.pathParameter("name"),
-                request.parameter("text"),
+                request.queryParameter("text"),
                 request.longParameter("limit", 5, 1, 10),
                 Double.NaN));
-    routes.put(
+    routes.addPut(
         "/api/v1/change",
         request -> {
           if (!request.isAdministrator()) {
@@ -54,12 +54,12 @@ final class WebHandlerTest {
           changeCount.incrementAndGet();
           return request.body();
         });
-    routes.get(
+    routes.addGet(
         "/api/ui/fail/{code}",
         request -> {
           throw new NyalaException(ErrorCode.valueOf(request.pathParameter("code")), "the reason");
         });
-    routes.get(
+    routes.addGet(
         "/api/ui/slow",
         request -> {
           slowRequestsStarted.countDown();
@@ -176,7 +176,7 @@ final class WebHandlerTest {
     ExecutorService threads = Executors.newCachedThreadPool();
     List<Future<HttpResponse<String>>> slowRequests = new ArrayList<>();
     try {
-      for (int i = 0; i < ActiveRequests.MAX_PER_USER; i++) {
+      for (int i = 0; i < ConcurrentRequestLimiter.MAX_PER_USER; i++) {
         Map<String, String> headers = Map.of("Authorization", web.ticket("alice"));
         slowRequests.add(
             threads.submit(() -> web.sendWithHeaders("GET", "/api/ui/slow", "", headers)));
@@ -185,7 +185,7 @@ final class WebHandlerTest {
       assertThat(web.get("alice", "/api/ui/echo/a").statusCode()).isEqualTo(429);
       assertThat(web.get("bob", "/api/ui/echo/a").statusCode()).isEqualTo(200);
     } finally {
-      slowRequestsMayEnd.release(ActiveRequests.MAX_PER_USER);
+      slowRequestsMayEnd.release(ConcurrentRequestLimiter.MAX_PER_USER);
       threads.shutdown();
     }
     for (Future<HttpResponse<String>> request : slowRequests) {

@@ -33,7 +33,7 @@ final class ProcessorGateTest {
   }
 
   private void makeHeavy(Claimant... claimants) {
-    Stream.of(claimants).forEach(gate::openStatement);
+    Stream.of(claimants).forEach(gate::beginStatement);
     pass(5000);
   }
 
@@ -55,7 +55,7 @@ final class ProcessorGateTest {
   @Test
   void aHeavyPoolWaitsForTheStatementOfALightPool() {
     makeHeavy(NOISY);
-    Runnable endStatement = gate.openStatement(VICTIM);
+    Runnable endStatement = gate.beginStatement(VICTIM);
     List<Turn> turns = request(NOISY, 5);
     assertThat(grantedCount(request(VICTIM, 1).stream().peek(Turn::end).toList())).isOne();
     pass(50);
@@ -71,7 +71,7 @@ final class ProcessorGateTest {
   @Test
   void noWorkWaitsMuchLongerThanTheMaximumDelay() {
     makeHeavy(NOISY);
-    gate.openStatement(VICTIM);
+    gate.beginStatement(VICTIM);
     List<Turn> turns = request(NOISY, 5);
     pass(ProcessorGate.MAX_DELAY.toMillis() - 1);
     assertThat(grantedCount(turns)).isZero();
@@ -82,7 +82,7 @@ final class ProcessorGateTest {
   @Test
   void aWithdrawnRequestTakesNoProcessor() {
     makeHeavy(NOISY);
-    Runnable endStatement = gate.openStatement(VICTIM);
+    Runnable endStatement = gate.beginStatement(VICTIM);
     List<Turn> withdrawn = request(NOISY, 2);
     List<Turn> later = request(NOISY, 3);
     withdrawn.forEach(Turn::end);
@@ -96,7 +96,7 @@ final class ProcessorGateTest {
   void heavyPoolsTakeTurnsHoweverManyRequestsTheyHave() {
     Claimant other = Claimant.ofUser("other", "1", false);
     makeHeavy(NOISY, other);
-    Runnable endStatement = gate.openStatement(VICTIM);
+    Runnable endStatement = gate.beginStatement(VICTIM);
     List<Turn> many = request(NOISY, 50);
     List<Turn> few = request(other, 2);
     endStatement.run();
@@ -138,7 +138,7 @@ final class ProcessorGateTest {
   @Test
   void aHeavyPoolPausesForTheStatementOfALightPool() {
     makeHeavy(NOISY);
-    Runnable endStatement = gate.openStatement(VICTIM);
+    Runnable endStatement = gate.beginStatement(VICTIM);
     CompletableFuture<Void> pause = gate.whenPauseEnds(NOISY.pool());
 
     assertThat(gate.whenPauseEnds(VICTIM.pool())).isDone();
@@ -153,7 +153,7 @@ final class ProcessorGateTest {
   @Test
   void noPauseLastsMuchLongerThanTheMaximumDelay() {
     makeHeavy(NOISY);
-    gate.openStatement(VICTIM);
+    gate.beginStatement(VICTIM);
     CompletableFuture<Void> pause = gate.whenPauseEnds(NOISY.pool());
 
     pass(ProcessorGate.MAX_DELAY.toMillis() - 1);

@@ -71,13 +71,13 @@ final class StatementSchedulerTest {
 
   @Test
   void usersAndTheirSessionsTakeTurns() throws InterruptedException {
-    accept("blocker", "", "select 1").run(release::join);
+    accept("blocker", "", "select 1").submitExecution(release::join);
     List<String> order = new CopyOnWriteArrayList<>();
     List<String> sessions = List.of("a1", "a1", "a1", "a2", "a2", "b1", "b1");
     CountDownLatch ended = new CountDownLatch(sessions.size());
     for (String session : sessions) {
       accept(session.substring(0, 1), session, "select 1")
-          .run(
+          .submitExecution(
               () -> {
                 order.add(session);
                 ended.countDown();
@@ -90,10 +90,12 @@ final class StatementSchedulerTest {
 
   @Test
   void aCancelledStatementLeavesTheQueueWithoutWaitingForAThread() throws Exception {
-    accept("alice", "", "select 1").run(release::join);
+    accept("alice", "", "select 1").submitExecution(release::join);
     CancellationToken cancellation = new CancellationToken();
     CompletableFuture<Void> ran = new CompletableFuture<>();
-    scheduler.accept(workload("alice"), "", "select 2", cancellation).run(() -> ran.complete(null));
+    scheduler
+        .accept(workload("alice"), "", "select 2", cancellation)
+        .submitExecution(() -> ran.complete(null));
     assertThat(scheduler.waitingCount()).isEqualTo(1);
     assertThat(cancellation.cancel(new NyalaException(ErrorCode.CANCELED, "cancelled"))).isTrue();
     ran.get(2, TimeUnit.MINUTES);
@@ -102,7 +104,7 @@ final class StatementSchedulerTest {
 
   @Test
   void longTextsAreLimitedAndShortOnesAreNot() {
-    LongStatementTexts texts = new LongStatementTexts(100_000);
+    StatementTextLimiter texts = new StatementTextLimiter(100_000);
     Runnable alone = texts.reserve(200_000);
     texts.reserve(1_000).run();
     assertThatThrownBy(() -> texts.reserve(50_000)).hasMessageContaining("shorten the statement");
@@ -114,13 +116,15 @@ final class StatementSchedulerTest {
 
   @Test
   void aStatementThatWaitsForAThreadKnowsItsPlace() throws Exception {
-    accept("alice", "", "select 1").run(release::join);
+    accept("alice", "", "select 1").submitExecution(release::join);
     List<StatementWorkload> waiting =
         List.of(workload("alice"), workload("alice"), workload("bob"));
     CountDownLatch ended = new CountDownLatch(waiting.size());
     waiting.forEach(
         each ->
-            scheduler.accept(each, "", "select 1", new CancellationToken()).run(ended::countDown));
+            scheduler
+                .accept(each, "", "select 1", new CancellationToken())
+                .submitExecution(ended::countDown));
     // Bob holds no thread, so his statement overtakes those of Alice.
     assertThat(waiting)
         .extracting(each -> each.waitStatus().orElseThrow().position())
@@ -133,12 +137,12 @@ final class StatementSchedulerTest {
 
   @Test
   void aStatementThatWaitsForAThreadStaysInTheQueueWhenItsSlotIsReleased() {
-    accept("alice", "", "select 1").run(release::join);
+    accept("alice", "", "select 1").submitExecution(release::join);
     StatementWorkload waiting = workload("alice");
     CompletableFuture<Void> ran = new CompletableFuture<>();
     scheduler
         .accept(waiting, "", "select 2", new CancellationToken())
-        .run(() -> ran.complete(null));
+        .submitExecution(() -> ran.complete(null));
     // This call happens when a task of the compilation ends its wait for the NameNode budget.
     waiting.releaseThreadSlot();
     assertThat(scheduler.waitingCount()).isEqualTo(1);
@@ -153,14 +157,14 @@ final class StatementSchedulerTest {
       StatementWorkload blocked = workload("alice");
       scheduler
           .accept(blocked, "", "select 1", new CancellationToken())
-          .run(
+          .submitExecution(
               () -> {
                 blocked.releaseThreadSlot();
                 release.join();
               });
     }
     CompletableFuture<Void> ran = new CompletableFuture<>();
-    accept("alice", "", "select 2").run(() -> ran.complete(null));
+    accept("alice", "", "select 2").submitExecution(() -> ran.complete(null));
     assertThat(ran).succeedsWithin(2, TimeUnit.MINUTES);
   }
 }

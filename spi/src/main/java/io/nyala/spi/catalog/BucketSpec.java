@@ -30,9 +30,9 @@ public record BucketSpec(
    * Returns whether equal values of a type always fall into the same bucket. This does not hold for
    * floating-point types: positive and negative zero are equal but have different hashes.
    */
-  public static boolean hashesEqualValuesToSameBucket(DataType type) {
+  public static boolean putsEqualValuesInSameBucket(DataType type) {
     return type.kind() != TypeKind.FLOAT
         && type.kind() != TypeKind.DOUBLE
-        && type.children().stream().allMatch(BucketSpec::hashesEqualValuesToSameBucket);
+        && type.children().stream().allMatch(BucketSpec::putsEqualValuesInSameBucket);
   }
 }

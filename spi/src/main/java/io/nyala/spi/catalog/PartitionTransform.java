@@ -21,7 +21,7 @@ public record PartitionTransform(Kind kind, String column, int size) {
     TRUNCATE;
 
     /** Returns whether the transform takes a numeric argument: a number of buckets or a width. */
-    public boolean hasSize() {
+    public boolean takesSizeArgument() {
       return this == BUCKET || this == TRUNCATE;
     }
   }
@@ -40,7 +40,7 @@ public record PartitionTransform(Kind kind, String column, int size) {
     if (kind == Kind.IDENTITY) {
       return columnText;
     }
-    String arguments = kind.hasSize() ? size + ", " + columnText : columnText;
+    String arguments = kind.takesSizeArgument() ? size + ", " + columnText : columnText;
     return kind.name().toLowerCase(Locale.ROOT) + "(" + arguments + ")";
   }
 }

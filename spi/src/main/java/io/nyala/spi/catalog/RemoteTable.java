@@ -15,7 +15,7 @@ import java.util.Optional;
  *     SerDe property of the same name
  */
 public record RemoteTable(
-    RemoteKind kind,
+    RemoteTableKind kind,
     TableName name,
     String owner,
     List<Column> columns,
@@ -47,14 +47,14 @@ public record RemoteTable(
    */
   public String requiredProperty(String key) {
     return property(key)
-        .orElseThrow(() -> invalidProperty(key, "is missing. Set it in TBLPROPERTIES"));
+        .orElseThrow(() -> invalidPropertyError(key, "is missing. Set it in TBLPROPERTIES"));
   }
 
   /**
    * Returns the error for an invalid or missing property. {@code problem} is the end of the
    * message, such as "is missing".
    */
-  public NyalaException invalidProperty(String key, String problem) {
+  public NyalaException invalidPropertyError(String key, String problem) {
     return new NyalaException(
         ErrorCode.DDL_FAILED, "The property '" + key + "' of table " + name + " " + problem);
   }

@@ -136,8 +136,8 @@ public record TableSnapshot(
   }
 
   /** Returns the kind of server that stores the rows; empty if the rows are in files. */
-  public Optional<RemoteKind> remoteKind() {
-    return isView() ? Optional.empty() : RemoteKind.ofParameters(parameters);
+  public Optional<RemoteTableKind> remoteKind() {
+    return isView() ? Optional.empty() : RemoteTableKind.ofParameters(parameters);
   }
 
   /** Returns whether the rows are stored in another server, such as Kafka. */

@@ -24,7 +24,7 @@ public record TableTags(Map<String, String> parameters) {
   }
 
   /** Returns the name of the parameter that holds a column's tags. */
-  public static String parameterOfColumn(String column) {
+  public static String parameterNameForColumn(String column) {
     return TABLE_TAGS_PARAMETER + "." + column.toLowerCase(Locale.ROOT);
   }
 
@@ -44,19 +44,19 @@ public record TableTags(Map<String, String> parameters) {
    * Returns whether the parameters have an entry for the column. The entry may be an empty list,
    * which states that the column has no tags.
    */
-  public boolean hasEntry(String column) {
-    return parameters.keySet().stream().anyMatch(parameterOfColumn(column)::equalsIgnoreCase);
+  public boolean hasParameterForColumn(String column) {
+    return parameters.keySet().stream().anyMatch(parameterNameForColumn(column)::equalsIgnoreCase);
   }
 
   /** Returns the tags of the table itself. */
-  public Set<String> ofTable() {
+  public Set<String> tagsOfTable() {
     return tagsOfParameter(TABLE_TAGS_PARAMETER);
   }
 
   /** Returns the tags of a column together with the tags of its table. */
-  public Set<String> ofColumn(String column) {
-    Set<String> tags = new LinkedHashSet<>(ofTable());
-    tags.addAll(tagsOfParameter(parameterOfColumn(column)));
+  public Set<String> effectiveTagsOfColumn(String column) {
+    Set<String> tags = new LinkedHashSet<>(tagsOfTable());
+    tags.addAll(tagsOfParameter(parameterNameForColumn(column)));
     return tags;
   }
 
@@ -79,9 +79,9 @@ public record TableTags(Map<String, String> parameters) {
     Map<String, String> all = new HashMap<>(parameters);
     additionalTags.forEach(
         (column, added) -> {
-          Set<String> tags = new TreeSet<>(tagsOfParameter(parameterOfColumn(column)));
+          Set<String> tags = new TreeSet<>(tagsOfParameter(parameterNameForColumn(column)));
           tags.addAll(added);
-          all.put(parameterOfColumn(column), String.join(",", tags));
+          all.put(parameterNameForColumn(column), String.join(",", tags));
         });
     return all;
   }

@@ -27,7 +27,7 @@ public final class ClusterKeys {
           "Difference between the clocks of this host and of ZooKeeper's leader above which the"
               + " process logs an error at start.");
 
-  public static final ConfigKey<Long> DRAIN_NOTICE =
+  public static final ConfigKey<Long> DRAIN_NOTICE_PERIOD =
       ConfigKey.longInteger(
           "nyala.drain.notice",
           10_000,
@@ -37,7 +37,7 @@ public final class ClusterKeys {
           "Time for which a draining coordinator fails its health check but still serves all calls."
               + " It must be longer than a load balancer needs to notice a failed health check.");
 
-  public static final ConfigKey<String> ACCEPTED_DIFFERENCES =
+  public static final ConfigKey<String> ACCEPTED_SETTING_DIFFERENCES =
       ConfigKey.string(
           "nyala.cluster.accepted.differences",
           "",
@@ -50,7 +50,7 @@ public final class ClusterKeys {
 
   /** The keys that only coordinators have. */
   public static final List<ConfigKey<?>> COORDINATOR_KEYS =
-      List.of(DRAIN_NOTICE, ACCEPTED_DIFFERENCES);
+      List.of(DRAIN_NOTICE_PERIOD, ACCEPTED_SETTING_DIFFERENCES);
 
   private ClusterKeys() {}
 }

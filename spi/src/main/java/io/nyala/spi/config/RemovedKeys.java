@@ -22,7 +22,7 @@ public final class RemovedKeys {
   private RemovedKeys() {}
 
   /** Returns the advice for a removed key; empty if the name is not that of a removed key. */
-  static Optional<String> remedy(String name) {
+  static Optional<String> adviceFor(String name) {
     return Optional.ofNullable(ADVICE_BY_KEY.get(name));
   }
 

@@ -118,13 +118,13 @@ public final class SiteConfiguration {
   }
 
   private static String describeUnknownKey(String name, Set<String> known) {
-    Optional<String> remedy = RemovedKeys.remedy(name);
+    Optional<String> remedy = RemovedKeys.adviceFor(name);
     if (remedy.isPresent()) {
       return "the key " + name + " was removed: " + remedy.get();
     }
     return "unknown key "
         + name
-        + SimilarNames.nearest(name, known)
+        + SimilarNames.findMostSimilar(name, known)
             .map(nearest -> " (did you mean " + nearest + "?)")
             .orElse("");
   }

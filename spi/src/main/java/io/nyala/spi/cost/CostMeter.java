@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class CostMeter {
   /** The meter of work that no statement has caused. It ignores all charges. */
   public static final CostMeter NONE =
-      new CostMeter(IoCounters.NONE, BudgetGate.UNLIMITED, cost -> {}, cost -> {});
+      new CostMeter(IoCounters.NONE, NameNodeBudgetGate.UNLIMITED, cost -> {}, cost -> {});
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-  private static final ThreadLocal<@Nullable Scope> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Scope> CURRENT_SCOPE = new ThreadLocal<>();
 
   /**
    * For a thread of {@link #chargingHandovers}, its CPU time when its last scope ended; null for
@@ -35,11 +35,11 @@ public final class CostMeter {
   static final long MAX_HANDOVER_NANOS = 1_000_000;
 
   private final IoCounters ioCounters;
-  private final BudgetGate nameNodeBudgetGate;
+  private final NameNodeBudgetGate nameNodeBudgetGate;
   private final Consumer<Cost> onLocalCost;
   private final Consumer<Cost> onRemoteCost;
   private Cost total = Cost.ZERO;
-  private volatile boolean isProtected;
+  private volatile boolean isHiddenFromUser;
 
   /**
    * Creates a meter. {@code onLocalCost} and {@code onRemoteCost} receive each increase of the
@@ -52,7 +52,7 @@ public final class CostMeter {
    */
   public CostMeter(
       IoCounters ioCounters,
-      BudgetGate nameNodeBudgetGate,
+      NameNodeBudgetGate nameNodeBudgetGate,
       Consumer<Cost> onLocalCost,
       Consumer<Cost> onRemoteCost) {
     this.ioCounters = ioCounters;
@@ -66,12 +66,12 @@ public final class CostMeter {
    * total is available from {@link #cost}.
    */
   public static CostMeter withoutBudget(IoCounters ioCounters) {
-    return new CostMeter(ioCounters, BudgetGate.UNLIMITED, cost -> {}, cost -> {});
+    return new CostMeter(ioCounters, NameNodeBudgetGate.UNLIMITED, cost -> {}, cost -> {});
   }
 
   /** Returns the meter for which the calling thread is working, or {@link #NONE}. */
   public static CostMeter current() {
-    Scope scope = CURRENT.get();
+    Scope scope = CURRENT_SCOPE.get();
     return scope == null ? NONE : scope.meter();
   }
 
@@ -113,11 +113,11 @@ public final class CostMeter {
   }
 
   private void runWithinBudget(Runnable task, Executor threads) {
-    if (nameNodeBudgetGate.isOpen()) {
+    if (nameNodeBudgetGate.canStartWithoutWaiting()) {
       run(task);
       return;
     }
-    nameNodeBudgetGate.await(
+    nameNodeBudgetGate.enqueueUntilTokenIsFree(
         this::addBudgetWait,
         onDone ->
             threads.execute(
@@ -132,7 +132,7 @@ public final class CostMeter {
 
   /** Returns whether {@link #startWithinBudget} would start work without a wait. */
   public boolean isWithinBudget() {
-    return nameNodeBudgetGate.isOpen();
+    return nameNodeBudgetGate.canStartWithoutWaiting();
   }
 
   /**
@@ -141,10 +141,10 @@ public final class CostMeter {
    * @param start must not block. It receives an action that it must run when the work has ended
    */
   public void startWithinBudget(Consumer<Runnable> start) {
-    if (nameNodeBudgetGate.isOpen()) {
+    if (nameNodeBudgetGate.canStartWithoutWaiting()) {
       start.accept(() -> {});
     } else {
-      nameNodeBudgetGate.await(this::addBudgetWait, start);
+      nameNodeBudgetGate.enqueueUntilTokenIsFree(this::addBudgetWait, start);
     }
   }
 
@@ -207,12 +207,12 @@ public final class CostMeter {
   }
 
   private Scope enterScope(IoCounters counters) {
-    Scope outer = CURRENT.get();
+    Scope outer = CURRENT_SCOPE.get();
     if (outer != null) {
       outer.charge();
     }
     Scope scope = new Scope(counters, outer);
-    CURRENT.set(scope);
+    CURRENT_SCOPE.set(scope);
     return scope;
   }
 
@@ -234,7 +234,7 @@ public final class CostMeter {
   /**
    * Charges NameNode and metastore calls to the meter. If the calling thread is working for this
    * meter, the calls are charged later, together with the thread's CPU time. At the time of a call,
-   * it may not be known yet whether the cost must be {@linkplain #isProtected hidden from the
+   * it may not be known yet whether the cost must be {@linkplain #isHiddenFromUser hidden from the
    * user}.
    */
   private void addCalls(Cost calls) {
@@ -247,7 +247,7 @@ public final class CostMeter {
   }
 
   private @Nullable Scope scopeOfCallingThread() {
-    Scope scope = CURRENT.get();
+    Scope scope = CURRENT_SCOPE.get();
     return scope != null && scope.meter() == this ? scope : null;
   }
 
@@ -258,7 +258,7 @@ public final class CostMeter {
   }
 
   /** Charges a cost that another process has reported for the statement. */
-  public void addRemote(Cost cost) {
+  public void addRemoteCost(Cost cost) {
     addToTotal(cost);
     onRemoteCost.accept(cost);
   }
@@ -291,16 +291,16 @@ public final class CostMeter {
   }
 
   /** Records that the statement uses a table in which policies hide data from the user. */
-  public void markProtected() {
-    isProtected = true;
+  public void markHiddenFromUser() {
+    isHiddenFromUser = true;
   }
 
   /**
    * Returns whether the cost must be hidden from the statement's user, because it would reveal the
    * amount of data that policies hide.
    */
-  public boolean isProtected() {
-    return isProtected;
+  public boolean isHiddenFromUser() {
+    return isHiddenFromUser;
   }
 
   /** A period during which one thread works for the meter. Only that thread uses the object. */
@@ -334,7 +334,7 @@ public final class CostMeter {
       return CostMeter.this;
     }
 
-    private void restart(long cpuNanos) {
+    private void resetBaseline(long cpuNanos) {
       startCpuNanos = cpuNanos;
       startBytes = counters.ofCurrentThread();
     }
@@ -345,7 +345,7 @@ public final class CostMeter {
       Cost previousBytes = startBytes;
       Cost calls = unchargedCalls;
       unchargedCalls = Cost.ZERO;
-      restart(THREADS.getCurrentThreadCpuTime());
+      resetBaseline(THREADS.getCurrentThreadCpuTime());
       add(
           new Cost(
               startCpuNanos - previousCpuNanos,
@@ -358,10 +358,10 @@ public final class CostMeter {
     }
 
     void exit() {
-      CURRENT.set(outer);
+      CURRENT_SCOPE.set(outer);
       charge();
       if (outer != null) {
-        outer.restart(startCpuNanos);
+        outer.resetBaseline(startCpuNanos);
         return;
       }
       AtomicLong handoverStart = HANDOVER_START_NANOS.get();

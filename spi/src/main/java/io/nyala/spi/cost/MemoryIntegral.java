@@ -16,7 +16,7 @@ public final class MemoryIntegral {
   }
 
   /** Records a reservation, or a release if {@code bytes} is negative. */
-  public synchronized void change(long bytes) {
+  public synchronized void recordChange(long bytes) {
     long now = nanoTime.getAsLong();
     byteNanos += (double) reservedBytes * (now - lastChangeNanos);
     lastChangeNanos = now;
@@ -25,7 +25,7 @@ public final class MemoryIntegral {
 
   /** Returns the byte seconds that have accumulated up to this moment. */
   public synchronized Cost cost() {
-    change(0);
+    recordChange(0);
     return Cost.ofMemory(byteNanos / 1e9);
   }
 }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  */
 public final class NameNodeBudgets {
   /** Above this number of pools, the state of idle pools is dropped. */
-  private static final int MAX_IDLE_POOLS = 10_000;
+  private static final int POOL_COUNT_CLEANUP_THRESHOLD = 10_000;
 
   /** A monotonic clock that can run actions later. */
   public interface Timer {
@@ -38,7 +38,7 @@ public final class NameNodeBudgets {
   }
 
   private final Timer timer;
-  private final Map<String, CallBucket> bucketsByPool = new ConcurrentHashMap<>();
+  private final Map<String, NameNodeTokenBucket> bucketsByPool = new ConcurrentHashMap<>();
 
   public NameNodeBudgets(Timer timer) {
     this.timer = timer;
@@ -49,14 +49,14 @@ public final class NameNodeBudgets {
    * pool that are already running.
    */
   public void setBudget(String pool, NameNodeBudget budget) {
-    CallBucket bucket = bucketsByPool.get(pool);
+    NameNodeTokenBucket bucket = bucketsByPool.get(pool);
     if (bucket != null) {
       bucket.setBudget(budget);
     } else if (budget.isLimited()) {
-      if (bucketsByPool.size() >= MAX_IDLE_POOLS) {
-        bucketsByPool.values().removeIf(CallBucket::isIdle);
+      if (bucketsByPool.size() >= POOL_COUNT_CLEANUP_THRESHOLD) {
+        bucketsByPool.values().removeIf(NameNodeTokenBucket::isIdle);
       }
-      bucketsByPool.putIfAbsent(pool, new CallBucket(budget, timer));
+      bucketsByPool.putIfAbsent(pool, new NameNodeTokenBucket(budget, timer));
     }
   }
 
@@ -65,7 +65,7 @@ public final class NameNodeBudgets {
    *
    * @param pool returns the name of the statement's pool, which can change during compilation
    */
-  public BudgetGate gateFor(Supplier<String> pool, CancellationToken cancellation) {
-    return new BudgetGate(pool, () -> bucketsByPool.get(pool.get()), cancellation, timer);
+  public NameNodeBudgetGate gateFor(Supplier<String> pool, CancellationToken cancellation) {
+    return new NameNodeBudgetGate(pool, () -> bucketsByPool.get(pool.get()), cancellation, timer);
   }
 }

@@ -9,12 +9,15 @@ import java.lang.management.ManagementFactory;
  * heartbeats. Thread-safe.
  */
 public final class OverheadMeter {
-  private static final OperatingSystemMXBean SYSTEM =
+  private static final OperatingSystemMXBean OPERATING_SYSTEM =
       ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
   private final IoCounters ioCounters;
 
-  /** The sum of the costs that were charged to users or returned by {@link #take}. */
+  /**
+   * The sum of the costs that were charged to users or returned by {@link
+   * #takeOverheadSinceLastCall}.
+   */
   private Cost accountedCost = Cost.ZERO;
 
   public OverheadMeter(IoCounters ioCounters) {
@@ -31,9 +34,9 @@ public final class OverheadMeter {
    * counts as overhead until it is charged to a user. The next result then subtracts that work
    * again, so a result can have negative values.
    */
-  public Cost take() {
+  public Cost takeOverheadSinceLastCall() {
     Cost ioTotal = ioCounters.ofProcess();
-    long cpuNanos = Math.max(0, SYSTEM.getProcessCpuTime());
+    long cpuNanos = Math.max(0, OPERATING_SYSTEM.getProcessCpuTime());
     synchronized (this) {
       Cost overhead =
           new Cost(

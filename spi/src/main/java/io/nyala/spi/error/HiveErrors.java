@@ -22,7 +22,7 @@ public final class HiveErrors {
   public static final String TABLE_NOT_FOUND = "Table not found ";
   public static final String DATABASE_NOT_FOUND = "Database does not exist: ";
 
-  private static final String DDL_TASK = "hive.ql.ddl.DDLTask";
+  private static final String DDL_TASK_CLASS_NAME = "hive.ql.ddl.DDLTask";
 
   /**
    * Matches the exception name and the optional error number at the start of a compile error's
@@ -44,29 +44,29 @@ public final class HiveErrors {
   }
 
   /** Creates a semantic error with Hive's generic vendor code, 40000. */
-  public static NyalaException semantic(String text) {
-    return semantic(ErrorCode.SEMANTIC_ERROR, text);
+  public static NyalaException semanticError(String text) {
+    return semanticError(ErrorCode.SEMANTIC_ERROR, text);
   }
 
   /**
    * Creates a semantic error. If the vendor code is one of Hive's specific error numbers (10000 to
    * 39999), the message contains it as {@code [Error n]}.
    */
-  public static NyalaException semantic(ErrorCode code, String text) {
+  public static NyalaException semanticError(ErrorCode code, String text) {
     boolean numbered = code.vendorCode() >= 10_000 && code.vendorCode() < 40_000;
     String number = numbered ? "[Error " + code.vendorCode() + "]: " : "";
-    return unnumberedSemantic(code, number + text);
+    return unnumberedSemanticError(code, number + text);
   }
 
-  public static NyalaException semantic(ErrorCode code, String text, Throwable cause) {
-    return withCause(semantic(code, text), cause);
+  public static NyalaException semanticError(ErrorCode code, String text, Throwable cause) {
+    return withCause(semanticError(code, text), cause);
   }
 
   /**
    * Creates a semantic error without {@code [Error n]} in the message. Use this method where Hive
    * omits the number too.
    */
-  public static NyalaException unnumberedSemantic(ErrorCode code, String text) {
+  public static NyalaException unnumberedSemanticError(ErrorCode code, String text) {
     return new NyalaException(code, "SemanticException " + text);
   }
 
@@ -74,8 +74,8 @@ public final class HiveErrors {
    * Creates a semantic error whose message contains "SemanticException" twice. Hive produces such a
    * message when it wraps one SemanticException in another.
    */
-  public static NyalaException wrappedSemantic(String text) {
-    return semantic("org.apache.hadoop.hive.ql.parse.SemanticException: " + text);
+  public static NyalaException wrappedSemanticError(String text) {
+    return semanticError("org.apache.hadoop.hive.ql.parse.SemanticException: " + text);
   }
 
   public static NyalaException invalidPartitionSpec(String text) {
@@ -85,7 +85,7 @@ public final class HiveErrors {
 
   /** Creates the error for a table that does not exist. */
   public static NyalaException tableNotFound(Object name) {
-    return semantic(ErrorCode.TABLE_NOT_FOUND, TABLE_NOT_FOUND + name);
+    return semanticError(ErrorCode.TABLE_NOT_FOUND, TABLE_NOT_FOUND + name);
   }
 
   /** Creates the error for a SET statement that is refused. */
@@ -97,36 +97,36 @@ public final class HiveErrors {
    * Creates an error in the format of Hive's DDLTask. The "return code" in the message is the
    * vendor code of {@code code}.
    */
-  public static NyalaException ddlTask(ErrorCode code, String text) {
-    return taskError(code, code.vendorCode(), DDL_TASK, text);
+  public static NyalaException ddlTaskError(ErrorCode code, String text) {
+    return taskError(code, code.vendorCode(), DDL_TASK_CLASS_NAME, text);
   }
 
-  public static NyalaException ddlTask(ErrorCode code, String text, Throwable cause) {
-    return withCause(ddlTask(code, text), cause);
+  public static NyalaException ddlTaskError(ErrorCode code, String text, Throwable cause) {
+    return withCause(ddlTaskError(code, text), cause);
   }
 
   /**
-   * Creates an error as {@link #ddlTask(ErrorCode, String)} does, but the "return code" in the
+   * Creates an error as {@link #ddlTaskError(ErrorCode, String)} does, but the "return code" in the
    * message is Hive's generic 40000.
    */
-  public static NyalaException ddlTaskWithGenericCode(ErrorCode code, String text) {
-    return taskError(code, ErrorCode.DDL_FAILED.vendorCode(), DDL_TASK, text);
+  public static NyalaException ddlTaskErrorWithGenericCode(ErrorCode code, String text) {
+    return taskError(code, ErrorCode.DDL_FAILED.vendorCode(), DDL_TASK_CLASS_NAME, text);
   }
 
-  public static NyalaException ddlTaskWithGenericCode(
+  public static NyalaException ddlTaskErrorWithGenericCode(
       ErrorCode code, String text, Throwable cause) {
-    return withCause(ddlTaskWithGenericCode(code, text), cause);
+    return withCause(ddlTaskErrorWithGenericCode(code, text), cause);
   }
 
   /** Creates an error in the format of Hive's MoveTask, which moves the files of LOAD DATA. */
-  public static NyalaException moveTask(ErrorCode code, String text) {
+  public static NyalaException moveTaskError(ErrorCode code, String text) {
     return taskError(code, code.vendorCode(), "hive.ql.exec.MoveTask", text);
   }
 
   /**
    * Creates an error in the format of Hive's ColumnStatsUpdateTask, which stores column statistics.
    */
-  public static NyalaException columnStatisticsTask(ErrorCode code, String text) {
+  public static NyalaException columnStatisticsTaskError(ErrorCode code, String text) {
     return taskError(code, code.vendorCode(), "hive.ql.exec.ColumnStatsUpdateTask", text);
   }
 
@@ -170,7 +170,7 @@ public final class HiveErrors {
 
   /** Returns whether the message is that of a failed DDL task. */
   public static boolean isFromDdlTask(String message) {
-    return message.contains(DDL_TASK);
+    return message.contains(DDL_TASK_CLASS_NAME);
   }
 
   /**
@@ -181,7 +181,7 @@ public final class HiveErrors {
     return message.startsWith("Error while ");
   }
 
-  /** Removes the prefix that {@link #syntaxError} or {@link #semantic} added to a message. */
+  /** Removes the prefix that {@link #syntaxError} or {@link #semanticError} added to a message. */
   public static String withoutCompilerPrefix(String message) {
     return COMPILER_PREFIX.matcher(message).replaceFirst("");
   }
@@ -203,7 +203,7 @@ public final class HiveErrors {
   }
 
   /** Creates the error for a MERGE in which several source rows match the same target row. */
-  public static NyalaException mergeCardinality(String table) {
+  public static NyalaException mergeCardinalityError(String table) {
     return new NyalaException(
         ErrorCode.MERGE_CARDINALITY,
         "Cardinality Violation in Merge statement: several source rows match the same row of "

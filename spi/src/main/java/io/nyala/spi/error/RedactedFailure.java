@@ -60,7 +60,8 @@ public final class RedactedFailure extends RuntimeException {
     if (message == null) {
       return className;
     }
-    boolean isSafe = hasMessageWithoutRowValues(failure) && !quotesCause(failure, message);
+    boolean isSafe =
+        hasMessageWithoutRowValues(failure) && !containsMessageOfCause(failure, message);
     return className + (isSafe ? ": " + message : " (message redacted)");
   }
 
@@ -83,7 +84,7 @@ public final class RedactedFailure extends RuntimeException {
     return isCheck && frames.length > 0 && frames[0].getClassName().startsWith("io.nyala.");
   }
 
-  private static boolean quotesCause(Throwable failure, String message) {
+  private static boolean containsMessageOfCause(Throwable failure, String message) {
     Throwable cause = failure.getCause();
     return cause != null && cause.getMessage() != null && message.contains(cause.getMessage());
   }

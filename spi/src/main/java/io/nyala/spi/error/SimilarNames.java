@@ -26,7 +26,7 @@ public final class SimilarNames {
    * third of the length of {@code name}. Among candidates with the same distance, returns the first
    * in alphabetical order.
    */
-  public static Optional<String> nearest(String name, Collection<String> candidates) {
+  public static Optional<String> findMostSimilar(String name, Collection<String> candidates) {
     int fewestEdits = name.length() / 3 + 1;
     String nearest = null;
     for (String candidate : candidates.stream().sorted().toList()) {

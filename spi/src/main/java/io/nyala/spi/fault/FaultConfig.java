@@ -7,15 +7,16 @@ import io.nyala.spi.error.NyalaException;
 import java.util.List;
 
 /**
- * Configuration of fault injection. Faults are injected only if both {@link #TESTING} and {@link
- * #FAULTS} are set.
+ * Configuration of fault injection. Faults are injected only if both {@link #TESTING_ENABLED} and
+ * {@link #FAULTS} are set.
  */
 public final class FaultConfig {
-  public static final ConfigKey<Boolean> TESTING =
+  public static final ConfigKey<Boolean> TESTING_ENABLED =
       ConfigKey.bool(
           "nyala.testing.enabled",
           false,
-          "Allows the fault injection that nyala.testing.faults configures. Never set it on a production server.");
+          "Allows the fault injection that nyala.testing.faults configures. Never set it on a"
+              + " production server.");
   public static final ConfigKey<String> FAULTS =
       ConfigKey.string(
           "nyala.testing.faults",
@@ -28,7 +29,7 @@ public final class FaultConfig {
    * All configuration keys of this class. The list is used to detect unknown keys in the site file
    * and to generate the configuration reference.
    */
-  public static final List<ConfigKey<?>> KEYS = List.of(TESTING, FAULTS);
+  public static final List<ConfigKey<?>> KEYS = List.of(TESTING_ENABLED, FAULTS);
 
   private FaultConfig() {}
 
@@ -36,14 +37,14 @@ public final class FaultConfig {
    * Returns fault points that inject the faults listed in the configuration.
    *
    * @throws NyalaException INVALID_CONFIGURATION if {@link #FAULTS} cannot be parsed, or lists
-   *     faults although {@link #TESTING} is false
+   *     faults although {@link #TESTING_ENABLED} is false
    */
   public static FaultPoints from(SiteConfiguration configuration) {
     String text = configuration.get(FAULTS);
     if (text.isBlank()) {
       return FaultPoints.NONE;
     }
-    if (!configuration.get(TESTING)) {
+    if (!configuration.get(TESTING_ENABLED)) {
       throw new NyalaException(
           ErrorCode.INVALID_CONFIGURATION,
           "Configuration key "
@@ -51,11 +52,11 @@ public final class FaultConfig {
               + " has the value '"
               + text
               + "', but "
-              + TESTING.name()
+              + TESTING_ENABLED.name()
               + " is not true. Remove "
               + FAULTS.name()
               + ". On a test system, you can set "
-              + TESTING.name()
+              + TESTING_ENABLED.name()
               + " to true instead.");
     }
     try {

@@ -22,13 +22,13 @@ final class DisabledFunctionWorkers implements UserFunctionWorkers {
   }
 
   @Override
-  public Documentation documentation(
+  public Documentation loadDocumentation(
       UserFunction function, String user, String queryId, CancellationToken cancellation) {
     throw disabledError(function);
   }
 
   @Override
-  public Signature signature(
+  public Signature resolveSignature(
       UserFunction function,
       UserFunctionKind kind,
       List<Expression> arguments,

@@ -46,7 +46,7 @@ public interface UserFunctionWorkers {
      * Returns the type of the column that holds the results. For {@link UserFunctionKind#TABLE}
      * this is an array of structs whose fields c0, c1, … are the result columns.
      */
-    public DataType type() {
+    public DataType resultColumnType() {
       if (kind != UserFunctionKind.TABLE) {
         return resultTypes.get(0);
       }
@@ -74,7 +74,7 @@ public interface UserFunctionWorkers {
    * @throws io.nyala.spi.error.NyalaException USER_FUNCTION_FAILED if the class is missing or is
    *     not a function
    */
-  Documentation documentation(
+  Documentation loadDocumentation(
       UserFunction function, String user, String queryId, CancellationToken cancellation);
 
   /**
@@ -87,7 +87,7 @@ public interface UserFunctionWorkers {
    * @throws io.nyala.spi.error.NyalaException USER_FUNCTION_FAILED with the error message from the
    *     function's class
    */
-  Signature signature(
+  Signature resolveSignature(
       UserFunction function,
       UserFunctionKind kind,
       List<Expression> arguments,

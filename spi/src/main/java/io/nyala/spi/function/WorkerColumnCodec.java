@@ -199,7 +199,7 @@ public final class WorkerColumnCodec {
     long totalLength = 0;
     for (int i = 0; i < count; i++) {
       if (nulls != null && nulls[i] && valuesAsLongs[i] != 0) {
-        throw WireReader.malformed(
+        throw WireReader.malformedMessageError(
             "a NULL array or map has " + valuesAsLongs[i] + " elements instead of 0");
       }
       starts[i] = valuesAsLongs[i] == 0 ? 0 : (int) totalLength;
@@ -231,7 +231,7 @@ public final class WorkerColumnCodec {
     int[] values = new int[count];
     for (int i = 0; i < count; i++) {
       if (valuesAsLongs[i] > 999_999_999) {
-        throw WireReader.malformed(
+        throw WireReader.malformedMessageError(
             "the nanoseconds of a timestamp are out of range: " + valuesAsLongs[i]);
       }
       values[i] = (int) valuesAsLongs[i];

@@ -65,7 +65,7 @@ public interface MemoryContext extends AutoCloseable {
    * Creates a child account, whose reservations also count towards this account. The name appears
    * in error messages.
    */
-  MemoryContext child(String name);
+  MemoryContext createChild(String name);
 
   /** Releases everything that is still reserved in this account and its descendants. Idempotent. */
   @Override

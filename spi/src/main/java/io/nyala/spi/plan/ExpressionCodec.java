@@ -72,7 +72,7 @@ public final class ExpressionCodec {
     int tag = in.readByte();
     Expression expression =
         switch (tag) {
-          case COLUMN_TAG -> new ColumnReference(in.readSize(), TypeCodec.read(in));
+          case COLUMN_TAG -> new ColumnReference(in.readNonNegativeInt(), TypeCodec.read(in));
           case LITERAL_TAG -> readLiteral(in);
           case CALL_TAG ->
               new Call(in.readString(), TypeCodec.read(in), readExpressions(in), in.readString());
@@ -82,7 +82,8 @@ public final class ExpressionCodec {
           }
           case SPECIAL_FORM_TAG ->
               new Special(in.readEnum(Form.values()), TypeCodec.read(in), readExpressions(in));
-          default -> throw WireReader.malformed("an expression has the unknown tag " + tag);
+          default ->
+              throw WireReader.malformedMessageError("an expression has the unknown tag " + tag);
         };
     in.leaveNesting();
     return expression;
@@ -157,7 +158,7 @@ public final class ExpressionCodec {
       case DECIMAL -> {
         byte[] unscaled = in.readBytes();
         if (unscaled.length < 1 || unscaled.length > MAX_DECIMAL_BYTES) {
-          throw WireReader.malformed(
+          throw WireReader.malformedMessageError(
               "a decimal literal has the invalid length of " + unscaled.length + " bytes");
         }
         yield new BigDecimal(new BigInteger(unscaled), ((DecimalType) type).scale());
@@ -166,9 +167,10 @@ public final class ExpressionCodec {
       case BINARY -> new ByteString(in.readBytes());
       case TIMESTAMP, TIMESTAMPLOCALTZ, INTERVAL_DAY_TIME -> {
         long seconds = in.readSignedLong();
-        int nanos = in.readSize();
+        int nanos = in.readNonNegativeInt();
         if (nanos > 999_999_999) {
-          throw WireReader.malformed("the nanoseconds of a literal are out of range: " + nanos);
+          throw WireReader.malformedMessageError(
+              "the nanoseconds of a literal are out of range: " + nanos);
         }
         yield new TimestampValue(seconds, nanos);
       }
@@ -195,7 +197,8 @@ public final class ExpressionCodec {
         yield Collections.unmodifiableList(fields);
       }
       case VOID, UNSUPPORTED ->
-          throw WireReader.malformed("a literal must be NULL if its type is " + type.hiveName());
+          throw WireReader.malformedMessageError(
+              "a literal must be NULL if its type is " + type.hiveName());
     };
   }
 }

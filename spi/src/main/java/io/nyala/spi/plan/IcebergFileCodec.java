@@ -89,7 +89,7 @@ final class IcebergFileCodec {
   }
 
   private static void writeDelete(WireWriter out, Delete delete) {
-    SourceCodec.writeFileReference(out, delete.file());
+    ScanAndWriteCodec.writeFileReference(out, delete.file());
     if (delete instanceof PositionDeletes positions) {
       out.writeEnum(DeleteKind.POSITIONS);
       out.writeEnum(positions.format());
@@ -112,7 +112,7 @@ final class IcebergFileCodec {
   }
 
   private static Delete readDelete(WireReader in) {
-    FileReference file = SourceCodec.readFileReference(in);
+    FileReference file = ScanAndWriteCodec.readFileReference(in);
     return switch (in.readEnum(DeleteKind.values())) {
       case POSITIONS -> new PositionDeletes(file, in.readEnum(StorageFormat.Kind.values()));
       case VECTOR ->

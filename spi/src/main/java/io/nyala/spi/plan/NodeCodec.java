@@ -51,8 +51,8 @@ final class NodeCodec {
     if (node instanceof TableScan scan) {
       writeHeader(out, SCAN_TAG, node);
       out.writeString(scan.table());
-      SourceCodec.writeScanSpec(out, scan.scanSpec());
-      SourceCodec.writeDecision(out, scan.decision());
+      ScanAndWriteCodec.writeScanSpec(out, scan.scanSpec());
+      ScanAndWriteCodec.writeDecision(out, scan.decision());
     } else if (node instanceof Values values) {
       writeHeader(out, VALUES_TAG, node);
       writeTypes(out, values.outputTypes());
@@ -125,7 +125,7 @@ final class NodeCodec {
     } else if (node instanceof TableWrite write) {
       writeHeader(out, WRITE_TAG, node);
       write(out, write.input());
-      SourceCodec.writeWriteSpec(out, write.writeSpec());
+      ScanAndWriteCodec.writeWriteSpec(out, write.writeSpec());
     } else {
       throw new IllegalStateException(
           "No binary encoding is defined for the plan node " + node.getClass());
@@ -140,7 +140,10 @@ final class NodeCodec {
         switch (tag) {
           case SCAN_TAG ->
               new TableScan(
-                  id, in.readString(), SourceCodec.readScanSpec(in), SourceCodec.readDecision(in));
+                  id,
+                  in.readString(),
+                  ScanAndWriteCodec.readScanSpec(in),
+                  ScanAndWriteCodec.readDecision(in));
           case VALUES_TAG ->
               new Values(
                   id, readTypes(in), in.readList(r -> r.readList(ExpressionCodec::readLiteral)));
@@ -167,12 +170,13 @@ final class NodeCodec {
                   readSortKeys(in),
                   in.readList(WindowCodec::readCall));
           case UNNEST_TAG ->
-              new Unnest(id, read(in), in.readSize(), in.readBoolean(), in.readBoolean());
+              new Unnest(id, read(in), in.readNonNegativeInt(), in.readBoolean(), in.readBoolean());
           case GROUPED_ROWS_TAG -> new GroupedRows(id, read(in), in.readInts());
           case USER_FUNCTIONS_TAG ->
               new UserFunctions(id, read(in), in.readList(UserFunctionCodec::readCall));
-          case WRITE_TAG -> new TableWrite(id, read(in), SourceCodec.readWriteSpec(in));
-          default -> throw WireReader.malformed("a plan node has the unknown tag " + tag);
+          case WRITE_TAG -> new TableWrite(id, read(in), ScanAndWriteCodec.readWriteSpec(in));
+          default ->
+              throw WireReader.malformedMessageError("a plan node has the unknown tag " + tag);
         };
     in.leaveNesting();
     return node;
@@ -181,7 +185,7 @@ final class NodeCodec {
   private static long readRowCount(WireReader in) {
     long value = in.readSignedLong();
     if (value < 0) {
-      throw WireReader.malformed("a row limit or offset is negative: " + value);
+      throw WireReader.malformedMessageError("a row limit or offset is negative: " + value);
     }
     return value;
   }
@@ -250,7 +254,7 @@ final class NodeCodec {
           in.readList(WireReader::readBoolean),
           in.readOptional(ExpressionCodec::read));
     } catch (IllegalArgumentException e) {
-      throw WireReader.malformed(String.valueOf(e.getMessage()));
+      throw WireReader.malformedMessageError(String.valueOf(e.getMessage()));
     }
   }
 
@@ -265,7 +269,7 @@ final class NodeCodec {
   }
 
   private static List<SortKey> readSortKeys(WireReader in) {
-    return in.readList(r -> new SortKey(r.readSize(), r.readBoolean(), r.readBoolean()));
+    return in.readList(r -> new SortKey(r.readNonNegativeInt(), r.readBoolean(), r.readBoolean()));
   }
 
   static void writeTypes(WireWriter out, List<DataType> types) {

@@ -31,7 +31,7 @@ public final class PlanCodec {
   public static byte[] encode(DistributedPlan plan) {
     WireWriter out = new WireWriter(1024);
     writeVersion(out);
-    writeConstants(out, plan.constants());
+    writeQueryConstants(out, plan.constants());
     out.writeList(plan.fragments(), PlanCodec::writeFragment);
     return out.toByteArray();
   }
@@ -39,13 +39,13 @@ public final class PlanCodec {
   public static DistributedPlan decode(ByteBuffer bytes) {
     WireReader in = new WireReader(bytes);
     readVersion(in);
-    QueryConstants constants = readConstants(in);
+    QueryConstants constants = readQueryConstants(in);
     try {
       DistributedPlan plan = new DistributedPlan(constants, in.readList(PlanCodec::readFragment));
       in.requireEnd();
       return plan;
     } catch (IllegalArgumentException e) {
-      throw WireReader.malformed(String.valueOf(e.getMessage()));
+      throw WireReader.malformedMessageError(String.valueOf(e.getMessage()));
     }
   }
 
@@ -61,7 +61,7 @@ public final class PlanCodec {
   public static void readVersion(WireReader in) {
     int version = in.readByte();
     if (version != VERSION) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "the plan format has version " + version + ", but this process expects " + VERSION);
     }
   }
@@ -84,7 +84,7 @@ public final class PlanCodec {
             in.readEnum(OutputRouting.Kind.values()),
             in.readInts(),
             NodeCodec.readTypes(in),
-            in.readSize());
+            in.readNonNegativeInt());
     return new PlanFragment(id, NodeCodec.read(in), distribution, routing);
   }
 
@@ -92,7 +92,7 @@ public final class PlanCodec {
    * Writes the values that are fixed for the whole query: its id, start time, time zone, user,
    * groups, random seed and resource pool.
    */
-  public static void writeConstants(WireWriter out, QueryConstants constants) {
+  public static void writeQueryConstants(WireWriter out, QueryConstants constants) {
     out.writeString(constants.queryId());
     Instant start = constants.startTime();
     out.writeSignedLong(start.getEpochSecond());
@@ -112,36 +112,40 @@ public final class PlanCodec {
    * Reads the values that are fixed for the whole query, such as its id, start time, user and
    * resource pool.
    */
-  public static QueryConstants readConstants(WireReader in) {
+  public static QueryConstants readQueryConstants(WireReader in) {
     try {
       return new QueryConstants(
           in.readString(),
-          Instant.ofEpochSecond(in.readSignedLong(), in.readSize()),
+          Instant.ofEpochSecond(in.readSignedLong(), in.readNonNegativeInt()),
           ZoneId.of(in.readString()),
           in.readString(),
           new HashSet<>(in.readStrings()),
           in.readLong(),
           readPoolShare(in));
     } catch (DateTimeException | ArithmeticException e) {
-      throw WireReader.malformed(
+      throw WireReader.malformedMessageError(
           "the start time or time zone of the query is invalid: " + e.getMessage());
     }
   }
 
   private static PoolShare readPoolShare(WireReader in) {
     try {
-      return new PoolShare(in.readString(), in.readSize(), in.readSize(), in.readSize());
+      return new PoolShare(
+          in.readString(),
+          in.readNonNegativeInt(),
+          in.readNonNegativeInt(),
+          in.readNonNegativeInt());
     } catch (IllegalArgumentException e) {
-      throw WireReader.malformed(String.valueOf(e.getMessage()));
+      throw WireReader.malformedMessageError(String.valueOf(e.getMessage()));
     }
   }
 
   public static void writeSplit(WireWriter out, Split split) {
-    SourceCodec.writeSplit(out, split);
+    ScanAndWriteCodec.writeSplit(out, split);
   }
 
   public static Split readSplit(WireReader in) {
-    return SourceCodec.readSplit(in);
+    return ScanAndWriteCodec.readSplit(in);
   }
 
   public static byte[] encode(Expression expression) {

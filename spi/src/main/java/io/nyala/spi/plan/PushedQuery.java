@@ -13,7 +13,7 @@ import java.util.List;
  * of scan work) that they read. Columns are addressed by their position in the input.
  */
 public sealed interface PushedQuery {
-  List<DataType> types();
+  List<DataType> outputTypes();
 
   List<PushedQuery> inputs();
 
@@ -24,7 +24,7 @@ public sealed interface PushedQuery {
     }
 
     @Override
-    public List<DataType> types() {
+    public List<DataType> outputTypes() {
       return columns.stream().map(column -> table.columns().get(column).type()).toList();
     }
 
@@ -37,15 +37,15 @@ public sealed interface PushedQuery {
   /**
    * Keeps the rows for which a condition is true.
    *
-   * @param mayKeepMore whether the database may also return rows that fail the condition, because
-   *     Nyala filters the returned rows again. If true, the translator may omit parts of the
-   *     condition, but the SQL must still return every matching row
+   * @param mayReturnExtraRows whether the database may also return rows that fail the condition,
+   *     because Nyala filters the returned rows again. If true, the translator may omit parts of
+   *     the condition, but the SQL must still return every matching row
    */
-  record Where(PushedQuery input, Expression condition, boolean mayKeepMore)
+  record Where(PushedQuery input, Expression condition, boolean mayReturnExtraRows)
       implements PushedQuery {
     @Override
-    public List<DataType> types() {
-      return input.types();
+    public List<DataType> outputTypes() {
+      return input.outputTypes();
     }
 
     @Override
@@ -61,7 +61,7 @@ public sealed interface PushedQuery {
     }
 
     @Override
-    public List<DataType> types() {
+    public List<DataType> outputTypes() {
       return expressions.stream().map(Expression::type).toList();
     }
 
@@ -80,8 +80,8 @@ public sealed interface PushedQuery {
     }
 
     @Override
-    public List<DataType> types() {
-      List<DataType> inputTypes = input.types();
+    public List<DataType> outputTypes() {
+      List<DataType> inputTypes = input.outputTypes();
       List<DataType> types = new ArrayList<>();
       keys.forEach(key -> types.add(inputTypes.get(key)));
       calls.forEach(call -> types.add(call.type()));
@@ -103,10 +103,10 @@ public sealed interface PushedQuery {
   record Join(JoinKind kind, PushedQuery left, PushedQuery right, Expression condition)
       implements PushedQuery {
     @Override
-    public List<DataType> types() {
-      List<DataType> types = new ArrayList<>(left.types());
+    public List<DataType> outputTypes() {
+      List<DataType> types = new ArrayList<>(left.outputTypes());
       if (kind != JoinKind.LEFT_SEMI && kind != JoinKind.LEFT_ANTI) {
-        types.addAll(right.types());
+        types.addAll(right.outputTypes());
       }
       return types;
     }
@@ -127,8 +127,8 @@ public sealed interface PushedQuery {
     }
 
     @Override
-    public List<DataType> types() {
-      return input.types();
+    public List<DataType> outputTypes() {
+      return input.outputTypes();
     }
 
     @Override

@@ -15,7 +15,7 @@ public interface PushedQueryTranslator {
   PushedQueryTranslator NONE =
       new PushedQueryTranslator() {
         @Override
-        public boolean handles(TableSnapshot table) {
+        public boolean supportsTable(TableSnapshot table) {
           return false;
         }
 
@@ -26,7 +26,7 @@ public interface PushedQueryTranslator {
       };
 
   /** Returns whether the table is in a relational database. Does no I/O. */
-  boolean handles(TableSnapshot table);
+  boolean supportsTable(TableSnapshot table);
 
   /**
    * Translates a query. Returns empty if the tables are not all in one database, or if that
@@ -42,7 +42,7 @@ public interface PushedQueryTranslator {
    */
   interface RemoteSelect {
     /** Returns the SQL and the values of its parameters as one line for EXPLAIN. */
-    String explanation();
+    String explainText();
 
     /** Returns the splits, whose rows together are the query's result. The call may block. */
     List<Split> planSplits();

@@ -96,7 +96,7 @@ public final class SinkReportCodec {
         case REMOTE_REPORT_TAG ->
             remoteReports.add(new RemoteReport(in.readSignedLong(), in.readMap()));
         default ->
-            throw WireReader.malformed(
+            throw WireReader.malformedMessageError(
                 "a row in the report of a table writer has the unknown kind " + kind);
       }
       in.requireEnd();

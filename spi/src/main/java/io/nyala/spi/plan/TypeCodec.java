@@ -52,8 +52,8 @@ public final class TypeCodec {
       DataType type =
           switch (kind) {
             case DECIMAL -> new DecimalType(in.readByte(), in.readByte());
-            case VARCHAR -> new VarcharType(in.readSize());
-            case CHAR -> new CharType(in.readSize());
+            case VARCHAR -> new VarcharType(in.readNonNegativeInt());
+            case CHAR -> new CharType(in.readNonNegativeInt());
             case UNSUPPORTED -> new UnsupportedType(in.readString());
             case ARRAY -> new ArrayType(read(in));
             case MAP -> new MapType(read(in), read(in));
@@ -64,7 +64,7 @@ public final class TypeCodec {
       in.leaveNesting();
       return type;
     } catch (IllegalArgumentException e) {
-      throw WireReader.malformed("a data type is invalid: " + e.getMessage());
+      throw WireReader.malformedMessageError("a data type is invalid: " + e.getMessage());
     }
   }
 

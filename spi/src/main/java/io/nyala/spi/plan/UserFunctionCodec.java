@@ -35,7 +35,7 @@ public final class UserFunctionCodec {
           TypeCodec.read(in),
           in.readString());
     } catch (IllegalArgumentException e) {
-      throw WireReader.malformed(String.valueOf(e.getMessage()));
+      throw WireReader.malformedMessageError(String.valueOf(e.getMessage()));
     }
   }
 

@@ -49,7 +49,7 @@ final class WindowCodec {
       return new Bound(
           in.readEnum(BoundKind.values()), in.readOptional(ExpressionCodec::readLiteral));
     } catch (IllegalArgumentException e) {
-      throw WireReader.malformed(String.valueOf(e.getMessage()));
+      throw WireReader.malformedMessageError(String.valueOf(e.getMessage()));
     }
   }
 }

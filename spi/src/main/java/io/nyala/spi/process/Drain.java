@@ -20,13 +20,13 @@ public final class Drain {
    */
   public interface Work {
     /** Stops taking new work. Must not block. */
-    void begin();
+    void stopAcceptingWork();
 
     /**
      * Advances the drain, and describes what the process still waits for, such as "2 running
      * queries". An empty list ends the drain.
      */
-    List<String> remaining();
+    List<String> advanceAndListRemaining();
   }
 
   /** Receives the progress of a drain. Its methods must not block. */
@@ -35,14 +35,14 @@ public final class Drain {
      * Receives a description of the remaining work. The drain calls this method several times a
      * second, even if the description has not changed.
      */
-    void waitingFor(String work);
+    void onProgress(String work);
 
     /**
      * Receives the notification that the drain has ended.
      *
      * @param unfinishedWork the work that remained at the time limit; empty if all work has ended
      */
-    void ended(String unfinishedWork);
+    void onEnded(String unfinishedWork);
   }
 
   private final List<Observer> observers = new ArrayList<>();
@@ -75,7 +75,7 @@ public final class Drain {
     if (unfinishedWork == null) {
       observers.add(observer);
     } else {
-      observer.ended(unfinishedWork);
+      observer.onEnded(unfinishedWork);
     }
     notifyAll();
   }
@@ -87,8 +87,8 @@ public final class Drain {
         wait();
       }
     }
-    work.begin();
-    while (!endOrReportProgress(String.join(", ", work.remaining()))) {
+    work.stopAcceptingWork();
+    while (!endOrReportProgress(String.join(", ", work.advanceAndListRemaining()))) {
       TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MILLIS);
     }
     synchronized (this) {
@@ -104,16 +104,17 @@ public final class Drain {
    */
   private synchronized boolean endOrReportProgress(String remaining) {
     if (!remaining.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
-      observers.forEach(observer -> observer.waitingFor(remaining));
+      observers.forEach(observer -> observer.onProgress(remaining));
       return false;
     }
     unfinishedWork = remaining;
-    observers.forEach(observer -> observer.ended(remaining));
+    observers.forEach(observer -> observer.onEnded(remaining));
     return true;
   }
 
   /** Adds a phrase such as "1 query" or "2 queries" to a list, unless the count is 0. */
-  public static void addCount(List<String> phrases, long count, String singular, String plural) {
+  public static void addCountPhrase(
+      List<String> phrases, long count, String singular, String plural) {
     if (count > 0) {
       phrases.add(count + " " + (count == 1 ? singular : plural));
     }

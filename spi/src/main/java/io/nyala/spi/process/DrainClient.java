@@ -31,7 +31,7 @@ public final class DrainClient implements AutoCloseable {
         socket
             .getFileName()
             .toString()
-            .replaceFirst("-(\\d+)" + LocalSockets.SUFFIX, " (process $1)");
+            .replaceFirst("-(\\d+)" + LocalSockets.SOCKET_FILE_SUFFIX, " (process $1)");
     this.channel = channel;
   }
 
@@ -41,10 +41,10 @@ public final class DrainClient implements AutoCloseable {
    * @throws IOException if this account has no access, or if several processes listen
    */
   public static Optional<DrainClient> connect(Path workDirectory) throws IOException {
-    Path directory = LocalSockets.directoryIn(workDirectory);
+    Path directory = LocalSockets.socketDirectoryIn(workDirectory);
     List<DrainClient> clients = new ArrayList<>();
     try {
-      for (Path socket : LocalSockets.list(directory)) {
+      for (Path socket : LocalSockets.listSocketFiles(directory)) {
         connectIfAlive(socket).ifPresent(clients::add);
       }
     } catch (NoSuchFileException e) {

@@ -18,7 +18,7 @@ public final class DrainLog implements Drain.Observer {
   }
 
   @Override
-  public void waitingFor(String work) {
+  public void onProgress(String work) {
     if (System.nanoTime() - nextLogTimeNanos >= 0) {
       nextLogTimeNanos = System.nanoTime() + LOG_INTERVAL_NANOS;
       log.accept("The drain waits for " + work);
@@ -26,7 +26,7 @@ public final class DrainLog implements Drain.Observer {
   }
 
   @Override
-  public void ended(String unfinishedWork) {
+  public void onEnded(String unfinishedWork) {
     log.accept(
         unfinishedWork.isEmpty()
             ? "The drain is complete"

@@ -47,7 +47,7 @@ public final class DrainSocket implements AutoCloseable {
   private static final long HEARTBEAT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** Records requests in the audit log. */
-  public interface Audit {
+  public interface AuditRecorder {
     /** Records a request. Throws if the record cannot be written; the request is then refused. */
     void record(String account, boolean isAllowed);
   }
@@ -60,7 +60,11 @@ public final class DrainSocket implements AutoCloseable {
    * @param log receives lines for the log of the process
    */
   public record TargetProcess(
-      String name, Drain drain, Duration defaultTimeLimit, Audit audit, Consumer<String> log) {}
+      String name,
+      Drain drain,
+      Duration defaultTimeLimit,
+      AuditRecorder audit,
+      Consumer<String> log) {}
 
   private final TargetProcess process;
   private final Path socketFile;
@@ -78,9 +82,9 @@ public final class DrainSocket implements AutoCloseable {
 
   /** Creates the socket, and removes the sockets that crashed processes have left behind. */
   public static DrainSocket open(Path workDirectory, TargetProcess process) throws IOException {
-    Path directory = Files.createDirectories(LocalSockets.directoryIn(workDirectory));
+    Path directory = Files.createDirectories(LocalSockets.socketDirectoryIn(workDirectory));
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    for (Path other : LocalSockets.list(directory)) {
+    for (Path other : LocalSockets.listSocketFiles(directory)) {
       try {
         LocalSockets.connect(other).close();
       } catch (ConnectException stale) {
@@ -90,7 +94,8 @@ public final class DrainSocket implements AutoCloseable {
     Path probe = Files.createTempFile(directory, "owner", "");
     String account = Files.getOwner(probe).getName();
     Files.delete(probe);
-    String name = process.name() + "-" + ProcessHandle.current().pid() + LocalSockets.SUFFIX;
+    String name =
+        process.name() + "-" + ProcessHandle.current().pid() + LocalSockets.SOCKET_FILE_SUFFIX;
     return new DrainSocket(
         process,
         directory.resolve(name),
@@ -191,8 +196,8 @@ public final class DrainSocket implements AutoCloseable {
     }
 
     @Override
-    public void waitingFor(String work) {
-      log.waitingFor(work);
+    public void onProgress(String work) {
+      log.onProgress(work);
       if (!work.equals(lastReportedWork)
           || System.nanoTime() - lastReportNanos > HEARTBEAT_INTERVAL_NANOS) {
         lastReportedWork = work;
@@ -202,8 +207,8 @@ public final class DrainSocket implements AutoCloseable {
     }
 
     @Override
-    public void ended(String unfinishedWork) {
-      log.ended(unfinishedWork);
+    public void onEnded(String unfinishedWork) {
+      log.onEnded(unfinishedWork);
       send(ENDED + unfinishedWork);
     }
 

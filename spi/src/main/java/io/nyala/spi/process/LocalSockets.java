@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens the Unix domain sockets in a work directory, and reads lines of text from them. */
 final class LocalSockets {
-  static final String SUFFIX = ".socket";
+  static final String SOCKET_FILE_SUFFIX = ".socket";
 
   /**
    * The longest socket path that is used without a symbolic link to shorten it. Linux allows 107
@@ -31,13 +31,14 @@ final class LocalSockets {
 
   private LocalSockets() {}
 
-  static Path directoryIn(Path workDirectory) {
+  static Path socketDirectoryIn(Path workDirectory) {
     return workDirectory.toAbsolutePath().resolve("control");
   }
 
-  static List<Path> list(Path directory) throws IOException {
+  static List<Path> listSocketFiles(Path directory) throws IOException {
     List<Path> sockets = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(directory, "*" + SOCKET_FILE_SUFFIX)) {
       files.forEach(sockets::add);
     }
     return sockets;

@@ -14,15 +14,15 @@ import java.util.TreeMap;
 /**
  * Announces that a process is ready to serve. The announcement prints a line to standard output and
  * writes a JSON object to a file. The launcher passes the path of that file in the system property
- * {@value #PROPERTY}. The main thread of each daemon calls {@link #announce} once, after the ports
- * of the daemon accept connections.
+ * {@value #PATH_PROPERTY}. The main thread of each daemon calls {@link #announce} once, after the
+ * ports of the daemon accept connections.
  */
 public final class ReadyFile {
   /**
    * System property with the absolute path of the file. If the property is not set, readiness is
    * announced on standard output only.
    */
-  public static final String PROPERTY = "nyala.ready.file";
+  public static final String PATH_PROPERTY = "nyala.ready.file";
 
   private final String processName;
   private final Map<String, String> endpoints;
@@ -38,12 +38,12 @@ public final class ReadyFile {
   }
 
   /**
-   * Writes the ready file if the system property {@value #PROPERTY} is set. Then prints a line to
-   * {@code out}; the line starts with {@code READY}.
+   * Writes the ready file if the system property {@value #PATH_PROPERTY} is set. Then prints a line
+   * to {@code out}; the line starts with {@code READY}.
    */
   public void announce(PrintStream out) throws IOException {
     String json = toJson();
-    String file = System.getProperty(PROPERTY);
+    String file = System.getProperty(PATH_PROPERTY);
     if (file != null && !file.isEmpty()) {
       write(Path.of(file), json);
     }

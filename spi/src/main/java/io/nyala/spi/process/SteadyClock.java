@@ -11,9 +11,9 @@ import java.util.function.LongSupplier;
  * Tells the time of day without following jumps of the system clock. Use this clock for timeouts
  * whose deadlines are stored as instants.
  *
- * <p>The clock starts at the system time and advances with a {@link BootTicker}. If the system
- * clock differs, this clock runs up to 5 % faster or slower until both agree. This clock never runs
- * backwards, and measures intervals with an error of at most 5 %. Thread-safe.
+ * <p>The clock starts at the system time and advances with a {@link SuspendAwareTicker}. If the
+ * system clock differs, this clock runs up to 5 % faster or slower until both agree. This clock
+ * never runs backwards, and measures intervals with an error of at most 5 %. Thread-safe.
  */
 public final class SteadyClock implements InstantSource {
   /**
@@ -45,7 +45,7 @@ public final class SteadyClock implements InstantSource {
 
   /** Returns a new steady clock that starts at the current system time. */
   public static Clock create() {
-    return new SteadyClock(InstantSource.system(), BootTicker.ofThisHost())
+    return new SteadyClock(InstantSource.system(), SuspendAwareTicker.ofThisHost())
         .withZone(ZoneOffset.UTC);
   }
 

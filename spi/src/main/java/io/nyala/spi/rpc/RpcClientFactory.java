@@ -3,5 +3,5 @@ package io.nyala.spi.rpc;
 /** Creates clients that authenticate with the Kerberos identity of this process. Thread-safe. */
 @FunctionalInterface
 public interface RpcClientFactory {
-  RpcClient client(RpcAddress address);
+  RpcClient createClient(RpcAddress address);
 }

@@ -56,7 +56,7 @@ public interface AccessControl {
    * Returns whether any policy grants privileges to the owners of objects. If none does, it is
    * pointless to repeat a denied request with {@link AccessRequest#asOwner}.
    */
-  default boolean grantsToOwners() {
+  default boolean hasOwnerPolicies() {
     return false;
   }
 

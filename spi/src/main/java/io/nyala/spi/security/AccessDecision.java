@@ -74,7 +74,7 @@ public record AccessDecision(
   }
 
   /** Returns whether this decision allows writing to the given staging directory. */
-  public boolean allowsWriting(String stagingLocation) {
+  public boolean allowsWritingTo(String stagingLocation) {
     return table.equals(WRITE_PREFIX + stagingLocation);
   }
 

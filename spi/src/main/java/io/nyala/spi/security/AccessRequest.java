@@ -6,9 +6,10 @@ import java.util.List;
 /**
  * A request for one privilege on one object.
  *
- * @param isByOwner whether the requesting user is known to own the object
+ * @param isRequestedByOwner whether the requesting user is known to own the object
  */
-public record AccessRequest(AccessAction action, SecurableObject object, boolean isByOwner) {
+public record AccessRequest(
+    AccessAction action, SecurableObject object, boolean isRequestedByOwner) {
   /** Creates a request for a user whose ownership is unknown or irrelevant. */
   public AccessRequest(AccessAction action, SecurableObject object) {
     this(action, object, false);

@@ -29,7 +29,7 @@ public interface TagPolicies {
         }
 
         @Override
-        public Map<String, String> masks(
+        public Map<String, String> columnMasks(
             AccessContext context, TableObject table, Map<String, Set<String>> tags) {
           return Map.of();
         }
@@ -58,7 +58,7 @@ public interface TagPolicies {
    * @param tags the tags of each column, keyed by column name
    * @return HiveQL expressions by column; columns that are not masked are absent
    */
-  Map<String, String> masks(
+  Map<String, String> columnMasks(
       AccessContext context, TableObject table, Map<String, Set<String>> tags);
 
   /**
@@ -77,7 +77,7 @@ public interface TagPolicies {
   default Set<String> missingTags(
       Set<String> requiredTags, ColumnObject column, TableTags catalogTags) {
     Set<String> missing = new TreeSet<>(requiredTags);
-    missing.removeAll(catalogTags.ofColumn(column.column()));
+    missing.removeAll(catalogTags.effectiveTagsOfColumn(column.column()));
     if (!missing.isEmpty()) {
       missing.removeAll(tagsInPolicyStore(column));
     }
@@ -86,7 +86,8 @@ public interface TagPolicies {
 
   /** Returns all tags of a column, from the policy store and from the catalog. */
   default Set<String> tagsOfColumn(TableSnapshot table, String column) {
-    Set<String> tags = new TreeSet<>(new TableTags(table.parameters()).ofColumn(column));
+    Set<String> tags =
+        new TreeSet<>(new TableTags(table.parameters()).effectiveTagsOfColumn(column));
     tags.addAll(
         tagsInPolicyStore(new ColumnObject(table.name().database(), table.name().table(), column)));
     return tags;

@@ -30,7 +30,7 @@ public final class TicketTimeErrors {
    * Returns an explanation for the user if the ticket was refused because of its validity period or
    * clock skew; empty if the ticket was refused for another reason.
    */
-  public static Optional<String> reasonOf(Throwable refusal) {
+  public static Optional<String> explainRefusal(Throwable refusal) {
     for (Throwable cause = refusal; cause != null; cause = cause.getCause()) {
       String text = String.valueOf(cause.getMessage());
       for (Map.Entry<String, String> reason : EXPLANATIONS_BY_MESSAGE.entrySet()) {

@@ -57,7 +57,7 @@ public record UserIdentity(
   }
 
   /** Returns this identity with other active roles. */
-  public UserIdentity withRoles(Set<String> roles) {
+  public UserIdentity withActiveRoles(Set<String> roles) {
     return new UserIdentity(
         user, principal, groups, clientAddress, realUser, roles, loggedInByToken);
   }

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CancellationToken {
   /**
-   * The action that {@link #beginChange} runs on this thread. The action throws if the query was
-   * cancelled. Otherwise it makes sure that a later cancellation does not interrupt the running
-   * work.
+   * The action that {@link #beforeExternalChange} runs on this thread. The action throws if the
+   * query was cancelled. Otherwise it makes sure that a later cancellation does not interrupt the
+   * running work.
    *
-   * <p>The metastore and HDFS clients call {@link #beginChange}, but have no reference to the
-   * statement. These clients always run on the statement's own thread, so they can find the action
-   * in a thread-local. The clients do not need the token to notice a cancellation, because a
+   * <p>The metastore and HDFS clients call {@link #beforeExternalChange}, but have no reference to
+   * the statement. These clients always run on the statement's own thread, so they can find the
+   * action in a thread-local. The clients do not need the token to notice a cancellation, because a
    * cancellation interrupts that thread.
    */
-  private static final ThreadLocal<Runnable> BEGIN_CHANGE_ACTION = new ThreadLocal<>();
+  private static final ThreadLocal<Runnable> BEFORE_CHANGE_ACTION = new ThreadLocal<>();
 
   private final boolean checksThreadInterrupt;
   private final Object lock = new Object();
@@ -184,12 +184,12 @@ public final class CancellationToken {
    *     work reacted to the interrupt
    */
   public <T> T runInterruptibly(Supplier<T> work) {
-    T result = runWithInterrupter(new Interrupter(Thread.currentThread()), work);
+    T result = runWithInterrupter(new ThreadInterrupter(Thread.currentThread()), work);
     check();
     return result;
   }
 
-  private <T> T runWithInterrupter(Interrupter interrupter, Supplier<T> work) {
+  private <T> T runWithInterrupter(ThreadInterrupter interrupter, Supplier<T> work) {
     check();
     Registration registration = onCancel(interrupter);
     try {
@@ -199,15 +199,15 @@ public final class CancellationToken {
       throw e;
     } finally {
       registration.close();
-      interrupter.end();
+      interrupter.markWorkEnded();
     }
   }
 
   /**
    * Runs work that modifies an external system, such as the metastore or HDFS, on the caller's
    * thread. A cancellation interrupts the work only until the work first calls {@link
-   * #beginChange}, that is, while nothing has been changed. After that the work runs to its end and
-   * {@link #cancel} returns false.
+   * #beforeExternalChange}, that is, while nothing has been changed. After that the work runs to
+   * its end and {@link #cancel} returns false.
    *
    * @throws NyalaException the cancellation error if the query was cancelled before the first
    *     change
@@ -215,7 +215,7 @@ public final class CancellationToken {
   public void runExternalChange(Runnable work) {
     boolean unused =
         runExternalChange(
-            new Interrupter(Thread.currentThread()),
+            new ThreadInterrupter(Thread.currentThread()),
             () -> {
               preventCancellation();
               externalChangeStarted = true;
@@ -228,34 +228,34 @@ public final class CancellationToken {
 
   /**
    * Works as {@link #runExternalChange(Runnable)}, but for changes that the caller undoes if the
-   * statement is cancelled. After its first call of {@link #beginChange}, the work is no longer
-   * interrupted. Unlike in {@code runExternalChange}, {@link #cancel} still marks the query as
-   * cancelled.
+   * statement is cancelled. After its first call of {@link #beforeExternalChange}, the work is no
+   * longer interrupted. Unlike in {@code runExternalChange}, {@link #cancel} still marks the query
+   * as cancelled.
    */
   public <T> T runUndoableChange(Supplier<T> work) {
-    Interrupter interrupter = new Interrupter(Thread.currentThread());
+    ThreadInterrupter interrupter = new ThreadInterrupter(Thread.currentThread());
     return runExternalChange(
         interrupter,
         () -> {
           if (!interrupter.hasEnded()) {
             check();
-            interrupter.end();
+            interrupter.markWorkEnded();
           }
         },
         work);
   }
 
   private <T> T runExternalChange(
-      Interrupter interrupter, Runnable beginChangeAction, Supplier<T> work) {
-    Runnable outerAction = BEGIN_CHANGE_ACTION.get();
-    BEGIN_CHANGE_ACTION.set(beginChangeAction);
+      ThreadInterrupter interrupter, Runnable beginChangeAction, Supplier<T> work) {
+    Runnable outerAction = BEFORE_CHANGE_ACTION.get();
+    BEFORE_CHANGE_ACTION.set(beginChangeAction);
     try {
       return runWithInterrupter(interrupter, work);
     } finally {
       if (outerAction == null) {
-        BEGIN_CHANGE_ACTION.remove();
+        BEFORE_CHANGE_ACTION.remove();
       } else {
-        BEGIN_CHANGE_ACTION.set(outerAction);
+        BEFORE_CHANGE_ACTION.set(outerAction);
       }
     }
   }
@@ -268,8 +268,8 @@ public final class CancellationToken {
    * @throws NyalaException the cancellation error if the query was cancelled before the first
    *     change
    */
-  public static void beginChange() {
-    Runnable beginChangeAction = BEGIN_CHANGE_ACTION.get();
+  public static void beforeExternalChange() {
+    Runnable beginChangeAction = BEFORE_CHANGE_ACTION.get();
     if (beginChangeAction != null) {
       beginChangeAction.run();
     }
@@ -288,12 +288,12 @@ public final class CancellationToken {
    * Interrupts a thread when the query is cancelled, but only until the thread's work for the query
    * ends. Clears the thread's interrupt flag when the work ends.
    */
-  private static final class Interrupter implements Runnable {
+  private static final class ThreadInterrupter implements Runnable {
     private final Thread thread;
     private boolean workEnded;
     private boolean interrupted;
 
-    Interrupter(Thread thread) {
+    ThreadInterrupter(Thread thread) {
       this.thread = thread;
     }
 
@@ -305,7 +305,7 @@ public final class CancellationToken {
       }
     }
 
-    synchronized void end() {
+    synchronized void markWorkEnded() {
       workEnded = true;
       if (interrupted) {
         interrupted = false;

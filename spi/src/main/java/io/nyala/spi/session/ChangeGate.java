@@ -13,13 +13,13 @@ import java.util.function.Supplier;
  */
 public abstract class ChangeGate {
   /** The gate for background work, such as recovery. It allows every change. */
-  public static final ChangeGate OPEN =
+  public static final ChangeGate ALLOW_ALL =
       new ChangeGate() {
         @Override
-        public void pass(ChangeStep step) {}
+        public void recordAndAuthorize(ChangeStep step) {}
       };
 
-  private static final ThreadLocal<ChangeGate> CURRENT = ThreadLocal.withInitial(() -> OPEN);
+  private static final ThreadLocal<ChangeGate> CURRENT = ThreadLocal.withInitial(() -> ALLOW_ALL);
 
   /** Returns the gate of the statement that runs on this thread. */
   public static ChangeGate current() {
@@ -27,7 +27,7 @@ public abstract class ChangeGate {
   }
 
   /** Runs work on this thread, with this object as the {@link #current} gate. */
-  public final <T> T guard(Supplier<T> work) {
+  public final <T> T runAsCurrentGate(Supplier<T> work) {
     ChangeGate outer = CURRENT.get();
     CURRENT.set(this);
     try {
@@ -44,13 +44,13 @@ public abstract class ChangeGate {
    *
    * @throws io.nyala.spi.error.NyalaException if the statement must not make the change
    */
-  public abstract void pass(ChangeStep step);
+  public abstract void recordAndAuthorize(ChangeStep step);
 
   /**
    * Tells the gate which parsed statement is running. The kind of statement determines how another
    * coordinator can continue the statement after a failover.
    */
-  public void expectStatement(Object statement) {}
+  public void setRunningStatement(Object statement) {}
 
   /** Sets the row count that the client receives if the next commit takes effect. */
   public void setRowCountOfNextCommit(long rows) {}

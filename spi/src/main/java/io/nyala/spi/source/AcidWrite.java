@@ -13,14 +13,15 @@ import java.util.List;
  * @param statementId Hive's statement id, which distinguishes several writes of one statement to
  *     the same table. A write that changes rows uses {@link #STATEMENT_IDS_PER_CHANGE} consecutive
  *     ids, starting with this id
- * @param changesRows whether the rows come from UPDATE, DELETE or MERGE. The last columns of such
- *     rows are the {@link #CHANGE_COLUMNS}. The rows are sorted by partition and ROW__ID. All rows
- *     of one partition and bucket go to the same task
+ * @param isUpdateDeleteOrMerge whether the rows come from UPDATE, DELETE or MERGE. The last columns
+ *     of such rows are the {@link #CHANGE_COLUMNS}. The rows are sorted by partition and ROW__ID.
+ *     All rows of one partition and bucket go to the same task
  * @param taskIndex the index of the writing task among the tasks of the write. In a table without
  *     buckets, new rows get this index as their bucket number. Different tasks thus generate
  *     different ROW__IDs
  */
-public record AcidWrite(long writeId, int statementId, boolean changesRows, int taskIndex) {
+public record AcidWrite(
+    long writeId, int statementId, boolean isUpdateDeleteOrMerge, int taskIndex) {
   /**
    * Number of statement ids that an UPDATE, DELETE or MERGE uses: one each for deleted rows,
    * updated rows and inserted rows.
@@ -28,16 +29,16 @@ public record AcidWrite(long writeId, int statementId, boolean changesRows, int 
   public static final int STATEMENT_IDS_PER_CHANGE = 3;
 
   /** Operation code for a row that MERGE has matched but does not change. */
-  public static final int KEEP = 0;
+  public static final int OPERATION_KEEP = 0;
 
   /** Operation code for a new row. Its ROW__ID columns are NULL. */
-  public static final int INSERT = 1;
+  public static final int OPERATION_INSERT = 1;
 
   /** Operation code for a row that is deleted. The values of its data columns are ignored. */
-  public static final int DELETE = 2;
+  public static final int OPERATION_DELETE = 2;
 
   /** Operation code for a row that is updated. Its data columns hold the new values. */
-  public static final int UPDATE = 3;
+  public static final int OPERATION_UPDATE = 3;
 
   /**
    * The trailing columns of an input row of UPDATE, DELETE or MERGE. These columns follow the

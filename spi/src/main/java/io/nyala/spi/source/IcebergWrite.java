@@ -77,7 +77,7 @@ public record IcebergWrite(
   }
 
   /** Returns whether the rows come from UPDATE, DELETE or MERGE. */
-  public boolean changesRows() {
+  public boolean isUpdateDeleteOrMerge() {
     return rowOrigin == RowOrigin.CHANGED || rowOrigin == RowOrigin.DELETED;
   }
 }

@@ -10,7 +10,8 @@ import io.nyala.spi.type.DataType;
  *     virtual column, which is identified by its name
  * @param parts the parts of the column that the reader must read; it may read more
  */
-public record ScanColumn(String name, DataType type, Origin origin, int ordinal, ReadParts parts) {
+public record ScanColumn(
+    String name, DataType type, Origin origin, int ordinal, NestedColumnSelection parts) {
   /**
    * Where a column's values come from. STORED values are in the data file, PARTITION_KEY values
    * come from the partition, and VIRTUAL values are computed by the reader.
@@ -23,7 +24,12 @@ public record ScanColumn(String name, DataType type, Origin origin, int ordinal,
 
   /** Creates a column that is read completely. */
   public ScanColumn(String name, DataType type, boolean partitionKey, int ordinal) {
-    this(name, type, partitionKey ? Origin.PARTITION_KEY : Origin.STORED, ordinal, ReadParts.WHOLE);
+    this(
+        name,
+        type,
+        partitionKey ? Origin.PARTITION_KEY : Origin.STORED,
+        ordinal,
+        NestedColumnSelection.WHOLE);
   }
 
   public boolean isStored() {

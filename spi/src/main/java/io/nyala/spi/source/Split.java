@@ -14,8 +14,9 @@ import java.util.OptionalInt;
  * @param ordinal index of this split among the scan's splits
  * @param fileId HDFS inode id, or 0 where the file system has none. Together with the file's length
  *     and modification time, the id identifies the file's content.
- * @param modificationTime the file's modification time, or {@link #GROWING} if other processes may
- *     still append to the file. Appending does not change the bytes that the split covers.
+ * @param modificationTime the file's modification time, or {@link #GROWING_FILE_MODIFICATION_TIME}
+ *     if other processes may still append to the file. Appending does not change the bytes that the
+ *     split covers.
  * @param hosts hosts that store the first HDFS block of the range, in order of preference
  * @param racks network locations of these hosts, parallel to {@code hosts}, for example {@code
  *     /rack1}
@@ -42,11 +43,11 @@ public record Split(
     List<String> racks,
     List<Literal> partitionValues,
     OptionalInt bucket,
-    Optional<RowVersions> rowVersions,
+    Optional<AcidRowVisibility> rowVersions,
     Optional<IcebergFile> icebergFile,
     Optional<RemoteWork> remote) {
   /** The value of {@code modificationTime} for a file to which other processes may still append. */
-  public static final long GROWING = -1;
+  public static final long GROWING_FILE_MODIFICATION_TIME = -1;
 
   public Split {
     hosts = List.copyOf(hosts);
@@ -68,7 +69,7 @@ public record Split(
       List<String> racks,
       List<Literal> partitionValues,
       OptionalInt bucket,
-      Optional<RowVersions> versions) {
+      Optional<AcidRowVisibility> versions) {
     this(
         ordinal,
         path,
@@ -144,7 +145,7 @@ public record Split(
   /**
    * Returns a copy with the information that tells which rows of a transactional table are visible.
    */
-  public Split with(RowVersions rowVersions) {
+  public Split with(AcidRowVisibility rowVersions) {
     return new Split(
         ordinal,
         path,
@@ -188,7 +189,7 @@ public record Split(
    * of the calendar recorded in the file's metadata. This applies to Iceberg tables, whose readers
    * and writers never convert between calendars.
    */
-  public boolean isAlwaysGregorian() {
+  public boolean usesProlepticGregorianCalendar() {
     return icebergFile.isPresent();
   }
 }

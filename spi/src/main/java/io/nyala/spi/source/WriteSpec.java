@@ -185,10 +185,10 @@ public record WriteSpec(
 
   /**
    * Returns whether this is an UPDATE, DELETE or MERGE on a full ACID table, see {@link AcidWrite}.
-   * For Iceberg tables, see {@link IcebergWrite#changesRows}.
+   * For Iceberg tables, see {@link IcebergWrite#isUpdateDeleteOrMerge}.
    */
-  public boolean changesRows() {
-    return acidWrite.filter(AcidWrite::changesRows).isPresent();
+  public boolean isAcidUpdateDeleteOrMerge() {
+    return acidWrite.filter(AcidWrite::isUpdateDeleteOrMerge).isPresent();
   }
 
   /**
@@ -213,7 +213,10 @@ public record WriteSpec(
         acidWrite.map(
             write ->
                 new AcidWrite(
-                    write.writeId(), write.statementId(), write.changesRows(), taskIndex)),
+                    write.writeId(),
+                    write.statementId(),
+                    write.isUpdateDeleteOrMerge(),
+                    taskIndex)),
         icebergWrite,
         remoteWrite);
   }

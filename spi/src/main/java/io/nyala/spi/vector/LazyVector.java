@@ -21,7 +21,7 @@ public final class LazyVector implements Vector {
 
   private @Nullable Vector loadedVector;
 
-  /** The result of {@link #loadOnly}; null if that method has not decoded any rows. */
+  /** The result of {@link #loadSelectedRows}; null if that method has not decoded any rows. */
   private @Nullable Vector partiallyLoaded;
 
   /** For each value of {@link #partiallyLoaded}, its position in this vector. */
@@ -80,7 +80,7 @@ public final class LazyVector implements Vector {
    *     there must be at least one. The caller must not change the array afterwards.
    * @return a vector of the selected rows; null if nothing was decoded
    */
-  public @Nullable Vector loadOnly(int[] rows, int count) {
+  public @Nullable Vector loadSelectedRows(int[] rows, int count) {
     RowLoader selectiveLoader = selectedRowsLoader;
     if (selectiveLoader == null || isLoaded() || count == 0) {
       return null;

@@ -23,7 +23,7 @@ public final class Selection {
    * Like {@link #rows}, but does not load lazy columns. A lazy column is decoded only if the caller
    * reads it.
    */
-  public static VectorBatch lazyRows(VectorBatch batch, int[] positions, int count) {
+  public static VectorBatch selectRowsLazily(VectorBatch batch, int[] positions, int count) {
     int[] selectedPositions = Arrays.copyOf(positions, count);
     Vector[] columns = new Vector[batch.columnCount()];
     for (int i = 0; i < columns.length; i++) {
@@ -38,15 +38,15 @@ public final class Selection {
 
   /**
    * Selects rows for a caller that will apply another filter to the result. As in {@link
-   * #lazyRows}, lazy columns are not decoded yet. If the next filter keeps few rows, a lazy column
-   * decodes only the kept rows.
+   * #selectRowsLazily}, lazy columns are not decoded yet. If the next filter keeps few rows, a lazy
+   * column decodes only the kept rows.
    *
    * <p>The caller must not use {@code batch} afterwards, because rows that a column has skipped
    * cannot be decoded later.
    *
    * @param positions the rows to select, in ascending order
    */
-  public static VectorBatch lazyRowsForFurtherFiltering(
+  public static VectorBatch selectRowsForFurtherFiltering(
       VectorBatch batch, int[] positions, int count) {
     int[] selectedPositions = Arrays.copyOf(positions, count);
     Vector[] columns = new Vector[batch.columnCount()];
@@ -59,7 +59,7 @@ public final class Selection {
                   lazy.kind(),
                   () -> rows(lazy.load(), selectedPositions),
                   (rows, wantedCount) ->
-                      selectivelyDecodedRows(
+                      selectRowsWithPartialDecoding(
                           lazy, originalPositions(selectedPositions, rows, wantedCount)))
               : rows(column, selectedPositions);
     }
@@ -67,11 +67,13 @@ public final class Selection {
   }
 
   /**
-   * Like {@link #lazyRows}, but a lazy column decodes only the selected rows when it is first read.
+   * Like {@link #selectRowsLazily}, but a lazy column decodes only the selected rows when it is
+   * first read.
    *
    * @param positions the rows to select, in ascending order
    */
-  public static VectorBatch selectivelyDecodedRows(VectorBatch batch, int[] positions, int count) {
+  public static VectorBatch selectRowsWithPartialDecoding(
+      VectorBatch batch, int[] positions, int count) {
     int[] selectedPositions = Arrays.copyOf(positions, count);
     Vector[] columns = new Vector[batch.columnCount()];
     for (int i = 0; i < columns.length; i++) {
@@ -79,7 +81,7 @@ public final class Selection {
       columns[i] =
           column instanceof LazyVector lazy && !lazy.isLoaded()
               ? new LazyVector(
-                  count, lazy.kind(), () -> selectivelyDecodedRows(lazy, selectedPositions))
+                  count, lazy.kind(), () -> selectRowsWithPartialDecoding(lazy, selectedPositions))
               : rows(column, selectedPositions);
     }
     return new VectorBatch(count, columns);
@@ -93,8 +95,8 @@ public final class Selection {
     return positions;
   }
 
-  private static Vector selectivelyDecodedRows(LazyVector lazy, int[] positions) {
-    Vector decodedRows = lazy.loadOnly(positions, positions.length);
+  private static Vector selectRowsWithPartialDecoding(LazyVector lazy, int[] positions) {
+    Vector decodedRows = lazy.loadSelectedRows(positions, positions.length);
     return decodedRows == null ? rows(lazy, positions) : decodedRows;
   }
 
@@ -124,7 +126,7 @@ public final class Selection {
    * Returns the rows {@code from} to {@code from + count - 1}, or the batch itself if these are all
    * its rows.
    */
-  public static VectorBatch range(VectorBatch batch, int from, int count) {
+  public static VectorBatch selectRange(VectorBatch batch, int from, int count) {
     if (from == 0 && count == batch.size()) {
       return batch;
     }

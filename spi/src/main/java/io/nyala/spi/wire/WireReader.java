@@ -36,7 +36,7 @@ public final class WireReader {
   }
 
   /** Creates the PROTOCOL_ERROR for an invalid message; {@code defect} says what is wrong. */
-  public static NyalaException malformed(String defect) {
+  public static NyalaException malformedMessageError(String defect) {
     return new NyalaException(
         ErrorCode.PROTOCOL_ERROR,
         "Malformed message: "
@@ -52,14 +52,15 @@ public final class WireReader {
   /** Checks that enough bytes remain. Call this before an allocation of that size. */
   public void requireRemaining(long bytes) {
     if (bytes < 0 || bytes > in.remaining()) {
-      throw malformed(bytes + " more bytes are expected, but only " + in.remaining() + " remain");
+      throw malformedMessageError(
+          bytes + " more bytes are expected, but only " + in.remaining() + " remain");
     }
   }
 
   /** Checks that the whole message was read. */
   public void requireEnd() {
     if (in.hasRemaining()) {
-      throw malformed(in.remaining() + " unexpected bytes follow the last field");
+      throw malformedMessageError(in.remaining() + " unexpected bytes follow the last field");
     }
   }
 
@@ -69,7 +70,8 @@ public final class WireReader {
    */
   public void enterNesting() {
     if (++depth > MAX_NESTING_DEPTH) {
-      throw malformed("the content is nested deeper than " + MAX_NESTING_DEPTH + " levels");
+      throw malformedMessageError(
+          "the content is nested deeper than " + MAX_NESTING_DEPTH + " levels");
     }
   }
 
@@ -85,7 +87,7 @@ public final class WireReader {
   public boolean readBoolean() {
     int value = readByte();
     if (value > 1) {
-      throw malformed("a boolean must be 0 or 1, but is " + value);
+      throw malformedMessageError("a boolean must be 0 or 1, but is " + value);
     }
     return value == 1;
   }
@@ -95,14 +97,14 @@ public final class WireReader {
     for (int shift = 0; shift < 70; shift += 7) {
       int next = readByte();
       if (shift == 63 && next > 1) {
-        throw malformed("a variable-length integer has more than 64 bits");
+        throw malformedMessageError("a variable-length integer has more than 64 bits");
       }
       value |= (next & 0x7fL) << shift;
       if (next < 0x80) {
         return value;
       }
     }
-    throw malformed("a variable-length integer has more than 10 bytes");
+    throw malformedMessageError("a variable-length integer has more than 10 bytes");
   }
 
   public long readSignedLong() {
@@ -113,7 +115,7 @@ public final class WireReader {
   public int readSignedInt() {
     long value = readSignedLong();
     if (value != (int) value) {
-      throw malformed("number " + value + " is outside the range of int");
+      throw malformedMessageError("number " + value + " is outside the range of int");
     }
     return (int) value;
   }
@@ -133,10 +135,10 @@ public final class WireReader {
    * wrote. Unlike {@link #readCount}, this method does not check the value against the number of
    * remaining bytes.
    */
-  public int readSize() {
+  public int readNonNegativeInt() {
     long value = readVarLong();
     if (value < 0 || value > Integer.MAX_VALUE) {
-      throw malformed("a size or index is negative or too large: " + value);
+      throw malformedMessageError("a size or index is negative or too large: " + value);
     }
     return (int) value;
   }
@@ -193,7 +195,7 @@ public final class WireReader {
           .decode(ByteBuffer.wrap(bytes))
           .toString();
     } catch (CharacterCodingException e) {
-      throw malformed("a string is not valid UTF-8");
+      throw malformedMessageError("a string is not valid UTF-8");
     }
   }
 
@@ -228,7 +230,7 @@ public final class WireReader {
     for (int i = 0; i < count; i++) {
       String key = readString();
       if (values.put(key, readString()) != null) {
-        throw malformed("a map has the duplicate key " + key);
+        throw malformedMessageError("a map has the duplicate key " + key);
       }
     }
     return values;
@@ -237,7 +239,7 @@ public final class WireReader {
   public <E extends Enum<E>> E readEnum(E[] values) {
     long ordinal = readVarLong();
     if (ordinal < 0 || ordinal >= values.length) {
-      throw malformed(
+      throw malformedMessageError(
           "no constant has the ordinal "
               + ordinal
               + " in the enum "

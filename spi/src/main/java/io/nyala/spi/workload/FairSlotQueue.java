@@ -56,7 +56,7 @@ public final class FairSlotQueue<T> {
     }
 
     public boolean isWaiting() {
-      return session.tickets.contains(this);
+      return session.waitingTickets.contains(this);
     }
 
     /** Returns whether the work holds a slot. */
@@ -87,7 +87,7 @@ public final class FairSlotQueue<T> {
     private int weight;
 
     /** The waiting work of a session, oldest first. */
-    private final Set<Ticket> tickets = new LinkedHashSet<>();
+    private final Set<Ticket> waitingTickets = new LinkedHashSet<>();
 
     private int running;
     private int waiting;
@@ -112,7 +112,7 @@ public final class FairSlotQueue<T> {
       this.isAdministrator = isAdministrator;
     }
 
-    Party member(String memberName, int memberWeight, boolean administrator) {
+    Party getOrCreateMember(String memberName, int memberWeight, boolean administrator) {
       Party member =
           members.computeIfAbsent(
               memberName, key -> new Party(this, key, memberWeight, administrator));
@@ -128,7 +128,8 @@ public final class FairSlotQueue<T> {
       int result = position;
       for (Party other : requireNonNull(parent).members.values()) {
         if (other != this) {
-          long turns = (position - 1L) * other.weight / weight + (other.precedes(this) ? 1 : 0);
+          long turns =
+              (position - 1L) * other.weight / weight + (other.hasPriorityOver(this) ? 1 : 0);
           result += (int) Math.min(other.waiting, turns);
         }
       }
@@ -139,7 +140,7 @@ public final class FairSlotQueue<T> {
       turn = parent == null ? 0 : parent.highestStartedTurn + 1.0 / weight;
     }
 
-    boolean precedes(@Nullable Party other) {
+    boolean hasPriorityOver(@Nullable Party other) {
       if (other == null) {
         return true;
       }
@@ -150,7 +151,7 @@ public final class FairSlotQueue<T> {
     @Nullable Party nextMemberToStart(Predicate<Party> isEligible) {
       Party first = null;
       for (Party member : members.values()) {
-        if (member.waiting > 0 && member.precedes(first) && isEligible.test(member)) {
+        if (member.waiting > 0 && member.hasPriorityOver(first) && isEligible.test(member)) {
           first = member;
         }
       }
@@ -165,11 +166,11 @@ public final class FairSlotQueue<T> {
   /** Adds waiting work. The caller then calls {@link #startNext}. */
   public Ticket add(Claimant claimant, T work) {
     Party session =
-        root.member(claimant.pool(), claimant.weight(), false)
-            .member(claimant.user(), 1, claimant.isAdministrator())
-            .member(claimant.session(), 1, false);
+        root.getOrCreateMember(claimant.pool(), claimant.weight(), false)
+            .getOrCreateMember(claimant.user(), 1, claimant.isAdministrator())
+            .getOrCreateMember(claimant.session(), 1, false);
     Ticket ticket = new Ticket(work, session);
-    session.tickets.add(ticket);
+    session.waitingTickets.add(ticket);
     for (Party party = session; party != null; party = party.parent) {
       if (party.waiting++ == 0) {
         party.assignNextTurn();
@@ -208,8 +209,8 @@ public final class FairSlotQueue<T> {
     }
     Party user = requireNonNull(pool.nextMemberToStart(isEligibleUser));
     Party session = requireNonNull(user.nextMemberToStart(each -> true));
-    Ticket ticket = session.tickets.iterator().next();
-    session.tickets.remove(ticket);
+    Ticket ticket = session.waitingTickets.iterator().next();
+    session.waitingTickets.remove(ticket);
     ticket.isRunning = true;
     for (Party party = session; party != null; party = party.parent) {
       party.waiting--;
@@ -227,7 +228,7 @@ public final class FairSlotQueue<T> {
    * #startNext} until it returns null. Idempotent.
    */
   public void remove(Ticket ticket) {
-    boolean wasWaiting = ticket.session.tickets.remove(ticket);
+    boolean wasWaiting = ticket.session.waitingTickets.remove(ticket);
     if (!wasWaiting && !ticket.isRunning) {
       return;
     }
@@ -276,7 +277,7 @@ public final class FairSlotQueue<T> {
       return 0;
     }
     int position = 1;
-    for (Ticket earlier : ticket.session.tickets) {
+    for (Ticket earlier : ticket.session.waitingTickets) {
       if (earlier == ticket) {
         break;
       }

@@ -22,7 +22,7 @@ public record PoolShare(String name, int weight, int maxCpuPercent, int nameNode
    * The placeholder for work that belongs to no user, and for work whose pool has not been selected
    * yet.
    */
-  public static final PoolShare NONE = weighted("", 1);
+  public static final PoolShare NONE = withoutLimits("", 1);
 
   public PoolShare {
     if (weight < 1
@@ -38,7 +38,7 @@ public record PoolShare(String name, int weight, int maxCpuPercent, int nameNode
   }
 
   /** Returns a share that has a weight, but no CPU cap and no budget of NameNode calls. */
-  public static PoolShare weighted(String name, int weight) {
+  public static PoolShare withoutLimits(String name, int weight) {
     return new PoolShare(name, weight, NO_CPU_CAP, 0);
   }
 }

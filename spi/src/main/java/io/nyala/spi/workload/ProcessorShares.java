@@ -66,7 +66,7 @@ public final class ProcessorShares {
   private static final long MAX_REFRESH_NANOS = 20_000_000;
 
   /** The work and the recent use of one pool. */
-  public static final class Account {
+  public static final class PoolUsage {
     private int weight;
     private int waitingTasks;
     private int runningTasks;
@@ -78,12 +78,12 @@ public final class ProcessorShares {
     private int bulkTasks;
 
     /** The moving average of the pool's use, as a fraction of all processors. */
-    private double use;
+    private double averageUse;
 
     private volatile boolean isHeavy;
     private volatile boolean mustYield;
 
-    private Account(long nowNanos) {
+    private PoolUsage(long nowNanos) {
       graceEndNanos = nowNanos;
       lastWorkNanos = nowNanos;
     }
@@ -109,7 +109,7 @@ public final class ProcessorShares {
   private final int reservedProcessors;
   private final long graceNanos;
   private final LongSupplier clock;
-  private final Map<String, Account> accounts = new ConcurrentHashMap<>();
+  private final Map<String, PoolUsage> accounts = new ConcurrentHashMap<>();
 
   /** The time up to which the use of the pools has been recorded. */
   private long recordedUntilNanos;
@@ -135,16 +135,16 @@ public final class ProcessorShares {
    * Records that a pool has a new waiting task. The caller later calls {@link #startTask} and
    * {@link #endTask}.
    */
-  public Account addTask(String pool, int weight) {
-    Account account = recordUseAndGetAccount(pool, weight);
+  public PoolUsage addTask(String pool, int weight) {
+    PoolUsage account = recordUseAndGetAccount(pool, weight);
     account.waitingTasks++;
     classifyPools();
     return account;
   }
 
   /** Like {@link #addTask}, for a bulk task. The caller ends it with {@link #endBulkTask}. */
-  public Account addBulkTask(String pool, int weight) {
-    Account account = recordUseAndGetAccount(pool, weight);
+  public PoolUsage addBulkTask(String pool, int weight) {
+    PoolUsage account = recordUseAndGetAccount(pool, weight);
     account.waitingTasks++;
     account.bulkTasks++;
     classifyPools();
@@ -152,7 +152,7 @@ public final class ProcessorShares {
   }
 
   /** Ends a bulk task. No grace period follows. */
-  public void endBulkTask(Account account) {
+  public void endBulkTask(PoolUsage account) {
     recordUse();
     account.runningTasks--;
     account.bulkTasks--;
@@ -161,42 +161,42 @@ public final class ProcessorShares {
   }
 
   /** Records that a waiting task of the pool has started to run. */
-  public void startTask(Account account) {
+  public void startTask(PoolUsage account) {
     account.waitingTasks--;
     account.runningTasks++;
     runningHeavyTasks += account.mustYield ? 1 : 0;
   }
 
-  public void endTask(Account account) {
+  public void endTask(PoolUsage account) {
     recordUse();
     account.runningTasks--;
     beginGracePeriod(account);
   }
 
-  private void beginGracePeriod(Account account) {
+  private void beginGracePeriod(PoolUsage account) {
     account.lastWorkNanos = recordedUntilNanos;
     account.graceEndNanos = recordedUntilNanos + graceNanos;
     classifyPools();
   }
 
   /** Keeps a pool busy until {@link #closeStatement}, even while the pool has no task. */
-  public Account openStatement(String pool, int weight) {
-    Account account = recordUseAndGetAccount(pool, weight);
+  public PoolUsage openStatement(String pool, int weight) {
+    PoolUsage account = recordUseAndGetAccount(pool, weight);
     account.openStatements++;
     classifyPools();
     return account;
   }
 
-  public void closeStatement(Account account) {
+  public void closeStatement(PoolUsage account) {
     recordUse();
     account.openStatements--;
     beginGracePeriod(account);
   }
 
   /** Makes a pool heavy for the near future, for example because it has reached its CPU cap. */
-  public void exhaustShare(String pool, int weight) {
-    Account account = recordUseAndGetAccount(pool, weight);
-    account.use = 1;
+  public void markShareExhausted(String pool, int weight) {
+    PoolUsage account = recordUseAndGetAccount(pool, weight);
+    account.averageUse = 1;
     classifyPools();
   }
 
@@ -211,7 +211,7 @@ public final class ProcessorShares {
 
   /** Returns whether a pool has used up its share. Thread-safe. */
   public boolean isHeavy(String pool) {
-    Account account = accounts.get(pool);
+    PoolUsage account = accounts.get(pool);
     return account != null && account.isHeavy;
   }
 
@@ -220,7 +220,7 @@ public final class ProcessorShares {
    * heavy pool, and for a light pool whose bulk tasks yield to another light pool. Thread-safe.
    */
   public boolean mustYield(String pool) {
-    Account account = accounts.get(pool);
+    PoolUsage account = accounts.get(pool);
     return account != null && account.mustYield;
   }
 
@@ -244,7 +244,7 @@ public final class ProcessorShares {
   /** Returns how soon a caller with waiting tasks must call {@link #refresh}. */
   public long nanosUntilRefresh() {
     long nanos = MAX_REFRESH_NANOS;
-    for (Account account : accounts.values()) {
+    for (PoolUsage account : accounts.values()) {
       if (!account.isHeavy
           && !account.hasWorkBesidesBulk()
           && account.isUrgentAt(recordedUntilNanos)) {
@@ -259,9 +259,9 @@ public final class ProcessorShares {
     return accounts.size();
   }
 
-  private Account recordUseAndGetAccount(String pool, int weight) {
+  private PoolUsage recordUseAndGetAccount(String pool, int weight) {
     recordUse();
-    Account account = accounts.computeIfAbsent(pool, name -> new Account(recordedUntilNanos));
+    PoolUsage account = accounts.computeIfAbsent(pool, name -> new PoolUsage(recordedUntilNanos));
     account.weight = weight;
     return account;
   }
@@ -276,8 +276,8 @@ public final class ProcessorShares {
     long end = clock.getAsLong();
     recordedUntilNanos = end;
     double decay = Math.exp((begin - end) / AVERAGING_NANOS);
-    for (Account account : accounts.values()) {
-      account.use *= decay;
+    for (PoolUsage account : accounts.values()) {
+      account.averageUse *= decay;
     }
     double usedByLightPools = chargeBusyPools(false, 1, begin, end);
     double unused = chargeBusyPools(true, 1 - usedByLightPools, begin, end);
@@ -294,17 +294,17 @@ public final class ProcessorShares {
    */
   private double chargeBusyPools(boolean heavy, double capacity, long begin, long end) {
     long busyWeight = 0;
-    for (Account account : accounts.values()) {
+    for (PoolUsage account : accounts.values()) {
       busyWeight += account.mustYield == heavy && account.isBusyAt(begin) ? account.weight : 0;
     }
     double used = 0;
-    for (Account account : accounts.values()) {
+    for (PoolUsage account : accounts.values()) {
       if (account.mustYield == heavy && account.isBusyAt(begin) && end != begin) {
         int wanted = account.waitingTasks + account.runningTasks + reservedProcessors;
         double rate =
             Math.min((double) wanted / processors, capacity * account.weight / busyWeight);
         long busyEnd = account.isBusyAt(end) ? end : account.graceEndNanos;
-        account.use +=
+        account.averageUse +=
             rate
                 * (Math.exp((busyEnd - end) / AVERAGING_NANOS)
                     - Math.exp((begin - end) / AVERAGING_NANOS));
@@ -319,17 +319,17 @@ public final class ProcessorShares {
     long totalWeight = 0;
     long heavyWeight = 0;
     double lightUse = 0;
-    for (Account account : accounts.values()) {
+    for (PoolUsage account : accounts.values()) {
       totalWeight += account.weight;
       heavyWeight += account.isHeavy ? account.weight : 0;
-      lightUse += account.isHeavy ? 0 : account.use;
+      lightUse += account.isHeavy ? 0 : account.averageUse;
     }
     boolean hasUrgentPool = false;
     hasLightPool = false;
-    for (Account account : accounts.values()) {
+    for (PoolUsage account : accounts.values()) {
       double share = shareOf(account, totalWeight, heavyWeight, lightUse);
       double threshold = account.isHeavy ? LIGHT_THRESHOLD : HEAVY_THRESHOLD;
-      account.isHeavy = reservedProcessors > 0 && account.use > threshold * share;
+      account.isHeavy = reservedProcessors > 0 && account.averageUse > threshold * share;
       hasLightPool |= !account.isHeavy;
       hasUrgentPool |= !account.isHeavy && account.isUrgentAt(recordedUntilNanos);
     }
@@ -343,7 +343,7 @@ public final class ProcessorShares {
     int lightTasks = 0;
     boolean isLightPoolBusy = false;
     runningHeavyTasks = 0;
-    for (Account account : accounts.values()) {
+    for (PoolUsage account : accounts.values()) {
       account.mustYield =
           account.isHeavy || (bulkTasksYield && !account.isUrgentAt(recordedUntilNanos));
       if (account.mustYield) {
@@ -366,13 +366,13 @@ public final class ProcessorShares {
    * tiny.
    */
   private static double shareOf(
-      Account account, long totalWeight, long heavyWeight, double lightUse) {
+      PoolUsage account, long totalWeight, long heavyWeight, double lightUse) {
     double byWeight = (double) account.weight / totalWeight;
     long otherHeavyWeight = heavyWeight - (account.isHeavy ? account.weight : 0);
     if (otherHeavyWeight == 0) {
       return byWeight;
     }
-    double remaining = 1 - lightUse + (account.isHeavy ? 0 : account.use);
+    double remaining = 1 - lightUse + (account.isHeavy ? 0 : account.averageUse);
     return Math.max(byWeight, remaining * account.weight / (account.weight + otherHeavyWeight));
   }
 }

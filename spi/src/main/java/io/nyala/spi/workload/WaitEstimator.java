@@ -25,7 +25,7 @@ public final class WaitEstimator {
    * Returns a place in the queue with its estimated wait. The estimate assumes that the queue
    * advances by {@code runningCount} positions during one average run.
    */
-  public synchronized QueuePlace placeAt(int position, int runningCount) {
+  public synchronized QueuePlace estimateWaitAt(int position, int runningCount) {
     double nanos = averageRunNanos * position / Math.max(1, runningCount);
     return new QueuePlace(
         position,

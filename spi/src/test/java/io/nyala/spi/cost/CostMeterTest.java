@@ -85,16 +85,17 @@ class CostMeterTest implements IoCounters {
   @Test
   void overheadIsCorrectedWhenRunningWorkIsCharged() {
     OverheadMeter overhead = new OverheadMeter(this);
-    CostMeter meter = new CostMeter(this, BudgetGate.UNLIMITED, overhead::subtract, cost -> {});
+    CostMeter meter =
+        new CostMeter(this, NameNodeBudgetGate.UNLIMITED, overhead::subtract, cost -> {});
     readBytes += 5;
     meter.run(
         () -> {
           readBytes += 100;
-          assertThat(overhead.take().readBytes()).isEqualTo(105);
+          assertThat(overhead.takeOverheadSinceLastCall().readBytes()).isEqualTo(105);
         });
-    meter.addRemote(new Cost(0, 0, 1000, 0, 0, 0, 0));
-    assertThat(overhead.take().readBytes()).isEqualTo(-100);
-    assertThat(overhead.take().readBytes()).isZero();
+    meter.addRemoteCost(new Cost(0, 0, 1000, 0, 0, 0, 0));
+    assertThat(overhead.takeOverheadSinceLastCall().readBytes()).isEqualTo(-100);
+    assertThat(overhead.takeOverheadSinceLastCall().readBytes()).isZero();
   }
 
   @Test

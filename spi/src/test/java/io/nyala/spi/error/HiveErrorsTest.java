@@ -10,9 +10,10 @@ final class HiveErrorsTest {
   void semanticErrorsShowOnlyHivesNumbers() {
     assertThat(HiveErrors.tableNotFound("d.t"))
         .hasMessage("SemanticException [Error 10001]: Table not found d.t");
-    assertThat(HiveErrors.semantic("x")).hasMessage("SemanticException x");
-    assertThat(HiveErrors.semantic(ErrorCode.NOT_SUPPORTED, "x")).hasMessage("SemanticException x");
-    assertThat(HiveErrors.wrappedSemantic("x"))
+    assertThat(HiveErrors.semanticError("x")).hasMessage("SemanticException x");
+    assertThat(HiveErrors.semanticError(ErrorCode.NOT_SUPPORTED, "x"))
+        .hasMessage("SemanticException x");
+    assertThat(HiveErrors.wrappedSemanticError("x"))
         .hasMessage("SemanticException org.apache.hadoop.hive.ql.parse.SemanticException: x");
     assertThat(HiveErrors.invalidPartitionSpec("x"))
         .hasMessage("ValidationFailureSemanticException x");
@@ -22,16 +23,16 @@ final class HiveErrorsTest {
 
   @Test
   void tasksNameTheirReturnCodeAndClass() {
-    assertThat(HiveErrors.ddlTask(ErrorCode.DATABASE_EXISTS, "x"))
+    assertThat(HiveErrors.ddlTaskError(ErrorCode.DATABASE_EXISTS, "x"))
         .hasMessage(
             "Execution Error, return code 10242 from org.apache.hadoop.hive.ql.ddl.DDLTask. x");
-    assertThat(HiveErrors.ddlTaskWithGenericCode(ErrorCode.METASTORE_ERROR, "x"))
+    assertThat(HiveErrors.ddlTaskErrorWithGenericCode(ErrorCode.METASTORE_ERROR, "x"))
         .hasMessage(
             "Execution Error, return code 40000 from org.apache.hadoop.hive.ql.ddl.DDLTask. x");
-    assertThat(HiveErrors.moveTask(ErrorCode.WRONG_FILE_FORMAT, "x"))
+    assertThat(HiveErrors.moveTaskError(ErrorCode.WRONG_FILE_FORMAT, "x"))
         .hasMessage(
             "Execution Error, return code 20013 from org.apache.hadoop.hive.ql.exec.MoveTask. x");
-    assertThat(HiveErrors.columnStatisticsTask(ErrorCode.DDL_FAILED, "x"))
+    assertThat(HiveErrors.columnStatisticsTaskError(ErrorCode.DDL_FAILED, "x"))
         .hasMessage(
             "Execution Error, return code 40000 from"
                 + " org.apache.hadoop.hive.ql.exec.ColumnStatsUpdateTask. x");

@@ -42,12 +42,12 @@ final class DrainTest {
 
   private final class Queries implements Drain.Work {
     @Override
-    public void begin() {}
+    public void stopAcceptingWork() {}
 
     @Override
-    public List<String> remaining() {
+    public List<String> advanceAndListRemaining() {
       List<String> remaining = new ArrayList<>();
-      Drain.addCount(remaining, queries.get(), "query", "queries");
+      Drain.addCountPhrase(remaining, queries.get(), "query", "queries");
       return remaining;
     }
   }
@@ -57,7 +57,7 @@ final class DrainTest {
     mainThread.shutdownNow();
   }
 
-  private DrainSocket.TargetProcess owner(String name, DrainSocket.Audit recorder) {
+  private DrainSocket.TargetProcess owner(String name, DrainSocket.AuditRecorder recorder) {
     return new DrainSocket.TargetProcess(name, drain, Duration.ofHours(1), recorder, line -> {});
   }
 
@@ -73,7 +73,7 @@ final class DrainTest {
   }
 
   private Path socketFile(String name) throws IOException {
-    return Files.createDirectories(LocalSockets.directoryIn(work)).resolve(name + ".socket");
+    return Files.createDirectories(LocalSockets.socketDirectoryIn(work)).resolve(name + ".socket");
   }
 
   @Test
@@ -130,7 +130,7 @@ final class DrainTest {
 
   @Test
   void aRequestThatCannotBeAuditedIsRefused() throws Exception {
-    DrainSocket.Audit full =
+    DrainSocket.AuditRecorder full =
         (account, isAllowed) -> {
           throw new IllegalStateException("full");
         };

@@ -57,7 +57,8 @@ final class SteadyClockTest {
     SteadyClock resumed =
         new SteadyClock(
             () -> systemTime,
-            new BootTicker(() -> ticks, () -> systemTime, () -> OptionalLong.of(uptime[0])));
+            new SuspendAwareTicker(
+                () -> ticks, () -> systemTime, () -> OptionalLong.of(uptime[0])));
     systemTime = systemTime.plus(Duration.ofHours(8));
     uptime[0] += Duration.ofHours(8).toNanos();
     Instant afterSuspend = systemTime;

@@ -2,7 +2,7 @@ package io.nyala.spi.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.spi.workload.ProcessorShares.Account;
+import io.nyala.spi.workload.ProcessorShares.PoolUsage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +24,8 @@ final class ProcessorSharesTest {
     }
   }
 
-  private Account start(String pool, int weight) {
-    Account account = shares.addTask(pool, weight);
+  private PoolUsage start(String pool, int weight) {
+    PoolUsage account = shares.addTask(pool, weight);
     shares.startTask(account);
     return account;
   }
@@ -41,7 +41,7 @@ final class ProcessorSharesTest {
   private int protectedRuns(int weight, int busyMillis) {
     int count = 0;
     for (int i = 0; i < 100; i++) {
-      Account account = start("dashboards", weight);
+      PoolUsage account = start("dashboards", weight);
       pass(busyMillis);
       count += shares.heavyTaskLimit() == 0 && shares.isHeavy("noisy") ? 1 : 0;
       shares.endTask(account);
@@ -60,7 +60,7 @@ final class ProcessorSharesTest {
   @Test
   void aHeavyPoolWaitsUntilTheGracePeriodOfALightPoolHasEnded() {
     startNoisyPool(2);
-    Account account = start("dashboards", 1);
+    PoolUsage account = start("dashboards", 1);
     assertThat(shares.heavyTaskLimit()).isZero();
     assertThat(shares.runningHeavyTasks()).isEqualTo(2);
     shares.endTask(account);

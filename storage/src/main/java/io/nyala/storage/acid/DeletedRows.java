@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The keys of the deleted rows of a transactional table. A key has three parts: the id of the write
  * that inserted the row, the bucket, and the row number. Immutable.
  */
-public final class DeletedRows implements DeletedRowsCache.Deletes {
+public final class DeletedRows implements DeletedRowsCache.DeletedRowSet {
   public static final DeletedRows NONE = new DeletedRows(Map.of(), 0);
 
   /** Fixed heap bytes per {@link WriteAndBucket}, for its map entry, key and empty array. */
@@ -23,12 +23,12 @@ public final class DeletedRows implements DeletedRowsCache.Deletes {
   private record WriteAndBucket(long writeId, int bucket) {}
 
   /** The numbers of the deleted rows for each write id and bucket, distinct and ascending. */
-  private final Map<WriteAndBucket, long[]> rowNumbers;
+  private final Map<WriteAndBucket, long[]> deletedRowNumbers;
 
   private final long bytes;
 
-  private DeletedRows(Map<WriteAndBucket, long[]> rowNumbers, long bytes) {
-    this.rowNumbers = rowNumbers;
+  private DeletedRows(Map<WriteAndBucket, long[]> deletedRowNumbers, long bytes) {
+    this.deletedRowNumbers = deletedRowNumbers;
     this.bytes = bytes;
   }
 
@@ -123,19 +123,19 @@ public final class DeletedRows implements DeletedRowsCache.Deletes {
   }
 
   public boolean isEmpty() {
-    return rowNumbers.isEmpty();
+    return deletedRowNumbers.isEmpty();
   }
 
   /** Returns whether any row with this write id and bucket is deleted. */
   public boolean hasDeletedRows(long writeId, int bucket) {
-    return rowNumbers(writeId, bucket) != null;
+    return deletedRowNumbers(writeId, bucket) != null;
   }
 
   /**
    * Returns the numbers of the deleted rows with this write id and bucket, distinct and ascending;
    * null if there are none.
    */
-  long @Nullable [] rowNumbers(long writeId, int bucket) {
-    return rowNumbers.get(new WriteAndBucket(writeId, bucket));
+  long @Nullable [] deletedRowNumbers(long writeId, int bucket) {
+    return deletedRowNumbers.get(new WriteAndBucket(writeId, bucket));
   }
 }

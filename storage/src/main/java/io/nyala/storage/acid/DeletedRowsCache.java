@@ -1,8 +1,8 @@
 package io.nyala.storage.acid;
 
 import io.nyala.spi.memory.MemoryContext;
+import io.nyala.spi.source.AcidRowVisibility;
 import io.nyala.spi.source.FileReference;
-import io.nyala.spi.source.RowVersions;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,14 +20,14 @@ public final class DeletedRowsCache {
   private static final int MAX_ENTRIES = 1_000;
 
   /** An immutable set of deleted rows, of either a Hive transactional table or an Iceberg table. */
-  public interface Deletes {
+  public interface DeletedRowSet {
     /** Returns the heap size of the deleted rows in bytes. */
     long bytes();
   }
 
   /** Reads deleted rows that are not in the cache. */
   @FunctionalInterface
-  public interface Loader<T extends Deletes> {
+  public interface Loader<T extends DeletedRowSet> {
     T load() throws IOException;
   }
 
@@ -56,7 +56,7 @@ public final class DeletedRowsCache {
    *
    * @param bytes the heap size of the set; 0 while the set is loading
    */
-  private record Entry(CompletableFuture<Deletes> rows, long bytes) {}
+  private record Entry(CompletableFuture<DeletedRowSet> rows, long bytes) {}
 
   private final long maxBytes;
   private final LongPredicate trySetReservation;
@@ -85,7 +85,7 @@ public final class DeletedRowsCache {
    *     of the cached rows
    */
   public DeletedRows get(
-      String user, RowVersions versions, MemoryContext memory, DeleteFileReader reader)
+      String user, AcidRowVisibility versions, MemoryContext memory, DeleteFileReader reader)
       throws IOException {
     if (versions.deleteFiles().isEmpty()) {
       return DeletedRows.NONE;
@@ -112,9 +112,9 @@ public final class DeletedRowsCache {
    *     no other reservation, because a cache hit sets the account's whole reservation to the size
    *     of the cached rows
    */
-  public <T extends Deletes> T get(
+  public <T extends DeletedRowSet> T get(
       Record key, Class<T> type, MemoryContext memory, Loader<T> loader) throws IOException {
-    CompletableFuture<Deletes> newResult = new CompletableFuture<>();
+    CompletableFuture<DeletedRowSet> newResult = new CompletableFuture<>();
     while (true) {
       Entry existingEntry;
       synchronized (this) {
@@ -124,7 +124,7 @@ public final class DeletedRowsCache {
         return loadAndCache(key, newResult, loader);
       }
       try {
-        Deletes rows = existingEntry.rows().join();
+        DeletedRowSet rows = existingEntry.rows().join();
         memory.setReservedBytes(rows.bytes());
         return type.cast(rows);
       } catch (CompletionException e) {
@@ -134,11 +134,11 @@ public final class DeletedRowsCache {
     }
   }
 
-  private <T extends Deletes> T loadAndCache(
-      Record key, CompletableFuture<Deletes> result, Loader<T> loader) throws IOException {
+  private <T extends DeletedRowSet> T loadAndCache(
+      Record key, CompletableFuture<DeletedRowSet> result, Loader<T> loader) throws IOException {
     try {
       T rows = loader.load();
-      store(key, result, rows.bytes());
+      storeAndEvict(key, result, rows.bytes());
       result.complete(rows);
       return rows;
     } catch (IOException | RuntimeException | Error e) {
@@ -150,7 +150,8 @@ public final class DeletedRowsCache {
     }
   }
 
-  private synchronized void store(Record key, CompletableFuture<Deletes> rows, long size) {
+  private synchronized void storeAndEvict(
+      Record key, CompletableFuture<DeletedRowSet> rows, long size) {
     entries.remove(key);
     var eldest = entries.entrySet().iterator();
     while (eldest.hasNext() && (cachedBytes + size > maxBytes || entries.size() >= MAX_ENTRIES)) {

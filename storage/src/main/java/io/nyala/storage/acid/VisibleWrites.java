@@ -33,13 +33,13 @@ public record VisibleWrites(ValidTxnList transactions, ValidWriteIdList writes) 
   }
 
   /** Returns whether a write with a higher id than {@code writeId} is committed. */
-  public boolean hasCommitAfter(long writeId) {
+  public boolean hasCommittedWriteAfter(long writeId) {
     long invalid = Arrays.stream(writes.getInvalidWriteIds()).filter(id -> id > writeId).count();
     return writes.getHighWatermark() - writeId > invalid;
   }
 
   /** Returns a copy in which all writes with an id above {@code writeId} are invisible. */
-  public VisibleWrites limitedTo(long writeId) {
+  public VisibleWrites withoutWritesAfter(long writeId) {
     if (writes.getHighWatermark() <= writeId) {
       return this;
     }

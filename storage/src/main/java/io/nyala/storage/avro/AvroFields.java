@@ -24,7 +24,7 @@ final class AvroFields {
   private AvroFields() {}
 
   static List<FileField> of(Schema schema) {
-    return new AvroFields().toFileField("", FileField.NO_ID, schema).children();
+    return new AvroFields().toFileField("", FileField.NO_FIELD_ID, schema).children();
   }
 
   private FileField toFileField(String name, int id, Schema schema) {
@@ -72,7 +72,7 @@ final class AvroFields {
    * position, so they need no field id.
    */
   private FileField unnamedField(Schema schema) {
-    return toFileField("", FileField.NO_ID, schema);
+    return toFileField("", FileField.NO_FIELD_ID, schema);
   }
 
   private List<FileField> recordFields(Schema record) {
@@ -82,7 +82,10 @@ final class AvroFields {
     }
     List<FileField> fields = new ArrayList<>();
     for (Schema.Field field : record.getFields()) {
-      int id = field.getObjectProp("field-id") instanceof Number n ? n.intValue() : FileField.NO_ID;
+      int id =
+          field.getObjectProp("field-id") instanceof Number n
+              ? n.intValue()
+              : FileField.NO_FIELD_ID;
       fields.add(toFileField(field.name(), id, field.schema()));
     }
     fieldsByRecord.put(record, List.copyOf(fields));

@@ -11,8 +11,8 @@ import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.avro.schema.AvroTableSchema;
-import io.nyala.storage.calendar.CalendarChange;
-import io.nyala.storage.calendar.LegacyLocalTime;
+import io.nyala.storage.calendar.CalendarCutoffs;
+import io.nyala.storage.calendar.LegacyTimeConverter;
 import io.nyala.storage.calendar.SparkTimeMetadata;
 import io.nyala.storage.format.FileField;
 import io.nyala.storage.format.FileReader;
@@ -76,7 +76,7 @@ public final class AvroReader implements FileReader {
       AvroBlockReader file = new AvroBlockReader(new Input(stream, split.fileLength()), decoder);
       requireSupportedCodec(file.getMetaString(DataFileConstants.CODEC), split);
       requireConvertibleColumns(file.getSchema(), columns, split, decoder);
-      if (!split.isAlwaysGregorian()) {
+      if (!split.usesProlepticGregorianCalendar()) {
         applyTimeMetadata(file, decoder);
       }
       file.sync(split.start());
@@ -91,7 +91,8 @@ public final class AvroReader implements FileReader {
   }
 
   /** Returns the columns of the schema that is stored in the file. */
-  public static List<FileField> fields(FileSystem fileSystem, Split split) throws IOException {
+  public static List<FileField> readFileFields(FileSystem fileSystem, Split split)
+      throws IOException {
     try (FSDataInputStream stream = fileSystem.open(new Path(split.path()));
         AvroBlockReader file =
             new AvroBlockReader(
@@ -114,17 +115,17 @@ public final class AvroReader implements FileReader {
       Optional<SparkTimeMetadata> spark = SparkTimeMetadata.of(file::getMetaString);
       boolean isJulian =
           spark
-              .map(SparkTimeMetadata::julianDates)
+              .map(SparkTimeMetadata::hasJulianDates)
               .orElse(!Boolean.parseBoolean(file.getMetaString(PROLEPTIC_CALENDAR_KEY)));
       boolean hasZone =
           spark.isEmpty() && writerZoneConverter(file.getMetaString(WRITER_ZONE_KEY)) != null;
       long firstSecond =
           spark.isPresent()
-              ? CalendarChange.FIRST_SECOND_WITH_AGREED_ZONE_RULES
-              : CalendarChange.FIRST_GREGORIAN_SECOND;
+              ? CalendarCutoffs.FIRST_SECOND_WITH_AGREED_ZONE_RULES
+              : CalendarCutoffs.FIRST_GREGORIAN_SECOND;
       EarlyDateTimeFinder early =
           new EarlyDateTimeFinder(
-              isJulian ? CalendarChange.FIRST_GREGORIAN_DAY : Long.MIN_VALUE,
+              isJulian ? CalendarCutoffs.FIRST_GREGORIAN_DAY : Long.MIN_VALUE,
               hasZone ? Long.MAX_VALUE : firstSecond);
       while ((isJulian || hasZone) && file.hasNext()) {
         CancellationToken.checkThreadInterrupt();
@@ -203,12 +204,12 @@ public final class AvroReader implements FileReader {
   private static void applyTimeMetadata(AvroBlockReader file, RowDecoder decoder) {
     Optional<SparkTimeMetadata> spark = SparkTimeMetadata.of(file::getMetaString);
     if (spark.isPresent()) {
-      boolean isJulian = spark.get().julianDates();
-      decoder.setWriterTimeRules(
-          null, isJulian, isJulian ? new LegacyLocalTime(spark.get().zone()) : null);
+      boolean isJulian = spark.get().hasJulianDates();
+      decoder.setWriterZoneAndCalendar(
+          null, isJulian, isJulian ? new LegacyTimeConverter(spark.get().zone()) : null);
     } else {
       boolean gregorian = Boolean.parseBoolean(file.getMetaString(PROLEPTIC_CALENDAR_KEY));
-      decoder.setWriterTimeRules(
+      decoder.setWriterZoneAndCalendar(
           writerZoneConverter(file.getMetaString(WRITER_ZONE_KEY)), !gregorian, null);
     }
   }

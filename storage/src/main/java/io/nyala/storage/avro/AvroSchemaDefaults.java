@@ -37,7 +37,7 @@ final class AvroSchemaDefaults {
    * @param schema schema of the value
    */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
-  record Value(Schema schema, byte[] encoded) {
+  record EncodedValue(Schema schema, byte[] encoded) {
     org.apache.avro.io.Decoder decoder() {
       return DecoderFactory.get().binaryDecoder(encoded, null);
     }
@@ -102,7 +102,7 @@ final class AvroSchemaDefaults {
    * symbol and declares a default, the default replaces that symbol. See "Schema Resolution" in
    * Avro's specification.
    */
-  byte[][] symbolsOf(Schema fileEnum) {
+  byte[][] resolveEnumSymbols(Schema fileEnum) {
     Schema tableEnum = enumsByName.getOrDefault(fileEnum.getFullName(), fileEnum);
     String fallback = tableEnum.getEnumDefault();
     return fileEnum.getEnumSymbols().stream()
@@ -115,7 +115,7 @@ final class AvroSchemaDefaults {
    * Returns the default value of a field. Returns null if there is no default, if the default is
    * NULL, or if it cannot be converted to the field's SQL type.
    */
-  @Nullable Value defaultValueOf(StructType record, StructType.Field tableField) {
+  @Nullable EncodedValue defaultValueOf(StructType record, StructType.Field tableField) {
     Schema schema = recordsByStructType.get(record);
     Schema.Field field = schema == null ? null : AvroTypes.findField(schema, tableField.name());
     if (field == null
@@ -133,6 +133,6 @@ final class AvroSchemaDefaults {
       throw new AvroRuntimeException(
           "the default value of the Avro field " + field.name() + " cannot be encoded", e);
     }
-    return new Value(field.schema(), bytes.toByteArray());
+    return new EncodedValue(field.schema(), bytes.toByteArray());
   }
 }

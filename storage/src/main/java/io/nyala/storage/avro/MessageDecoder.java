@@ -18,7 +18,7 @@ final class MessageDecoder extends Decoder {
    * A message may have at most one array or map element per byte, plus this many. The allowance is
    * needed because elements such as NULL take no bytes.
    */
-  private static final int MAX_EMPTY_ELEMENTS = 10_000;
+  private static final int EXTRA_ELEMENT_ALLOWANCE = 10_000;
 
   private byte[] data = new byte[0];
   private int position;
@@ -27,7 +27,7 @@ final class MessageDecoder extends Decoder {
   void reset(byte[] message, int start) {
     data = message;
     position = start;
-    remainingElementBudget = (long) message.length + MAX_EMPTY_ELEMENTS;
+    remainingElementBudget = (long) message.length + EXTRA_ELEMENT_ALLOWANCE;
   }
 
   /** Advances by a number of bytes, and returns the previous position. */
@@ -142,7 +142,7 @@ final class MessageDecoder extends Decoder {
   }
 
   /** Reads the number of elements in the next block of an array or a map. */
-  private long readBlockStart() throws IOException {
+  private long readBlockElementCount() throws IOException {
     long count = readLong();
     if (count < 0) {
       readLong(); // A negative count is followed by the size of the block.
@@ -157,31 +157,31 @@ final class MessageDecoder extends Decoder {
 
   @Override
   public long readArrayStart() throws IOException {
-    return readBlockStart();
+    return readBlockElementCount();
   }
 
   @Override
   public long arrayNext() throws IOException {
-    return readBlockStart();
+    return readBlockElementCount();
   }
 
   @Override
   public long skipArray() throws IOException {
-    return readBlockStart();
+    return readBlockElementCount();
   }
 
   @Override
   public long readMapStart() throws IOException {
-    return readBlockStart();
+    return readBlockElementCount();
   }
 
   @Override
   public long mapNext() throws IOException {
-    return readBlockStart();
+    return readBlockElementCount();
   }
 
   @Override
   public long skipMap() throws IOException {
-    return readBlockStart();
+    return readBlockElementCount();
   }
 }

@@ -11,7 +11,7 @@ import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.DataType.UnionType;
 import io.nyala.spi.vector.Vector;
-import io.nyala.storage.calendar.LegacyLocalTime;
+import io.nyala.storage.calendar.LegacyTimeConverter;
 import io.nyala.storage.format.Decimal128Converter;
 import io.nyala.storage.format.TextTruncation;
 import java.io.IOException;
@@ -59,7 +59,7 @@ final class RowDecoder implements DatumReader<Object> {
   private Schema writerSchema = Schema.create(Schema.Type.NULL);
   private boolean isJulianBefore1582;
   private @Nullable TimeZoneConverter writerZoneConverter;
-  private @Nullable LegacyLocalTime sparkLegacyTimeConverter;
+  private @Nullable LegacyTimeConverter sparkLegacyTimeConverter;
 
   /**
    * Caches the field mapping for each pair of Avro record and SQL struct type. One struct type can
@@ -131,7 +131,7 @@ final class RowDecoder implements DatumReader<Object> {
       this.computeResult = computeResult;
     }
 
-    T of(Schema avroSchema, DataType type) {
+    T getOrCompute(Schema avroSchema, DataType type) {
       IdentityHashMap<Schema, T> ofType =
           cached.computeIfAbsent(type, unused -> new IdentityHashMap<>());
       T result = ofType.get(avroSchema);
@@ -151,10 +151,10 @@ final class RowDecoder implements DatumReader<Object> {
    * @param legacyConverter converts the timestamps that Spark wrote in the Julian calendar; null
    *     for other files
    */
-  void setWriterTimeRules(
+  void setWriterZoneAndCalendar(
       @Nullable TimeZoneConverter writerZone,
       boolean usesJulianBefore1582,
-      @Nullable LegacyLocalTime legacyConverter) {
+      @Nullable LegacyTimeConverter legacyConverter) {
     writerZoneConverter = writerZone;
     isJulianBefore1582 = usesJulianBefore1582;
     sparkLegacyTimeConverter = legacyConverter;
@@ -203,13 +203,13 @@ final class RowDecoder implements DatumReader<Object> {
   private void decodeRecord(
       Schema avroSchema, StructType type, FlatVectorBuilder[] targets, int position, Decoder in)
       throws IOException {
-    FieldMapping mapping = fieldMappings.of(avroSchema, type);
+    FieldMapping mapping = fieldMappings.getOrCompute(avroSchema, type);
     boolean isRow = targets == builders;
     for (int i = 0; i < mapping.targetFields.length; i++) {
       Schema field = avroSchema.getFields().get(i).schema();
       int target = mapping.targetFields[i];
       if (target < 0) {
-        skip(field, in);
+        skipValue(field, in);
       } else {
         currentColumnIndex = isRow ? target : currentColumnIndex;
         decodeValue(field, type.fields().get(target).type(), targets[target], position, in);
@@ -217,7 +217,7 @@ final class RowDecoder implements DatumReader<Object> {
     }
     for (int i = 0; i < mapping.missingFields.length; i++) {
       int missing = mapping.missingFields[i];
-      AvroSchemaDefaults.Value value = mapping.defaults.get(i);
+      AvroSchemaDefaults.EncodedValue value = mapping.defaults.get(i);
       if (value == null) {
         targets[missing].setNull(position);
       } else {
@@ -238,12 +238,14 @@ final class RowDecoder implements DatumReader<Object> {
    */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
   private record FieldMapping(
-      int[] targetFields, int[] missingFields, List<AvroSchemaDefaults.@Nullable Value> defaults) {
+      int[] targetFields,
+      int[] missingFields,
+      List<AvroSchemaDefaults.@Nullable EncodedValue> defaults) {
     static FieldMapping of(Schema avroSchema, StructType type, AvroSchemaDefaults tableDefaults) {
       int[] wanted = new int[avroSchema.getFields().size()];
       Arrays.fill(wanted, -1);
       IntStream.Builder missing = IntStream.builder();
-      List<AvroSchemaDefaults.@Nullable Value> values = new ArrayList<>();
+      List<AvroSchemaDefaults.@Nullable EncodedValue> values = new ArrayList<>();
       for (int i = 0; i < type.fields().size(); i++) {
         Schema.Field field = AvroTypes.findField(avroSchema, type.fields().get(i).name());
         if (field == null) {
@@ -267,7 +269,7 @@ final class RowDecoder implements DatumReader<Object> {
         if (type instanceof UnionType && branchSchema.getType() != Schema.Type.NULL) {
           decodeUnionMember(avroSchema, branch, type, target, position, in);
         } else if (unionBranchErrorFactory != null
-            && !isBranchConvertibleCache.of(branchSchema, type)) {
+            && !isBranchConvertibleCache.getOrCompute(branchSchema, type)) {
           throw unionBranchErrorFactory.apply(columns.get(currentColumnIndex));
         } else {
           decodeValue(branchSchema, type, target, position, in);
@@ -294,7 +296,7 @@ final class RowDecoder implements DatumReader<Object> {
         storeString(type, target, position, reusedString.getBytes(), reusedString.getByteLength());
       }
       case ENUM -> {
-        byte[] symbol = symbolsOf(avroSchema)[in.readEnum()];
+        byte[] symbol = cachedEnumSymbols(avroSchema)[in.readEnum()];
         storeString(type, target, position, symbol, symbol.length);
       }
       case BYTES -> {
@@ -321,10 +323,10 @@ final class RowDecoder implements DatumReader<Object> {
     }
   }
 
-  private byte[][] symbolsOf(Schema avroSchema) {
+  private byte[][] cachedEnumSymbols(Schema avroSchema) {
     byte[][] cached = symbolsByEnum.get(avroSchema);
     if (cached == null) {
-      cached = defaults.symbolsOf(avroSchema);
+      cached = defaults.resolveEnumSymbols(avroSchema);
       symbolsByEnum.put(avroSchema, cached);
     }
     return cached;
@@ -389,7 +391,7 @@ final class RowDecoder implements DatumReader<Object> {
   }
 
   private long toLocalSeconds(Schema avroSchema, long instant) {
-    LegacyLocalTime legacyConverter = sparkLegacyTimeConverter;
+    LegacyTimeConverter legacyConverter = sparkLegacyTimeConverter;
     if (legacyConverter != null) {
       // Spark stores timestamps without a time zone (TIMESTAMP_NTZ) in the Gregorian calendar, even
       // in files that otherwise use its legacy Julian calendar. Such timestamps need no conversion.
@@ -479,9 +481,9 @@ final class RowDecoder implements DatumReader<Object> {
     target.end(position);
   }
 
-  private static void skip(Schema avroSchema, Decoder in) throws IOException {
+  private static void skipValue(Schema avroSchema, Decoder in) throws IOException {
     switch (avroSchema.getType()) {
-      case UNION -> skip(avroSchema.getTypes().get(in.readIndex()), in);
+      case UNION -> skipValue(avroSchema.getTypes().get(in.readIndex()), in);
       case NULL -> in.readNull();
       case BOOLEAN -> in.readBoolean();
       case INT -> in.readInt();
@@ -495,7 +497,7 @@ final class RowDecoder implements DatumReader<Object> {
       case ARRAY -> {
         for (long block = in.skipArray(); block > 0; block = in.skipArray()) {
           for (long i = 0; i < block; i++) {
-            skip(avroSchema.getElementType(), in);
+            skipValue(avroSchema.getElementType(), in);
           }
         }
       }
@@ -503,13 +505,13 @@ final class RowDecoder implements DatumReader<Object> {
         for (long block = in.skipMap(); block > 0; block = in.skipMap()) {
           for (long i = 0; i < block; i++) {
             in.skipString();
-            skip(avroSchema.getValueType(), in);
+            skipValue(avroSchema.getValueType(), in);
           }
         }
       }
       case RECORD -> {
         for (Schema.Field field : avroSchema.getFields()) {
-          skip(field.schema(), in);
+          skipValue(field.schema(), in);
         }
       }
     }

@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  * is derived from the file's metadata, as in Spark's {@code DataSourceUtils}. Spark 2 wrote dates
  * before 1582 in the Julian calendar; later versions do so only if they are configured to.
  *
- * @param julianDates whether dates and timestamps before 1582, other than INT96 timestamps, are in
- *     the Julian calendar
- * @param julianInt96 whether Parquet's INT96 timestamps are in the Julian calendar before 1582
+ * @param hasJulianDates whether dates and timestamps before 1582, other than INT96 timestamps, are
+ *     in the Julian calendar
+ * @param hasJulianInt96Timestamps whether Parquet's INT96 timestamps are in the Julian calendar
+ *     before 1582
  * @param zone time zone of the session that wrote the file
  */
-public record SparkTimeMetadata(boolean julianDates, boolean julianInt96, ZoneId zone) {
+public record SparkTimeMetadata(
+    boolean hasJulianDates, boolean hasJulianInt96Timestamps, ZoneId zone) {
   private static final String VERSION_KEY = "org.apache.spark.version";
   private static final String TIME_ZONE_KEY = "org.apache.spark.timeZone";
   private static final String LEGACY_DATES_KEY = "org.apache.spark.legacyDateTime";

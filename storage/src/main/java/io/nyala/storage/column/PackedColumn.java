@@ -51,7 +51,7 @@ public final class PackedColumn {
    * @param decoded a vector that is not lazy and whose type is {@linkplain #isPackable packable}.
    *     The page may retain the vector's arrays
    */
-  public static PackedPage pack(Vector decoded) {
+  public static PackedPage packPage(Vector decoded) {
     if (decoded instanceof LongVector numbers) {
       return PackedNumbers.of(numbers);
     }

@@ -24,7 +24,7 @@ public final class SelectedValues {
    * @throws io.nyala.spi.error.NyalaException if the total length of the strings exceeds {@link
    *     BatchLimits#MAX_STRING_BYTES}
    */
-  public static FlatVector of(FlatVector source, int[] positions, int count) {
+  public static FlatVector copyOf(FlatVector source, int[] positions, int count) {
     boolean[] nulls = gatherNulls(source, positions, count);
     if (source instanceof LongVector longs) {
       return new LongVector(count, nulls, gather(longs.values(), positions, count));

@@ -55,7 +55,7 @@ public final class VectorPieces {
     for (Vector piece : pieces) {
       flat.add(
           piece instanceof DictionaryVector encoded
-              ? SelectedValues.of(encoded.dictionary(), encoded.ids(), encoded.size())
+              ? SelectedValues.copyOf(encoded.dictionary(), encoded.ids(), encoded.size())
               : (FlatVector) piece);
     }
     return concatenate(flat, size, concatenateNulls(flat, size));

@@ -4,8 +4,8 @@
  * decides which columns stay in memory.
  *
  * <p>Read {@link io.nyala.storage.column.PackedColumn} first, then {@link
- * io.nyala.storage.column.ColumnRows}. File readers get the rows of both cached and uncached
- * columns through the interface {@code ColumnRows}.
+ * io.nyala.storage.column.ColumnRowReader}. File readers get the rows of both cached and uncached
+ * columns through the interface {@code ColumnRowReader}.
  */
 @NullMarked
 package io.nyala.storage.column;

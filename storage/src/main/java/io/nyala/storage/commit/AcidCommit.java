@@ -12,10 +12,10 @@ import io.nyala.spi.session.ChangeStep;
 import io.nyala.spi.source.AcidWrite;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
-import io.nyala.storage.acid.WriteNames;
+import io.nyala.storage.acid.AcidFileNames;
 import io.nyala.storage.commit.AcidTarget.PartitionFiles;
-import io.nyala.storage.commit.WriteTransaction.Output;
 import io.nyala.storage.commit.WriteTransaction.Result;
+import io.nyala.storage.commit.WriteTransaction.TargetOutput;
 import io.nyala.storage.commit.log.CommitRecord;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.HdfsOutput;
@@ -89,7 +89,7 @@ final class AcidCommit implements StagedWrite {
    * isFullAcid} tells whether the table is a full ACID table, whose directories get the marker file
    * {@code _orc_acid_version}.
    */
-  private record Directory(Path path, List<WrittenFile> files, boolean isFullAcid) {}
+  private record WriteDirectoryFiles(Path path, List<WrittenFile> files, boolean isFullAcid) {}
 
   AcidCommit(
       AcidWriter.Services services,
@@ -101,7 +101,7 @@ final class AcidCommit implements StagedWrite {
     this.transaction = transaction;
     this.targets = List.copyOf(targets);
     this.intentRecord = intentRecord;
-    this.hdfs = services.staging().hdfs().as(intentRecord.hdfsUser());
+    this.hdfs = services.staging().hdfs().asUser(intentRecord.hdfsUser());
     this.cancellation = cancellation;
   }
 
@@ -116,29 +116,29 @@ final class AcidCommit implements StagedWrite {
   }
 
   @Override
-  public void attach(TableMarks.Update update) {
+  public void attachMarkUpdate(TableMarks.Update update) {
     writeMarksUpdate = Optional.of(update);
   }
 
   @Override
-  public List<Result> commit(List<Output> outputs) {
+  public List<Result> commit(List<TargetOutput> outputs) {
     List<List<PartitionFiles>> filesByTarget = new ArrayList<>();
     List<Result> results = new ArrayList<>();
     for (int i = 0; i < outputs.size(); i++) {
       AcidTarget target = targets.get(i);
-      Output output = outputs.get(i);
+      TargetOutput output = outputs.get(i);
       List<WrittenFile> files = output.report().files();
       filesByTarget.add(
           target.assignToPartitions(
-              files, target.forcedPartitionNames(output.forcedPartitions(target.overwrites()))));
+              files, target.forcedPartitionNames(output.forcedPartitions(target.isOverwrite()))));
       results.add(target.countAffectedRows(files));
     }
-    moveFilesAndCommit(filesByTarget, outputs.stream().map(Output::report).toList());
+    moveFilesAndCommit(filesByTarget, outputs.stream().map(TargetOutput::report).toList());
     return results;
   }
 
   @Override
-  public long rowCount(List<Output> outputs) {
+  public long rowCount(List<TargetOutput> outputs) {
     long rows = 0;
     for (int i = 0; i < outputs.size(); i++) {
       rows += targets.get(i).countAffectedRows(outputs.get(i).report().files()).rows();
@@ -170,7 +170,7 @@ final class AcidCommit implements StagedWrite {
               transaction.requireOpen();
               return true;
             });
-    List<Directory> directories = new ArrayList<>();
+    List<WriteDirectoryFiles> directories = new ArrayList<>();
     for (int i = 0; i < targets.size(); i++) {
       AcidTarget target = targets.get(i);
       registerPartitions(target, filesByTarget.get(i));
@@ -181,7 +181,7 @@ final class AcidCommit implements StagedWrite {
             .forEach(
                 (name, files) ->
                     directories.add(
-                        new Directory(
+                        new WriteDirectoryFiles(
                             new Path(location, name), files, target.fullAcidWrite().isPresent())));
       }
     }
@@ -195,7 +195,7 @@ final class AcidCommit implements StagedWrite {
       updateStatistics(targets.get(i), filesByTarget.get(i), reports.get(i));
     }
     ChangeGate.current()
-        .pass(
+        .recordAndAuthorize(
             ChangeStep.of(
                 ChangeStep.Kind.TRANSACTION,
                 intentRecord.firstTable(),
@@ -228,8 +228,8 @@ final class AcidCommit implements StagedWrite {
       TableName table = target.destination().table().name();
       for (PartitionFiles partition : filesByTarget.get(i)) {
         Boolean earlierOverwrites =
-            overwritten.put(List.of(table, partition.name()), target.overwrites());
-        if (earlierOverwrites != null && (earlierOverwrites || target.overwrites())) {
+            overwritten.put(List.of(table, partition.name()), target.isOverwrite());
+        if (earlierOverwrites != null && (earlierOverwrites || target.isOverwrite())) {
           throw new NyalaException(
               ErrorCode.SAME_OUTPUT,
               "Two INSERTs of the statement write the partition "
@@ -250,7 +250,7 @@ final class AcidCommit implements StagedWrite {
    */
   private void registerPartitions(AcidTarget target, List<PartitionFiles> partitions) {
     if (target.destination().hasDynamicPartitions() && !partitions.isEmpty()) {
-      transaction.addPartitions(
+      transaction.registerDynamicPartitions(
           target.destination().table().name(),
           target.writeId(),
           partitions.stream().map(PartitionFiles::name).toList(),
@@ -270,11 +270,11 @@ final class AcidCommit implements StagedWrite {
     Map<List<String>, Path> locations = new HashMap<>();
     List<NewPartition> partitions = new ArrayList<>();
     for (PartitionFiles partition : added) {
-      List<String> values = PartitionNames.values(partition.name());
+      List<String> values = PartitionNames.parseValues(partition.name());
       locations.put(values, hdfs.qualify(partition.location()));
       partitions.add(new NewPartition(values, Optional.of(partition.location())));
     }
-    services.editor().as(hdfs.user()).addPartitions(table, partitions, true);
+    services.editor().asUser(hdfs.user()).addPartitions(table, partitions, true);
     List<String> names = added.stream().map(PartitionFiles::name).toList();
     for (Partition stored : services.catalog().partitionsByNames(table.name(), names)) {
       locations.remove(stored.getValues(), hdfs.qualify(stored.getSd().getLocation()));
@@ -289,7 +289,7 @@ final class AcidCommit implements StagedWrite {
     }
   }
 
-  private void moveFilesInto(Directory directory) {
+  private void moveFilesInto(WriteDirectoryFiles directory) {
     cancellation.check();
     if (hdfs.statusOrNull(directory.path()) != null) {
       throw new NyalaException(
@@ -302,9 +302,9 @@ final class AcidCommit implements StagedWrite {
     createdDirectories.add(directory.path());
     hdfs.createDirectory(directory.path());
     if (directory.files().isEmpty()) {
-      writeFile(new Path(directory.path(), WriteNames.METADATA_FILE), TRUNCATED_METADATA);
+      writeFile(new Path(directory.path(), AcidFileNames.METADATA_FILE), TRUNCATED_METADATA);
     } else if (directory.isFullAcid()) {
-      writeFile(new Path(directory.path(), WriteNames.VERSION_FILE), "2");
+      writeFile(new Path(directory.path(), AcidFileNames.VERSION_FILE), "2");
     }
     Set<String> names = new HashSet<>();
     for (WrittenFile file : directory.files()) {

@@ -9,12 +9,12 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.AcidWrite;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
-import io.nyala.storage.acid.WriteNames;
+import io.nyala.storage.acid.AcidFileNames;
 import io.nyala.storage.commit.AcidWriter.Destination;
 import io.nyala.storage.commit.WriteTransaction.Result;
 import io.nyala.storage.metastore.WriterTransactions.WriteOperation;
 import io.nyala.storage.metastore.edit.AcidStatisticsWriter.SizeChange;
-import io.nyala.storage.metastore.edit.AcidStatisticsWriter.WriteIdentity;
+import io.nyala.storage.metastore.edit.AcidStatisticsWriter.TransactionalWrite;
 import io.nyala.storage.metastore.statistics.StatisticsDelta;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
@@ -39,7 +39,7 @@ final class AcidTarget {
   /** The write id and statement id that go into directory names and row keys. */
   private final AcidWrite acidWrite;
 
-  private final WriteIdentity writeIdentity;
+  private final TransactionalWrite writeIdentity;
 
   /**
    * The partitions that existed when the locks were granted. The key is the partition name that the
@@ -66,11 +66,14 @@ final class AcidTarget {
     this.table = destination.table();
     this.acidWrite = acidWrite;
     this.writeIdentity =
-        new WriteIdentity(acidWrite.writeId(), snapshot.visibleWrites(table).serializedWriteIds());
+        new TransactionalWrite(
+            acidWrite.writeId(), snapshot.visibleWrites(table).serializedWriteIds());
     for (PartitionSnapshot partition : snapshot.partitions(table)) {
       PartitionSnapshot other =
           existingPartitions.put(
-              acidWrite.changesRows() ? canonicalPartitionName(partition) : partition.name(),
+              acidWrite.isUpdateDeleteOrMerge()
+                  ? canonicalPartitionName(partition)
+                  : partition.name(),
               partition);
       if (other != null) {
         throw new NyalaException(
@@ -93,7 +96,7 @@ final class AcidTarget {
    * as {@code month=1}. The commit needs this name to move the rows into their original partition.
    */
   private String canonicalPartitionName(PartitionSnapshot partition) {
-    return PartitionNames.name(
+    return PartitionNames.buildName(
         table.partitionColumns().stream().map(Column::name).toList(),
         partition.values().stream().map(PartitionValues::format).toList());
   }
@@ -106,11 +109,11 @@ final class AcidTarget {
     return acidWrite.writeId();
   }
 
-  WriteIdentity writeIdentity() {
+  TransactionalWrite writeIdentity() {
     return writeIdentity;
   }
 
-  boolean overwrites() {
+  boolean isOverwrite() {
     return destination.operation() == WriteOperation.OVERWRITE;
   }
 
@@ -140,13 +143,13 @@ final class AcidTarget {
    */
   List<PartitionFiles> assignToPartitions(List<WrittenFile> files, List<String> forcedNames) {
     String directory =
-        overwrites()
-            ? WriteNames.base(writeId())
-            : WriteNames.delta(writeId(), acidWrite.statementId());
+        isOverwrite()
+            ? AcidFileNames.baseDirectoryName(writeId())
+            : AcidFileNames.deltaDirectoryName(writeId(), acidWrite.statementId());
     Map<String, PartitionFiles> partitions = new LinkedHashMap<>();
     for (String name : forcedNames) {
       PartitionFiles partition = partitions.computeIfAbsent(name, this::emptyPartitionFiles);
-      if (overwrites()) {
+      if (isOverwrite()) {
         partition.filesByDirectory().put(directory, new ArrayList<>());
       }
     }
@@ -188,12 +191,13 @@ final class AcidTarget {
       }
     }
     boolean wasEmpty = partition.isNew() || writeId() == 1;
-    return new SizeChange(overwrites() || wasEmpty, Optional.of(rows), files, bytes);
+    return new SizeChange(isOverwrite() || wasEmpty, Optional.of(rows), files, bytes);
   }
 
   private boolean isDeleteFile(WrittenFile file) {
     return file.fileName()
-        .startsWith(WriteNames.deleteDelta(writeId(), acidWrite.statementId()) + "/");
+        .startsWith(
+            AcidFileNames.deleteDeltaDirectoryName(writeId(), acidWrite.statementId()) + "/");
   }
 
   /**
@@ -208,7 +212,7 @@ final class AcidTarget {
         report,
         name ->
             new ChangePlanner.ExistingRows(
-                overwrites() || !existingPartitions.containsKey(name)
+                isOverwrite() || !existingPartitions.containsKey(name)
                     ? 0
                     : ChangePlanner.storedRowCount(existingPartitions.get(name)),
                 columns));
@@ -219,7 +223,8 @@ final class AcidTarget {
    * both a delete file and a data file.
    */
   Result countAffectedRows(List<WrittenFile> files) {
-    String updatedRowsDirectory = WriteNames.delta(writeId(), acidWrite.statementId() + 1) + "/";
+    String updatedRowsDirectory =
+        AcidFileNames.deltaDirectoryName(writeId(), acidWrite.statementId() + 1) + "/";
     return WriteTransaction.summarize(
         files.stream().filter(file -> !file.fileName().startsWith(updatedRowsDirectory)).toList());
   }

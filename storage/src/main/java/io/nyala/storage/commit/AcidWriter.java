@@ -8,7 +8,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.AcidWrite;
-import io.nyala.storage.acid.WriteNames;
+import io.nyala.storage.acid.AcidFileNames;
 import io.nyala.storage.hdfs.ParallelCalls;
 import io.nyala.storage.metastore.LockWait;
 import io.nyala.storage.metastore.MetastoreCatalog;
@@ -58,7 +58,7 @@ public final class AcidWriter {
    * @param faults the points at which tests inject failures
    */
   public record Services(
-      WriteTransactions staging,
+      WriteTransactionService staging,
       MetastoreCatalog catalog,
       CatalogEditor editor,
       AcidStatisticsWriter statisticsWriter,
@@ -116,7 +116,9 @@ public final class AcidWriter {
         long lockId =
             cancellation.runInterruptibly(
                 () -> {
-                  tables.keySet().forEach(table -> writeIds.put(table, transaction.writeId(table)));
+                  tables
+                      .keySet()
+                      .forEach(table -> writeIds.put(table, transaction.allocateWriteId(table)));
                   return transaction.lock(lockTargets(destinations), cancellation, wait);
                 });
         if (cancellation.runInterruptibly(
@@ -131,7 +133,7 @@ public final class AcidWriter {
         transaction.abort();
         throw e;
       }
-    } while (!wait.isOver());
+    } while (!wait.hasExpired());
     throw new NyalaException(
         ErrorCode.TIMED_OUT,
         "Cannot start writing to "
@@ -198,14 +200,14 @@ public final class AcidWriter {
       Map<TableName, Long> writeIds,
       Transaction transaction,
       QuerySnapshot snapshot) {
-    snapshot.refresh(tables.values());
+    snapshot.advanceToLatestCommit(tables.values());
     List<WriteOperation> operationsWithNewerCommits =
         destinations.stream()
             .filter(
                 target ->
                     snapshot
                         .visibleWrites(target.table())
-                        .hasCommitAfter(writeIds.get(target.table().name())))
+                        .hasCommittedWriteAfter(writeIds.get(target.table().name())))
             .map(Destination::operation)
             .toList();
     // An INSERT always restarts if a write with a higher id has committed first. The metastore
@@ -228,17 +230,17 @@ public final class AcidWriter {
       CancellationToken cancellation) {
     Map<TableName, Integer> statementIdCounts = new HashMap<>();
     List<AcidTarget> targets = new ArrayList<>();
-    List<WriteTransactions.Target> staged = new ArrayList<>();
+    List<WriteTransactionService.Target> staged = new ArrayList<>();
     for (Destination destination : destinations) {
       TableName name = destination.table().name();
       boolean changesRows = destination.operation() == WriteOperation.CHANGE;
       int count = changesRows ? AcidWrite.STATEMENT_IDS_PER_CHANGE : 1;
       int end = statementIdCounts.merge(name, count, Integer::sum);
-      if (end > WriteNames.MAX_BUCKET_OR_STATEMENT_NUMBER) {
+      if (end > AcidFileNames.MAX_BUCKET_OR_STATEMENT_NUMBER) {
         throw new NyalaException(
             ErrorCode.STATEMENT_TOO_LARGE,
             "The statement has more than "
-                + WriteNames.MAX_BUCKET_OR_STATEMENT_NUMBER
+                + AcidFileNames.MAX_BUCKET_OR_STATEMENT_NUMBER
                 + " INSERTs into "
                 + name
                 + "; split the statement into several smaller ones");
@@ -246,7 +248,8 @@ public final class AcidWriter {
       AcidWrite acidWrite = new AcidWrite(writeIds.get(name), end - count, changesRows, 0);
       targets.add(
           cancellation.runInterruptibly(() -> new AcidTarget(destination, acidWrite, snapshot)));
-      staged.add(new WriteTransactions.Target(destination.table(), destination.queryId(), false));
+      staged.add(
+          new WriteTransactionService.Target(destination.table(), destination.queryId(), false));
     }
     String hdfsUser = snapshot.hdfsUser(destinations.get(0).table().name());
     return new AcidCommit(

@@ -43,8 +43,8 @@ final class ChangePlanner {
   private static final Set<Kind> SELF_DESCRIBING_FORMATS =
       EnumSet.of(Kind.ORC, Kind.PARQUET, Kind.AVRO);
 
-  private final WriteTransactions writeTransactions;
-  private final WriteTransactions.Target target;
+  private final WriteTransactionService writeTransactions;
+  private final WriteTransactionService.Target target;
   private final String stagingLocation;
 
   /** Maps the staging path of each LOAD DATA file to the path from which the file was moved. */
@@ -66,8 +66,8 @@ final class ChangePlanner {
    * @param hdfsUser the user as whom existing files are listed
    */
   ChangePlanner(
-      WriteTransactions writeTransactions,
-      WriteTransactions.Target target,
+      WriteTransactionService writeTransactions,
+      WriteTransactionService.Target target,
       TableChange intendedChange,
       String hdfsUser) {
     this.writeTransactions = writeTransactions;
@@ -99,7 +99,7 @@ final class ChangePlanner {
         change -> change.partitions().forEach(changed -> earlier.put(changed.name(), changed)));
     QuerySnapshot currentSnapshot =
         writeTransactions.steps().openSnapshot(target.table(), hdfsUser);
-    boolean isDirectory = DirectoryTarget.isDirectory(target.table().name());
+    boolean isDirectory = DirectoryTarget.isDirectoryTarget(target.table().name());
     TableSnapshot current =
         isDirectory
             ? target.table()
@@ -152,7 +152,7 @@ final class ChangePlanner {
                           file.stagingPath(),
                           location + "/" + file.fileName(),
                           originalPathsOfLoadedFiles.getOrDefault(file.stagingPath(), ""))));
-          requireNewNames(written, old);
+          requireUniqueFileNames(written, old);
           if (target.overwrite()) {
             old.forEach(file -> deletes.add(ReplacedFile.of(file)));
           }
@@ -248,7 +248,7 @@ final class ChangePlanner {
    * would otherwise fail or replace the existing file. File names contain the query id, so names
    * collide only if a query id is used twice.
    */
-  private void requireNewNames(List<WrittenFile> written, List<DataFile> old) {
+  private void requireUniqueFileNames(List<WrittenFile> written, List<DataFile> old) {
     Set<String> fileNames = new HashSet<>();
     old.forEach(file -> fileNames.add(file.name()));
     for (WrittenFile file : written) {
@@ -304,7 +304,7 @@ final class ChangePlanner {
       rows = WriteTransaction.addRowCounts(rows, before);
       existingRows.put(name, new ExistingRows(before, accurate.columns()));
     }
-    List<String> values = name.isEmpty() ? List.of() : PartitionNames.values(name);
+    List<String> values = name.isEmpty() ? List.of() : PartitionNames.parseValues(name);
     return new PartitionChange(
         name, values, location, files, bytes, rows, existingPartition == null);
   }
@@ -312,7 +312,8 @@ final class ChangePlanner {
   /** Returns the row count in a partition's parameters, or -1 if there is none. */
   static long storedRowCount(PartitionSnapshot partition) {
     try {
-      return Long.parseLong(partition.parameters().getOrDefault(StatisticsStore.ROW_COUNT, "-1"));
+      return Long.parseLong(
+          partition.parameters().getOrDefault(StatisticsStore.ROW_COUNT_PARAMETER, "-1"));
     } catch (NumberFormatException e) {
       return -1;
     }

@@ -149,7 +149,7 @@ public final class CommitSteps {
     if (record.hdfsUser().isEmpty()) {
       return;
     }
-    HdfsPermissionCheck permissions = new HdfsPermissionCheck(hdfs.as(record.hdfsUser()));
+    HdfsPermissionCheck permissions = new HdfsPermissionCheck(hdfs.asUser(record.hdfsUser()));
     Set<Path> directoriesToFill = new LinkedHashSet<>();
     Map<Path, List<String>> deletionsByDirectory = new LinkedHashMap<>();
     for (TableChange change : record.tables()) {
@@ -163,7 +163,7 @@ public final class CommitSteps {
             .add(file.getName());
       }
       if (change.partitions().stream().anyMatch(partition -> !partition.name().isEmpty())) {
-        requireServiceUserAccess(change);
+        requireServiceUserCanAccessTable(change);
       }
     }
     parallelCalls.forEach(List.copyOf(directoriesToFill), permissions::requireCanCreateFiles);
@@ -175,7 +175,7 @@ public final class CommitSteps {
   /** Under impersonation, checks that HDFS lets a user add files to a directory. */
   void requireCanCreateFiles(String location, String hdfsUser) {
     if (!hdfsUser.isEmpty()) {
-      new HdfsPermissionCheck(hdfs.as(hdfsUser)).requireCanCreateFiles(new Path(location));
+      new HdfsPermissionCheck(hdfs.asUser(hdfsUser)).requireCanCreateFiles(new Path(location));
     }
   }
 
@@ -183,7 +183,7 @@ public final class CommitSteps {
    * Checks that the service user, the account that Nyala itself runs as, can access the table's
    * directory. When partitions are added, the metastore looks up their directories as that user.
    */
-  private void requireServiceUserAccess(TableChange change) {
+  private void requireServiceUserCanAccessTable(TableChange change) {
     if (TemporaryMetastore.isTemporary(change.table())) {
       return; // temporary tables are not stored in the metastore
     }
@@ -226,9 +226,9 @@ public final class CommitSteps {
    * Prevents the write from committing, and records its rollback. No rollback is recorded if the
    * decision to commit has already been stored.
    */
-  void noteRollback(CommitRecord intent) {
+  void preventCommitAndRecordRollback(CommitRecord intent) {
     if (commitLog.beginRollback(intent) && commitLog.hasState(intent, CommitState.ROLLBACK)) {
-      commitLog.outcomeNotes().noteRollback(intent.queryId());
+      commitLog.outcomeNotes().recordRollback(intent.queryId());
     }
   }
 
@@ -253,7 +253,7 @@ public final class CommitSteps {
   void rollForward(CommitRecord record) {
     commitLog.remove(record, CommitState.INTENT);
     faults.reach("storage.commit.before-moves");
-    HdfsAccess files = hdfs.as(record.hdfsUser());
+    HdfsAccess files = hdfs.asUser(record.hdfsUser());
     List<TableChange> changes =
         record.tables().stream().filter(change -> !isTargetDropped(change, files)).toList();
     parallelCalls.forEach(
@@ -303,7 +303,7 @@ public final class CommitSteps {
         !change.moves().isEmpty()
             && files.statusOrNull(staging) == null
             && files.statusOrNull(
-                    stagingParent.getName().equals(WriteTransactions.STAGING_DIRECTORY_NAME)
+                    stagingParent.getName().equals(WriteTransactionService.STAGING_DIRECTORY_NAME)
                         ? stagingParent.getParent()
                         : stagingParent)
                 == null
@@ -345,7 +345,7 @@ public final class CommitSteps {
     return !record.hdfsUser().isEmpty()
         || record.tables().stream()
             .flatMap(change -> change.moves().stream())
-            .noneMatch(WriteTransactions::isLoadedFile);
+            .noneMatch(WriteTransactionService::isLoadedFile);
   }
 
   /**
@@ -361,7 +361,7 @@ public final class CommitSteps {
     if (!isUndoable(record)) {
       return;
     }
-    HdfsAccess files = hdfs.as(record.hdfsUser());
+    HdfsAccess files = hdfs.asUser(record.hdfsUser());
     PendingCommits otherCommits = commitLog.pendingCommitsExcept(record);
     for (TableChange change : record.tables()) {
       if (isTargetDropped(change, files)) {
@@ -418,17 +418,17 @@ public final class CommitSteps {
   void finish(CommitRecord record) {
     if (!record.marksKey().isEmpty()) {
       faults.reach("storage.marks.before-confirm");
-      markLog.confirm(record.marksKey(), record.queryId());
+      markLog.confirmCommit(record.marksKey(), record.queryId());
     }
     faults.reach("storage.commit.before-deletes");
-    HdfsAccess files = hdfs.as(record.hdfsUser());
+    HdfsAccess files = hdfs.asUser(record.hdfsUser());
     parallelCalls.forEach(
         record.tables().stream().flatMap(change -> change.deletes().stream()).toList(),
         file -> {
           faults.reach("storage.commit.delete");
           delete(file, files);
         });
-    removeStaging(record);
+    removeStagingDirectories(record);
     faults.reach("storage.commit.before-finished");
     commitLog.changeState(record, CommitState.APPLIED, CommitState.FINISHED);
     invalidateCaches(record);
@@ -456,8 +456,8 @@ public final class CommitSteps {
     files.delete(path);
   }
 
-  void removeStaging(CommitRecord record) {
-    HdfsAccess files = hdfs.as(record.hdfsUser());
+  void removeStagingDirectories(CommitRecord record) {
+    HdfsAccess files = hdfs.asUser(record.hdfsUser());
     for (TableChange change : record.tables()) {
       Path staging = new Path(change.stagingLocation());
       try {
@@ -472,7 +472,7 @@ public final class CommitSteps {
             e.getMessage());
       }
       if (record.hdfsUser().isEmpty()
-          && staging.getParent().getName().equals(WriteTransactions.STAGING_DIRECTORY_NAME)) {
+          && staging.getParent().getName().equals(WriteTransactionService.STAGING_DIRECTORY_NAME)) {
         removeIfEmpty(staging.getParent());
       }
     }
@@ -489,7 +489,7 @@ public final class CommitSteps {
       LOG.debug(
           "Cannot remove directory {}, which possibly is not empty: {}",
           directory,
-          HdfsAccess.firstLine(e));
+          HdfsAccess.firstLineOfMessage(e));
     }
   }
 

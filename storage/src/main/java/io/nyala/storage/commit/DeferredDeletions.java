@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * example because HDFS did not answer in time. Such a directory has been renamed to a hidden name.
  * For each one, a small file (a "note") is stored in the directory of the {@link CommitLog}. The
  * note is deleted when the directory is removed, or when HDFS has denied the removal for so long
- * that {@link HdfsRefusals} considers the denial permanent. Thread-safe; blocks on the NameNode.
+ * that {@link HdfsDenialTracker} considers the denial permanent. Thread-safe; blocks on the
+ * NameNode.
  */
 public final class DeferredDeletions {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredDeletions.class);
@@ -24,9 +25,9 @@ public final class DeferredDeletions {
 
   private final HdfsAccess hdfs;
   private final CommitLog commitLog;
-  private final HdfsRefusals refusals;
+  private final HdfsDenialTracker refusals;
 
-  public DeferredDeletions(HdfsAccess hdfs, CommitLog commitLog, HdfsRefusals refusals) {
+  public DeferredDeletions(HdfsAccess hdfs, CommitLog commitLog, HdfsDenialTracker refusals) {
     this.hdfs = hdfs;
     this.commitLog = commitLog;
     this.refusals = refusals;
@@ -55,14 +56,14 @@ public final class DeferredDeletions {
             "Cannot delete a dropped directory yet; the deletion will be retried (it is recorded"
                 + " in the file {}): {}",
             noteFile,
-            HdfsAccess.firstLine(e));
+            HdfsAccess.firstLineOfMessage(e));
       }
     }
   }
 
   private void removeDirectoryAndNote(Path noteFile, HiddenDirectory directory) {
     try {
-      hdfs.as(directory.user()).removeHiddenDirectory(directory);
+      hdfs.asUser(directory.user()).removeHiddenDirectory(directory);
     } catch (NyalaException e) {
       if (e.code() != ErrorCode.ACCESS_DENIED
           || !refusals.recordAndCheckPermanent(noteFile.getName())) {

@@ -38,7 +38,7 @@ public final class DirectoryMoves {
   private final MetastoreCatalog catalog;
   private final TableEditor tableEditor;
   private final MetastoreLocks locks;
-  private final WorkInProgress workInProgress;
+  private final RunningWorkTracker workInProgress;
   private final FaultPoints faults;
 
   public DirectoryMoves(
@@ -47,7 +47,7 @@ public final class DirectoryMoves {
       MetastoreCatalog catalog,
       TableEditor tableEditor,
       MetastoreLocks locks,
-      WorkInProgress workInProgress,
+      RunningWorkTracker workInProgress,
       FaultPoints faults) {
     this.hdfs = hdfs;
     this.commitLog = commitLog;
@@ -130,7 +130,7 @@ public final class DirectoryMoves {
 
   private boolean moveDirectory(DirectoryMove move) {
     try {
-      return hdfs.as(move.hdfsUser())
+      return hdfs.asUser(move.hdfsUser())
           .rename(new Path(move.oldLocation()), new Path(move.newLocation()));
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.ACCESS_DENIED) {
@@ -166,7 +166,7 @@ public final class DirectoryMoves {
                 + move.table()
                 + " was changed. The change is completed or undone automatically within minutes,"
                 + " once the metastore and HDFS are reachable again. Cause: "
-                + HdfsAccess.firstLine(e),
+                + HdfsAccess.firstLineOfMessage(e),
             e);
       }
       if (!isMoved) {
@@ -200,7 +200,7 @@ public final class DirectoryMoves {
       commitLog.deleteMoveNote(move);
       return false;
     }
-    HdfsAccess userHdfs = hdfs.as(move.hdfsUser());
+    HdfsAccess userHdfs = hdfs.asUser(move.hdfsUser());
     Path from = new Path(move.oldLocation());
     Path to = new Path(move.newLocation());
     boolean oldDirectoryExists = userHdfs.statusOrNull(from) != null;
@@ -274,8 +274,8 @@ public final class DirectoryMoves {
   }
 
   /**
-   * Completes or undoes the moves of coordinators that died, as {@link WriteTransactions#recover}
-   * does for writes.
+   * Completes or undoes the moves of coordinators that died, as {@link
+   * WriteTransactionService#recover} does for writes.
    */
   public void recover() {
     for (DirectoryMove.OwnedMove entry : commitLog.unfinishedMoves()) {

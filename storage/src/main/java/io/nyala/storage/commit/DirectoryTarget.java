@@ -28,7 +28,8 @@ public final class DirectoryTarget {
    *
    * @param location the directory's path, in the form that {@code Locations.normalize} returns
    */
-  public static TableSnapshot of(String location, StorageFormat storage, List<Column> columns) {
+  public static TableSnapshot asTableSnapshot(
+      String location, StorageFormat storage, List<Column> columns) {
     return new TableSnapshot(
         pseudoTableName(location),
         TableKind.EXTERNAL_TABLE,
@@ -48,7 +49,7 @@ public final class DirectoryTarget {
     return new TableName(PSEUDO_DATABASE_NAME, digest(location));
   }
 
-  public static boolean isDirectory(TableName name) {
+  public static boolean isDirectoryTarget(TableName name) {
     return name.database().equals(PSEUDO_DATABASE_NAME);
   }
 

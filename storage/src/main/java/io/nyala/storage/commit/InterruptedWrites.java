@@ -18,9 +18,9 @@ import java.util.List;
  */
 public final class InterruptedWrites {
   private final CommitLog commitLog;
-  private final WriteTransactions writes;
+  private final WriteTransactionService writes;
 
-  public InterruptedWrites(CommitLog commitLog, WriteTransactions writes) {
+  public InterruptedWrites(CommitLog commitLog, WriteTransactionService writes) {
     this.commitLog = commitLog;
     this.writes = writes;
   }
@@ -33,7 +33,7 @@ public final class InterruptedWrites {
    * @return UNKNOWN if the write ended so long ago that its record was purged
    * @throws io.nyala.spi.error.NyalaException if the write cannot be ended yet
    */
-  public Effect end(TableName table, String queryId) {
+  public Effect completeOrRollBack(TableName table, String queryId) {
     CommitRecord write =
         new CommitRecord(
             queryId,
@@ -42,7 +42,7 @@ public final class InterruptedWrites {
             "",
             List.of(new TableChange(table, "", List.of(), List.of(), List.of())));
     if (!isVisible(write)) {
-      endAll(queryId);
+      completeOrRollBackAll(queryId);
     }
     if (!commitLog.beginRollback(write)) {
       if (isVisible(write)) {
@@ -68,7 +68,7 @@ public final class InterruptedWrites {
    * @param queryId the id of the statement. A statement may run several queries, and this id is the
    *     common prefix of their ids
    */
-  public void endAll(String queryId) {
+  public void completeOrRollBackAll(String queryId) {
     // Two rounds are needed, because the original coordinator may still be running and change the
     // state of a write during the first round.
     for (int round = 0; round < 2; round++) {

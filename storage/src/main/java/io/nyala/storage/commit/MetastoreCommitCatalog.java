@@ -30,7 +30,7 @@ public final class MetastoreCommitCatalog implements CommitSteps.CommitCatalog {
 
   @Override
   public QuerySnapshot openSnapshot(TableSnapshot table, String hdfsUser) {
-    if (DirectoryTarget.isDirectory(table.name())) {
+    if (DirectoryTarget.isDirectoryTarget(table.name())) {
       catalog.listings().invalidate(table.location());
     } else {
       catalog.invalidate(table.name());
@@ -41,7 +41,7 @@ public final class MetastoreCommitCatalog implements CommitSteps.CommitCatalog {
   @Override
   public void applyMetastoreChanges(
       TableName table, List<PartitionChange> partitions, String hdfsUser) {
-    if (DirectoryTarget.isDirectory(table)) {
+    if (DirectoryTarget.isDirectoryTarget(table)) {
       return;
     }
     catalog.metastore().invalidate(table);
@@ -51,7 +51,7 @@ public final class MetastoreCommitCatalog implements CommitSteps.CommitCatalog {
     }
     if (currentTable.get().isPartitioned()) {
       editor
-          .as(hdfsUser)
+          .asUser(hdfsUser)
           .addPartitions(currentTable.get(), toNewPartitions(partitions.stream()), true);
     }
     statisticsWriter.updateBasicStatistics(
@@ -73,15 +73,15 @@ public final class MetastoreCommitCatalog implements CommitSteps.CommitCatalog {
   @Override
   public void revertMetastoreChanges(
       TableName table, List<PartitionChange> partitions, String hdfsUser) {
-    if (DirectoryTarget.isDirectory(table) || partitions.isEmpty()) {
+    if (DirectoryTarget.isDirectoryTarget(table) || partitions.isEmpty()) {
       return;
     }
     catalog.metastore().invalidate(table);
     Optional<TableSnapshot> currentTable = catalog.metastore().table(table);
     if (currentTable.isPresent()) {
       editor
-          .as(hdfsUser)
-          .dropAddedPartitions(
+          .asUser(hdfsUser)
+          .dropPartitionsOfFailedWrite(
               currentTable.get(),
               toNewPartitions(partitions.stream().filter(PartitionChange::isNewPartition)));
       statisticsWriter.clearRowCounts(
@@ -91,7 +91,7 @@ public final class MetastoreCommitCatalog implements CommitSteps.CommitCatalog {
 
   @Override
   public void updateColumnStatistics(TableSnapshot table, List<StatisticsDelta> changes) {
-    if (!DirectoryTarget.isDirectory(table.name())) {
+    if (!DirectoryTarget.isDirectoryTarget(table.name())) {
       statisticsWriter.updateColumnStatistics(table, changes);
     }
   }
@@ -103,7 +103,7 @@ public final class MetastoreCommitCatalog implements CommitSteps.CommitCatalog {
 
   @Override
   public void invalidate(TableChange change) {
-    if (DirectoryTarget.isDirectory(change.table())) {
+    if (DirectoryTarget.isDirectoryTarget(change.table())) {
       change
           .partitions()
           .forEach(wholeDirectory -> catalog.listings().invalidate(wholeDirectory.location()));

@@ -1,8 +1,8 @@
 package io.nyala.storage.commit;
 
 import io.nyala.spi.source.AcidWrite;
-import io.nyala.storage.commit.WriteTransaction.Output;
 import io.nyala.storage.commit.WriteTransaction.Result;
+import io.nyala.storage.commit.WriteTransaction.TargetOutput;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public interface StagedWrite {
    * Adds a change of the table's write marks to the commit. Write marks are named values that are
    * committed together with the rows. The write must have exactly one target.
    */
-  void attach(TableMarks.Update marks);
+  void attachMarkUpdate(TableMarks.Update marks);
 
   /**
    * Makes the new files of all targets visible, or none of them.
@@ -39,10 +39,10 @@ public interface StagedWrite {
    * @param outputs what the tasks have written: one entry for each target, in the order of the
    *     targets
    */
-  List<Result> commit(List<Output> outputs);
+  List<Result> commit(List<TargetOutput> outputs);
 
   /** Returns the sum of the row counts that {@link #commit} will return for these outputs. */
-  long rowCount(List<Output> outputs);
+  long rowCount(List<TargetOutput> outputs);
 
   /**
    * Atomically empties partitions of the statement's only target. The write must have begun as an

@@ -54,7 +54,7 @@ public final class TableCreationRollback {
    * Returns a description of the new table, from which another coordinator can perform this
    * rollback.
    */
-  public ChangeStep creationIntent(NewTable table) {
+  public ChangeStep describeProvisionalTable(NewTable table) {
     return ChangeStep.of(
         ChangeStep.Kind.PROVISIONAL_TABLE,
         table.name(),
@@ -125,7 +125,9 @@ public final class TableCreationRollback {
       }
     } catch (IOException e) {
       LOG.warn(
-          "Files of the failed query may remain in {}: {}", directory, HdfsAccess.firstLine(e));
+          "Files of the failed query may remain in {}: {}",
+          directory,
+          HdfsAccess.firstLineOfMessage(e));
     }
   }
 
@@ -154,7 +156,7 @@ public final class TableCreationRollback {
       LOG.warn(
           "Cannot list the files in {}; files of the failed query may remain there: {}",
           directory,
-          HdfsAccess.firstLine(e));
+          HdfsAccess.firstLineOfMessage(e));
       return false;
     }
   }

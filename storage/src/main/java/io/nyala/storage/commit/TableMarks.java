@@ -1,6 +1,6 @@
 package io.nyala.storage.commit;
 
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -8,7 +8,7 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.storage.commit.MarkOutcomes.Outcome;
+import io.nyala.storage.commit.MarkClaimResolver.Outcome;
 import io.nyala.storage.commit.log.CommitRecord;
 import io.nyala.storage.iceberg.IcebergCaller;
 import io.nyala.storage.iceberg.IcebergCatalog;
@@ -65,7 +65,7 @@ public final class TableMarks {
 
   private final CommitSteps commitSteps;
   private final MarkLog markLog;
-  private final MarkOutcomes claimOutcomes;
+  private final MarkClaimResolver claimOutcomes;
   private final MetastoreCatalog catalog;
   private final TableEditor editor;
   private final IcebergCatalog icebergCatalog;
@@ -73,7 +73,7 @@ public final class TableMarks {
 
   public TableMarks(
       CommitSteps commitSteps,
-      MarkOutcomes claimOutcomes,
+      MarkClaimResolver claimOutcomes,
       MetastoreCatalog catalog,
       TableEditor editor,
       IcebergCatalog icebergCatalog,
@@ -92,11 +92,12 @@ public final class TableMarks {
    *
    * @throws NyalaException NOT_SUPPORTED
    */
-  public static void requireSupported(TableSnapshot table) {
+  public static void requireTableSupportsMarks(TableSnapshot table) {
     if (TemporaryMetastore.isTemporary(table.name())
         || table.isView()
         || table.isMaterializedView()
-        || (!table.isIceberg() && table.parameters().containsKey(RemoteKind.HANDLER_PARAMETER))) {
+        || (!table.isIceberg()
+            && table.parameters().containsKey(RemoteTableKind.HANDLER_PARAMETER))) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Cannot write exactly once to "
@@ -113,14 +114,14 @@ public final class TableMarks {
    *
    * @param hdfsUser the user who reads the metadata of an Iceberg table; empty for the service user
    */
-  public Map<String, String> read(
+  public Map<String, String> readMarks(
       TableSnapshot table, String hdfsUser, CancellationToken cancellation) {
-    requireSupported(table);
+    requireTableSupportsMarks(table);
     Optional<Map<String, String>> ofIceberg =
         table.isIceberg()
-            ? IcebergMarks.read(icebergCatalog.load(hdfsUser, table.name()))
+            ? IcebergMarks.readMarks(icebergCatalog.load(hdfsUser, table.name()))
             : Optional.empty();
-    return ofIceberg.orElseGet(() -> readLog(table.name(), cancellation));
+    return ofIceberg.orElseGet(() -> readMarksFromLog(table.name(), cancellation));
   }
 
   /**
@@ -128,8 +129,8 @@ public final class TableMarks {
    * before the table was converted to Iceberg. They stay valid until marks are stored in the
    * Iceberg metadata.
    */
-  public Map<String, String> readLog(TableName name, CancellationToken cancellation) {
-    if (catalog.externalCatalogs().contains(name.database())) {
+  public Map<String, String> readMarksFromLog(TableName name, CancellationToken cancellation) {
+    if (catalog.externalCatalogs().containsDatabase(name.database())) {
       return Map.of();
     }
     LockWait wait = LockWait.startingNow(MetastoreLocks.LOCK_TIMEOUT_MILLIS);
@@ -143,13 +144,13 @@ public final class TableMarks {
    *
    * @throws NyalaException the errors of {@link WriteMarks#applyTo}
    */
-  public void change(TableSnapshot table, WriteMarks marks, IcebergCaller caller) {
-    requireSupported(table);
+  public void changeMarks(TableSnapshot table, WriteMarks marks, IcebergCaller caller) {
+    requireTableSupportsMarks(table);
     TableName name = table.name();
     CancellationToken cancellation = caller.cancellation();
     if (table.isIceberg()) {
-      IcebergMarks.change(
-          icebergCatalog.load(caller, name), name, marks, readLog(name, cancellation));
+      IcebergMarks.changeMarks(
+          icebergCatalog.load(caller, name), name, marks, readMarksFromLog(name, cancellation));
       return;
     }
     commitSteps.requireCanCreateFiles(table.location(), caller.hdfsUser());
@@ -158,7 +159,7 @@ public final class TableMarks {
     MarkVersion current = awaitUnclaimedVersion(name, key, Set.of(), wait, cancellation);
     Map<String, String> changed = marks.applyTo(name, current.marks());
     cancellation.preventCancellation();
-    if (!markLog.append(key, new MarkVersion(current.number() + 1, changed, Optional.empty()))) {
+    if (!markLog.tryAppend(key, new MarkVersion(current.number() + 1, changed, Optional.empty()))) {
       throw new NyalaException(
           ErrorCode.MARK_CONFLICT,
           "Another statement has written to "
@@ -171,9 +172,9 @@ public final class TableMarks {
    * Returns an action that deletes the marks of a table. Call this method before the table is
    * dropped, and run the action afterwards. The action never throws.
    */
-  public Runnable deletionOf(TableName name) {
+  public Runnable prepareDeletion(TableName name) {
     Table table = TemporaryMetastore.isTemporary(name) ? null : catalog.loadTable(name);
-    return table == null || catalog.externalCatalogs().contains(name.database())
+    return table == null || catalog.externalCatalogs().containsDatabase(name.database())
         ? () -> {}
         : () -> delete(table);
   }
@@ -225,7 +226,7 @@ public final class TableMarks {
       if (version.claim().isEmpty()) {
         return version;
       }
-      if (wait.isOver()) {
+      if (wait.hasExpired()) {
         throw new NyalaException(
             ErrorCode.TIMED_OUT,
             "Other statements have been committing to "
@@ -238,21 +239,24 @@ public final class TableMarks {
         watchedNumber = version.number();
         patience = LockWait.startingNow(CLAIM_TIMEOUT_MILLIS);
       }
-      Outcome outcome = claimOutcomes.of(version.claim().get(), name, patience.isOver(), heldLocks);
+      Outcome outcome =
+          claimOutcomes.resolveOutcome(
+              version.claim().get(), name, patience.hasExpired(), heldLocks);
       if (outcome == Outcome.PENDING) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(delayMillis));
         delayMillis = Math.min(2 * delayMillis, MAX_POLL_DELAY_MILLIS);
       } else {
-        boolean unused = markLog.append(key, version.settled(outcome == Outcome.COMMITTED));
+        boolean unused =
+            markLog.tryAppend(key, version.withClaimResolved(outcome == Outcome.COMMITTED));
       }
     }
   }
 
   /**
    * Prepares a change of the marks of a plain or transactional table, for {@link
-   * StagedWrite#attach}. The caller holds a writer's lock on the table.
+   * StagedWrite#attachMarkUpdate}. The caller holds a writer's lock on the table.
    */
-  public Update update(TableName name, WriteMarks marks) {
+  public Update prepareUpdate(TableName name, WriteMarks marks) {
     return new Update(name, loadTable(name), marks);
   }
 
@@ -307,16 +311,16 @@ public final class TableMarks {
       do {
         MarkVersion current =
             awaitUnclaimedVersion(name, tableKey(), Set.of(name), wait, cancellation);
-        next = current.claimedBy(new Claim(claimId, writer, marks.applyTo(name, current.marks())));
+        next = current.withClaim(new Claim(claimId, writer, marks.applyTo(name, current.marks())));
         faults.reach("storage.marks.before-claim");
-      } while (!markLog.append(tableKey(), next));
+      } while (!markLog.tryAppend(tableKey(), next));
       faults.reach("storage.marks.after-claim");
     }
 
     /** Records that the write that made the claim was committed. */
     void confirm(String queryId) {
       faults.reach("storage.marks.before-confirm");
-      markLog.confirm(tableKey(), queryId);
+      markLog.confirmCommit(tableKey(), queryId);
     }
   }
 }

@@ -32,14 +32,14 @@ import org.slf4j.LoggerFactory;
  * may use an instance.
  *
  * <p>The commit decision is the moment at which the write's commit record is stored in HDFS. If the
- * coordinator dies, recovery ({@link WriteTransactions#recover}) completes the write if that record
- * exists, and otherwise rolls the write back.
+ * coordinator dies, recovery ({@link WriteTransactionService#recover}) completes the write if that
+ * record exists, and otherwise rolls the write back.
  */
 public final class WriteTransaction implements StagedWrite {
   private static final Logger LOG = LoggerFactory.getLogger(WriteTransaction.class);
 
-  private final WriteTransactions writeTransactions;
-  private final List<WriteTransactions.Target> targets;
+  private final WriteTransactionService writeTransactions;
+  private final List<WriteTransactionService.Target> targets;
 
   /** The record that was stored when the write began. It names the staging directories. */
   private final CommitRecord intentRecord;
@@ -58,14 +58,14 @@ public final class WriteTransaction implements StagedWrite {
    * The change of the table's write marks, which are named values that are committed together with
    * the rows.
    */
-  private Optional<TableMarks.Update> marksUpdate = Optional.empty();
+  private Optional<TableMarks.Update> writeMarksUpdate = Optional.empty();
 
   /** The id of the lock that {@link #lockDirectories} took; 0 for none. */
   private long directoryLockId;
 
   WriteTransaction(
-      WriteTransactions writeTransactions,
-      List<WriteTransactions.Target> targets,
+      WriteTransactionService writeTransactions,
+      List<WriteTransactionService.Target> targets,
       CommitRecord intentRecord,
       CancellationToken cancellation) {
     this.writeTransactions = writeTransactions;
@@ -85,8 +85,8 @@ public final class WriteTransaction implements StagedWrite {
   }
 
   @Override
-  public void attach(TableMarks.Update update) {
-    marksUpdate = Optional.of(update);
+  public void attachMarkUpdate(TableMarks.Update update) {
+    writeMarksUpdate = Optional.of(update);
   }
 
   /**
@@ -99,8 +99,9 @@ public final class WriteTransaction implements StagedWrite {
    *     unpartitioned
    * @param overwritesWholeTable whether an overwrite also empties the partitions that got no rows
    */
-  public record Output(SinkReport report, String staticPartition, boolean overwritesWholeTable) {
-    public Output(SinkReport report, String staticPartition) {
+  public record TargetOutput(
+      SinkReport report, String staticPartition, boolean overwritesWholeTable) {
+    public TargetOutput(SinkReport report, String staticPartition) {
       this(report, staticPartition, false);
     }
 
@@ -130,7 +131,7 @@ public final class WriteTransaction implements StagedWrite {
 
   /** Commits as {@link #commit(List)} does, for a single target. */
   public Result commit(SinkReport report, String staticPartition) {
-    return commit(List.of(new Output(report, staticPartition))).get(0);
+    return commit(List.of(new TargetOutput(report, staticPartition))).get(0);
   }
 
   /**
@@ -145,17 +146,17 @@ public final class WriteTransaction implements StagedWrite {
    *     targets
    */
   @Override
-  public List<Result> commit(List<Output> outputs) {
+  public List<Result> commit(List<TargetOutput> outputs) {
     List<ForcedPartitions> forcedPartitionsByTarget = new ArrayList<>();
     for (int i = 0; i < outputs.size(); i++) {
       forcedPartitionsByTarget.add(outputs.get(i).forcedPartitions(targets.get(i).overwrite()));
     }
-    commit(outputs.stream().map(Output::report).toList(), forcedPartitionsByTarget);
+    commit(outputs.stream().map(TargetOutput::report).toList(), forcedPartitionsByTarget);
     return outputs.stream().map(output -> summarize(output.report().files())).toList();
   }
 
   @Override
-  public long rowCount(List<Output> outputs) {
+  public long rowCount(List<TargetOutput> outputs) {
     return outputs.stream().mapToLong(output -> summarize(output.report().files()).rows()).sum();
   }
 
@@ -176,7 +177,7 @@ public final class WriteTransaction implements StagedWrite {
    * where other statements cannot find the files. If the write fails, the files are moved back.
    *
    * @return the paths of the files in the staging directory, in the order of {@link
-   *     WriteTransactions.Target#loadedFiles}
+   *     WriteTransactionService.Target#loadedFiles}
    * @throws NyalaException STORAGE_ERROR if one of the files does not exist any more, or if the
    *     write was rolled back
    */
@@ -213,7 +214,7 @@ public final class WriteTransaction implements StagedWrite {
 
   private void releaseLocks() {
     writeTransactions.locks().release(directoryLockId);
-    writeTransactions.release(intentRecord);
+    writeTransactions.releaseWrite(intentRecord);
   }
 
   /**
@@ -240,7 +241,7 @@ public final class WriteTransaction implements StagedWrite {
     isReportedToChangeGate =
         targets.stream().noneMatch(target -> TemporaryMetastore.isTemporary(target.table().name()));
     ChangeGate.current()
-        .pass(
+        .recordAndAuthorize(
             isReportedToChangeGate
                 ? ChangeStep.of(
                     ChangeStep.Kind.COMMIT_RECORD,
@@ -301,7 +302,7 @@ public final class WriteTransaction implements StagedWrite {
                   forcedPartitionsByTarget.get(i),
                   changes.stream().filter(before -> before.table().equals(table)).toList());
       if (targets.get(i).overwrite()) {
-        changes.replaceAll(before -> before.withoutOverwrittenMoves(change));
+        changes.replaceAll(before -> before.withoutMovesOverwrittenBy(change));
       }
       changes.add(change);
     }
@@ -312,7 +313,7 @@ public final class WriteTransaction implements StagedWrite {
       Supplier<List<TableChange>> plan, Runnable beforeDecision, Runnable afterCommit) {
     CommitRecord record;
     try {
-      marksUpdate.ifPresent(update -> update.claim(intentRecord, 0, cancellation));
+      writeMarksUpdate.ifPresent(update -> update.claim(intentRecord, 0, cancellation));
       record =
           new CommitRecord(
               intentRecord.queryId(),
@@ -320,9 +321,9 @@ public final class WriteTransaction implements StagedWrite {
               intentRecord.lockId(),
               intentRecord.hdfsUser(),
               plan.get(),
-              marksUpdate.map(TableMarks.Update::tableKey).orElse(""));
+              writeMarksUpdate.map(TableMarks.Update::tableKey).orElse(""));
       writeTransactions.steps().requireHdfsPermissions(record);
-      writeTransactions.locks().requireLocksOfThread();
+      writeTransactions.locks().requireThreadStillHoldsLocks();
       beforeDecision.run();
       writeTransactions.steps().storeCommitDecision(record);
     } catch (RuntimeException e) {
@@ -369,7 +370,7 @@ public final class WriteTransaction implements StagedWrite {
   private NyalaException undoAndCreateError(CommitRecord record, NyalaException failure) {
     return new NyalaException(
         failure.code(),
-        (writeTransactions.undo(record)
+        (writeTransactions.undoDecidedWrite(record)
                 ? "No rows were written to "
                     + record.tableNames()
                     + ", because a step of the commit failed: "
@@ -453,7 +454,7 @@ public final class WriteTransaction implements StagedWrite {
     isCommittedOrAborted = true;
     try {
       if (isReportedToChangeGate) {
-        writeTransactions.steps().noteRollback(intentRecord);
+        writeTransactions.steps().preventCommitAndRecordRollback(intentRecord);
       }
       writeTransactions.rollBack(intentRecord);
     } catch (NyalaException e) {

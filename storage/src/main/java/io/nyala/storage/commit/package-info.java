@@ -8,7 +8,7 @@
  *
  * <p>The package also moves and removes directories of tables with the same all-or-nothing
  * guarantee. The formats of the records are defined in {@link io.nyala.storage.commit.log}. Read
- * {@link io.nyala.storage.commit.WriteTransactions} first, then {@link
+ * {@link io.nyala.storage.commit.WriteTransactionService} first, then {@link
  * io.nyala.storage.commit.CommitSteps}.
  */
 @NullMarked

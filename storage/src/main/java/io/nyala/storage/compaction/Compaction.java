@@ -149,14 +149,14 @@ final class Compaction {
       PartitionSnapshot partition,
       VisibleWrites committedWrites) {
     Path directory = new Path(partition.location());
-    Optional<String> owner = findOwner(directory, table);
+    Optional<String> owner = findDirectoryOwner(directory, table);
     if (owner.isEmpty()) {
       return Optional.of("The directory of the table or partition does not exist");
     }
     CompactionContext context =
         new CompactionContext(
             table,
-            StorageFormats.withFileKind(partition.storage()),
+            StorageFormats.withRealFileKind(partition.storage()),
             hdfsForUser(owner.get()),
             services.config(),
             services.ioPools(),
@@ -185,7 +185,7 @@ final class Compaction {
       // Verifies that the transaction is still open. If it had ended, the cleaner could have
       // deleted input files before they were listed, and the output would lack rows.
       openTransaction.heartbeat();
-      output.publish();
+      output.renameToFinalNames();
     }
     return Optional.empty();
   }
@@ -197,13 +197,13 @@ final class Compaction {
     List<Partition> found =
         services.catalog().partitionsByNames(tableName, List.of(request.getPartitionname()));
     return found.stream()
-        .map(partition -> MetastoreObjects.partition(table, partition))
+        .map(partition -> MetastoreObjects.toPartitionSnapshot(table, partition))
         .filter(partition -> found.size() == 1)
         .findFirst();
   }
 
   /** Returns the owner of a directory; empty if the directory does not exist. */
-  private Optional<String> findOwner(Path directory, TableSnapshot table) {
+  private Optional<String> findDirectoryOwner(Path directory, TableSnapshot table) {
     FileStatus status;
     try {
       status = services.hdfs().statusOrNull(directory);
@@ -220,7 +220,7 @@ final class Compaction {
 
   private HdfsAccess hdfsForUser(String user) {
     HdfsAccess hdfs = services.hdfs();
-    return user.equals(services.serviceUser()) ? hdfs : hdfs.as(hdfs.effectiveUser(user));
+    return user.equals(services.serviceUser()) ? hdfs : hdfs.asUser(hdfs.effectiveUser(user));
   }
 
   private void cleanUpAndMarkFailed(Throwable cause) {
@@ -238,7 +238,7 @@ final class Compaction {
     queue.markFailed(
         request,
         cause instanceof NyalaException
-            ? HdfsAccess.firstLine(cause)
+            ? HdfsAccess.firstLineOfMessage(cause)
             : cause.getClass().getSimpleName() + "; see the log of " + services.coordinatorName());
   }
 
@@ -250,7 +250,7 @@ final class Compaction {
           "Compaction {} could not {}: {}",
           request.getId(),
           stepDescription,
-          HdfsAccess.firstLine(e));
+          HdfsAccess.firstLineOfMessage(e));
     }
   }
 

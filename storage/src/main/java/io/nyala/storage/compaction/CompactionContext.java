@@ -4,7 +4,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.storage.acid.TransactionalFiles;
+import io.nyala.storage.acid.TransactionalFileFinder;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.IoPools;
@@ -27,9 +27,9 @@ record CompactionContext(
     IoPools ioPools,
     MemoryContext memory,
     CancellationToken cancellation) {
-  TransactionalFiles newTransactionalFiles() {
+  TransactionalFileFinder newTransactionalFiles() {
     OrcRowCounts counts = new OrcRowCounts();
-    return new TransactionalFiles(
+    return new TransactionalFileFinder(
         hdfs,
         file -> {
           cancellation.check();

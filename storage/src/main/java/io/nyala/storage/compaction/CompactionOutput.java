@@ -3,9 +3,9 @@ package io.nyala.storage.compaction;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.acid.TransactionalFiles.PartitionListing;
+import io.nyala.storage.acid.AcidFileNames;
+import io.nyala.storage.acid.TransactionalFileFinder.PartitionListing;
 import io.nyala.storage.acid.WriteDirectory.Kind;
-import io.nyala.storage.acid.WriteNames;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.HdfsOutput;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class CompactionOutput {
     try {
       deleteAbandonedStagingDirectories();
       if (context.table().transactionalType() == TransactionalType.FULL) {
-        new EventCompaction(context, plan, this).run();
+        new FullAcidCompaction(context, plan, this).run();
       } else {
         new InsertOnlyCompaction(context, plan, this).run();
       }
@@ -63,12 +63,12 @@ final class CompactionOutput {
     ValidTxnList transactions = plan.visibleWrites().transactions();
     FileStatus[] entries = hdfs.fileSystem(stagingRoot).listStatus(plan.directory());
     for (FileStatus entry : entries) {
-      Matcher name = WriteNames.COMPACTION_STAGING_NAME.matcher(entry.getPath().getName());
+      Matcher name = AcidFileNames.COMPACTION_STAGING_NAME.matcher(entry.getPath().getName());
       long ownerTransaction = name.matches() ? Long.parseLong(name.group(1)) : transactionId;
       if (ownerTransaction != transactionId
           && (transactions.isTxnValid(ownerTransaction)
               || transactions.isTxnAborted(ownerTransaction))) {
-        if (context.newTransactionalFiles().isPartlyMoved(entry.getPath())) {
+        if (context.newTransactionalFiles().isCompactionOutputIncomplete(entry.getPath())) {
           deleteOutputOfKilledCompaction(entries, ownerTransaction);
         }
         hdfs.delete(entry.getPath());
@@ -101,7 +101,7 @@ final class CompactionOutput {
    * Writes a marker file into an output directory. This also creates the directory if the output
    * has no rows.
    */
-  void writeMarker(Kind kind, String name, String content) throws IOException {
+  void writeMarkerFile(Kind kind, String name, String content) throws IOException {
     Path path = stagingFile(kind, name);
     try (OutputStream out = HdfsOutput.create(hdfs.fileSystem(path), path, false)) {
       out.write(content.getBytes(StandardCharsets.UTF_8));
@@ -137,7 +137,7 @@ final class CompactionOutput {
    * Renames the output directories to their final names. The directories become visible with the
    * commit of the transaction.
    */
-  void publish() {
+  void renameToFinalNames() {
     PartitionListing content = context.newTransactionalFiles().listPartition(plan.directory());
     if (content != null) {
       CompactionPlan.requireNoOtherCompaction(content, plan.visibleWrites().transactions());

@@ -2,8 +2,8 @@ package io.nyala.storage.compaction;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.acid.TransactionalFiles;
-import io.nyala.storage.acid.TransactionalFiles.PartitionListing;
+import io.nyala.storage.acid.TransactionalFileFinder;
+import io.nyala.storage.acid.TransactionalFileFinder.PartitionListing;
 import io.nyala.storage.acid.VisibleDirectories;
 import io.nyala.storage.acid.VisibleWrites;
 import io.nyala.storage.acid.WriteDirectory;
@@ -30,14 +30,14 @@ import org.apache.hadoop.hive.common.ValidWriteIdList.RangeResponse;
  * @param visibleWrites the writes that the compaction covers; each of them is either committed or
  *     aborted
  * @param inputs the directories that are merged
- * @param originalFiles the input files that were written before the table became transactional
+ * @param preAcidInputFiles the input files that were written before the table became transactional
  */
 record CompactionPlan(
     Action action,
     Path directory,
     VisibleWrites visibleWrites,
     List<WriteDirectory> inputs,
-    List<DataFile> originalFiles) {
+    List<DataFile> preAcidInputFiles) {
   enum Action {
     /** Writes a new base directory with all rows. */
     MAJOR,
@@ -58,14 +58,14 @@ record CompactionPlan(
    * @param committedWrites the writes that are visible to the compaction's transaction
    */
   static CompactionPlan of(
-      TransactionalFiles files, Path directory, VisibleWrites committedWrites, boolean major) {
+      TransactionalFileFinder files, Path directory, VisibleWrites committedWrites, boolean major) {
     PartitionListing listing = files.listPartition(directory);
     if (listing == null) {
       return withoutOutput(Action.NOTHING, directory, committedWrites);
     }
     requireNoOtherCompaction(listing, committedWrites.transactions());
     long highestWriteId =
-        highestWriteIdAtDeltaBoundary(listing, highestClosedWriteId(committedWrites.writes()));
+        highestWriteIdAtDeltaBoundary(listing, highestFinishedWriteId(committedWrites.writes()));
     VisibleWrites visible = writesUpTo(committedWrites, highestWriteId);
     if (highestWriteId <= 0
         || listing.writeDirectories().stream()
@@ -109,7 +109,7 @@ record CompactionPlan(
    * is needed if the metastore does not know which partitions an aborted write touched.
    */
   static CompactionPlan cleanupOnly(Path directory, VisibleWrites committedWrites) {
-    long highestWriteId = highestClosedWriteId(committedWrites.writes());
+    long highestWriteId = highestFinishedWriteId(committedWrites.writes());
     return withoutOutput(
         highestWriteId > 0 ? Action.CLEANUP_ONLY : Action.NOTHING,
         directory,
@@ -144,7 +144,7 @@ record CompactionPlan(
   }
 
   /** Returns the highest write id up to which every write is committed or aborted. */
-  private static long highestClosedWriteId(ValidWriteIdList writes) {
+  private static long highestFinishedWriteId(ValidWriteIdList writes) {
     long last = writes.getHighWatermark();
     for (long invalid : writes.getInvalidWriteIds()) {
       if (!writes.isWriteIdAborted(invalid)) {

@@ -67,7 +67,7 @@ public final class CompactionQueue {
     // Hive's SHOW COMPACTIONS recognizes manual requests by the suffix "-manual".
     request.setInitiatorId(coordinator + "-manual");
     request.setInitiatorVersion(WORKER_VERSION);
-    return client.callOnce("compaction of " + table, c -> c.compact2(request));
+    return client.callAtMostOnce("compaction of " + table, c -> c.compact2(request));
   }
 
   private static @Nullable String toStoredPoolName(String pool) {
@@ -95,12 +95,12 @@ public final class CompactionQueue {
    * Assigns the oldest waiting request of a pool to the worker and returns it; empty if no request
    * is waiting.
    */
-  Optional<CompactionInfoStruct> take(String workerId, String pool) {
+  Optional<CompactionInfoStruct> takeNextRequest(String workerId, String pool) {
     FindNextCompactRequest request = new FindNextCompactRequest();
     request.setWorkerId(workerId);
     request.setWorkerVersion(WORKER_VERSION);
     request.setPoolName(toStoredPoolName(pool));
-    return client.callOnce(
+    return client.callAtMostOnce(
         "next compaction", c -> Optional.ofNullable(c.find_next_compact2(request).getCi()));
   }
 
@@ -152,6 +152,6 @@ public final class CompactionQueue {
           change.send(c);
           return true;
         };
-    client.callOnce("update of a compaction's state", call);
+    client.callAtMostOnce("update of a compaction's state", call);
   }
 }

@@ -51,7 +51,8 @@ final class CompactionTransaction {
     OpenTxnRequest request = new OpenTxnRequest(1, user, host);
     request.setAgentInfo(METASTORE_AGENT_INFO);
     request.setTxn_type(TxnType.COMPACTION);
-    this.id = client.callOnce("open transaction", c -> c.open_txns(request).getTxn_ids().get(0));
+    this.id =
+        client.callAtMostOnce("open transaction", c -> c.open_txns(request).getTxn_ids().get(0));
   }
 
   long id() {
@@ -75,7 +76,7 @@ final class CompactionTransaction {
     LockRequest request = new LockRequest(List.of(component), user, host);
     request.setTxnid(id);
     request.setAgentInfo(METASTORE_AGENT_INFO);
-    LockResponse response = client.callOnce("lock of " + table, c -> c.lock(request));
+    LockResponse response = client.callAtMostOnce("lock of " + table, c -> c.lock(request));
     CheckLockRequest check = new CheckLockRequest(response.getLockid());
     check.setTxnid(id);
     for (long pause = 50;
@@ -111,7 +112,7 @@ final class CompactionTransaction {
     GetOpenTxnsRequest open = new GetOpenTxnsRequest();
     open.setExcludeTxnTypes(List.of(TxnType.READ_ONLY));
     ValidTxnList transactions =
-        transactionsUpToOwnId(
+        validTransactionsUpToOwnId(
             client.callIdempotent("open transactions", c -> c.get_open_txns_req(open)));
     GetValidWriteIdsRequest request = new GetValidWriteIdsRequest(List.of(table.toString()));
     request.setValidTxnList(transactions.writeToString());
@@ -124,7 +125,7 @@ final class CompactionTransaction {
                     c.get_valid_write_ids(request).getTblValidWriteIds().get(0))));
   }
 
-  private ValidTxnList transactionsUpToOwnId(GetOpenTxnsResponse response) {
+  private ValidTxnList validTransactionsUpToOwnId(GetOpenTxnsResponse response) {
     // The ids in the response are sorted. Bit i of abortedBits is set if the transaction at
     // position i is aborted.
     long[] openOrAbortedIds =
@@ -170,7 +171,7 @@ final class CompactionTransaction {
   }
 
   void abort() {
-    client.callOnce(
+    client.callAtMostOnce(
         "abort of transaction " + id,
         c -> {
           c.abort_txn(new AbortTxnRequest(id));

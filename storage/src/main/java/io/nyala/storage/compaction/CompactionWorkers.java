@@ -4,7 +4,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.storage.hdfs.HdfsAccess;
-import io.nyala.storage.metastore.AbandonedLocks;
+import io.nyala.storage.metastore.AbandonedLockSweeper;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,7 +40,8 @@ public final class CompactionWorkers implements AutoCloseable {
    * as frequent as these checks, or the other coordinators would abort this coordinator's running
    * compactions.
    */
-  private static final long HEARTBEAT_INTERVAL_SECONDS = AbandonedLocks.SWEEP_INTERVAL_SECONDS;
+  private static final long HEARTBEAT_INTERVAL_SECONDS =
+      AbandonedLockSweeper.SWEEP_INTERVAL_SECONDS;
 
   /**
    * How long {@link #close} waits for cancelled compactions to delete their files and to report
@@ -138,7 +139,7 @@ public final class CompactionWorkers implements AutoCloseable {
               .forEach(orphaned -> queue.markFailed(orphaned, STOPPED_MESSAGE));
           mayHaveOrphanedRequests = false;
         }
-        Optional<CompactionInfoStruct> request = queue.take(workerId, config.pool());
+        Optional<CompactionInfoStruct> request = queue.takeNextRequest(workerId, config.pool());
         if (request.isPresent()) {
           try (MemoryContext memory = memoryFactory.apply(heapBytes)) {
             run(new Compaction(services, request.get(), memory));
@@ -173,7 +174,7 @@ public final class CompactionWorkers implements AutoCloseable {
                 + " coordinator leaves compactions to Hive; set nyala.compaction.threads to 0");
       }
     } else if (!alreadyLogged) {
-      LOG.warn("Cannot use the metastore's compaction queue: {}", HdfsAccess.firstLine(e));
+      LOG.warn("Cannot use the metastore's compaction queue: {}", HdfsAccess.firstLineOfMessage(e));
     }
   }
 

@@ -1,8 +1,8 @@
 package io.nyala.storage.compaction;
 
-import static io.nyala.storage.orc.OrcEventFiles.ACID_METADATA_COLUMNS;
+import static io.nyala.storage.orc.OrcAcidEventFiles.ACID_METADATA_COLUMNS;
 
-import io.nyala.storage.orc.OrcEventFiles;
+import io.nyala.storage.orc.OrcAcidEventFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,14 +25,14 @@ final class DeleteFileSorter {
 
   private final CompactionContext context;
   private final CompactionOutput output;
-  private final OrcEventFiles orcFileAccess;
+  private final OrcAcidEventFiles orcFileAccess;
   private final ValidWriteIdList visibleWrites;
   private final EventWriter.Settings writerSettings;
 
   DeleteFileSorter(
       CompactionContext context,
       CompactionOutput output,
-      OrcEventFiles orcFileAccess,
+      OrcAcidEventFiles orcFileAccess,
       ValidWriteIdList visibleWrites,
       long writerHeapBytes) {
     this.context = context;
@@ -44,7 +44,7 @@ final class DeleteFileSorter {
 
   /** Reads the file and returns whether its keys are in ascending order. */
   boolean isSorted(EventFile file) throws IOException {
-    try (EventCursor cursor = EventCursor.openInAnyOrder(orcFileAccess, file, visibleWrites)) {
+    try (EventCursor cursor = EventCursor.openUnsorted(orcFileAccess, file, visibleWrites)) {
       while (advance(cursor)) {
         if (!cursor.isSortedSoFar()) {
           return false;
@@ -58,7 +58,7 @@ final class DeleteFileSorter {
   List<Path> writeSortedRuns(EventFile file) throws IOException {
     List<Path> runs = new ArrayList<>();
     List<long[]> events = new ArrayList<>();
-    try (EventCursor cursor = EventCursor.openInAnyOrder(orcFileAccess, file, visibleWrites)) {
+    try (EventCursor cursor = EventCursor.openUnsorted(orcFileAccess, file, visibleWrites)) {
       while (advance(cursor)) {
         events.add(cursor.copyMetadataColumns());
         if (events.size() == EVENTS_PER_RUN) {

@@ -1,11 +1,11 @@
 package io.nyala.storage.compaction;
 
-import static io.nyala.storage.orc.OrcEventFiles.ACID_METADATA_COLUMNS;
+import static io.nyala.storage.orc.OrcAcidEventFiles.ACID_METADATA_COLUMNS;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.source.RowVersions;
-import io.nyala.storage.orc.OrcEventFiles;
+import io.nyala.spi.source.AcidRowVisibility;
+import io.nyala.storage.orc.OrcAcidEventFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Arrays;
@@ -83,7 +83,7 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
   private boolean isEventCommitted;
 
   private EventCursor(
-      OrcEventFiles orc, EventFile file, Reader reader, ValidWriteIdList visibleWrites)
+      OrcAcidEventFiles orc, EventFile file, Reader reader, ValidWriteIdList visibleWrites)
       throws IOException {
     this.file = file;
     this.reader = reader;
@@ -96,22 +96,24 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
       ColumnVector row = eventBatch.cols[ACID_METADATA_COLUMNS];
       row.noNulls = false;
       Arrays.fill(row.isNull, true);
-    } else if (file.generatedKeys() != null) {
+    } else if (file.rowKeyGenerationValues() != null) {
       this.fileBatch = batch(orc.rowSchema(), size);
       eventBatch.cols[ACID_METADATA_COLUMNS] = new StructColumnVector(size, fileBatch.cols);
     } else {
       this.fileBatch = eventBatch;
     }
     this.recordReader =
-        file.isDeleteFile() ? orc.readKeys(reader, file.path()) : orc.readRows(reader, file.path());
+        file.isDeleteFile()
+            ? orc.openKeyReader(reader, file.path())
+            : orc.openRowReader(reader, file.path());
     eventBatch.size = 0;
   }
 
   /** Opens a file. The cursor is positioned before the first event. */
   static EventCursor open(
-      OrcEventFiles orc, EventFile file, boolean proleptic, ValidWriteIdList visibleWrites)
+      OrcAcidEventFiles orc, EventFile file, boolean proleptic, ValidWriteIdList visibleWrites)
       throws IOException {
-    Reader reader = orc.open(file.path(), file.length(), proleptic);
+    Reader reader = orc.openFile(file.path(), file.length(), proleptic);
     try {
       return new EventCursor(orc, file, reader, visibleWrites);
     } catch (IOException | RuntimeException e) {
@@ -121,8 +123,8 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
   }
 
   /** Opens a file of delete events, whose keys may be in any order. */
-  static EventCursor openInAnyOrder(
-      OrcEventFiles orc, EventFile file, ValidWriteIdList visibleWrites) throws IOException {
+  static EventCursor openUnsorted(
+      OrcAcidEventFiles orc, EventFile file, ValidWriteIdList visibleWrites) throws IOException {
     EventCursor cursor = open(orc, file, true, visibleWrites);
     cursor.requiresSortedKeys = false;
     return cursor;
@@ -217,7 +219,7 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
       return false;
     }
     eventBatch.size = fileBatch.size;
-    RowVersions generatedRowKeys = file.generatedKeys();
+    AcidRowVisibility generatedRowKeys = file.rowKeyGenerationValues();
     for (int i = 0; i < ACID_METADATA_COLUMNS; i++) {
       LongColumnVector column = (LongColumnVector) eventBatch.cols[i];
       column.flatten(false, null, eventBatch.size);

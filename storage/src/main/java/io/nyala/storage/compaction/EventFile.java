@@ -2,8 +2,8 @@ package io.nyala.storage.compaction;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.source.RowVersions;
-import io.nyala.storage.orc.OrcEventFiles;
+import io.nyala.spi.source.AcidRowVisibility;
+import io.nyala.storage.orc.OrcAcidEventFiles;
 import java.io.IOException;
 import org.apache.hadoop.fs.Path;
 import org.apache.orc.Reader;
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * An ORC file of events (inserted rows or keys of deleted rows) that a compaction merges, with the
  * information from the file's footer.
  *
- * @param generatedKeys the write id, bucket and first row id from which the row keys are generated;
- *     null if the file stores its row keys
+ * @param rowKeyGenerationValues the write id, bucket and first row id from which the row keys are
+ *     generated; null if the file stores its row keys
  * @param isDeleteFile whether the file lists deleted rows
  * @param readerHeapBytes estimated memory that a reader of this file needs: one stripe, and one
  *     compression buffer for each ORC stream
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 record EventFile(
     Path path,
     long length,
-    @Nullable RowVersions generatedKeys,
+    @Nullable AcidRowVisibility rowKeyGenerationValues,
     boolean isDeleteFile,
     long rows,
     long readerHeapBytes,
@@ -38,15 +38,15 @@ record EventFile(
    * @param maxStripeBytes size of the largest stripe that fits into the compaction's memory
    */
   static EventFile readFooter(
-      OrcEventFiles orc,
+      OrcAcidEventFiles orc,
       Path path,
       long length,
-      @Nullable RowVersions keys,
+      @Nullable AcidRowVisibility keys,
       boolean deletes,
       long maxStripeBytes)
       throws IOException {
-    try (Reader file = orc.open(path, length, true)) {
-      boolean hasKeys = OrcEventFiles.hasAcidSchema(file);
+    try (Reader file = orc.openFile(path, length, true)) {
+      boolean hasKeys = OrcAcidEventFiles.hasAcidSchema(file);
       if (!hasKeys && keys == null) {
         throw new NyalaException(
             ErrorCode.CORRUPT_FILE,
@@ -66,7 +66,7 @@ record EventFile(
                 + " bytes. Give the coordinator more heap, or lower nyala.compaction.threads");
       }
       long columns =
-          deletes ? OrcEventFiles.ACID_METADATA_COLUMNS : file.getSchema().getMaximumId();
+          deletes ? OrcAcidEventFiles.ACID_METADATA_COLUMNS : file.getSchema().getMaximumId();
       long rows = file.getNumberOfRows();
       return new EventFile(
           path,

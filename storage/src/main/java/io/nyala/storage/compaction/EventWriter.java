@@ -3,7 +3,7 @@ package io.nyala.storage.compaction;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.HdfsOutput;
-import io.nyala.storage.orc.OrcEventFiles;
+import io.nyala.storage.orc.OrcAcidEventFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,12 +48,14 @@ final class EventWriter implements Closeable {
    */
   record Settings(boolean isDeleteFile, boolean usesProlepticCalendar, long heapBytes) {}
 
-  static EventWriter create(OrcEventFiles orc, FileSystem fileSystem, Path path, Settings settings)
+  static EventWriter create(
+      OrcAcidEventFiles orc, FileSystem fileSystem, Path path, Settings settings)
       throws IOException {
     FSDataOutputStream stream = HdfsOutput.create(fileSystem, path, false);
     try {
       Writer writer =
-          orc.create(stream, path, settings.usesProlepticCalendar(), settings.heapBytes());
+          orc.createEventWriter(
+              stream, path, settings.usesProlepticCalendar(), settings.heapBytes());
       return new EventWriter(stream, writer, settings.isDeleteFile());
     } catch (IOException | RuntimeException e) {
       stream.close();

@@ -11,10 +11,10 @@ import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.source.WrittenFile;
-import io.nyala.storage.acid.TransactionalFiles;
+import io.nyala.storage.acid.AcidFileNames;
+import io.nyala.storage.acid.TransactionalFileFinder;
 import io.nyala.storage.acid.WriteDirectory;
 import io.nyala.storage.acid.WriteDirectory.Kind;
-import io.nyala.storage.acid.WriteNames;
 import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
@@ -64,8 +64,8 @@ final class InsertOnlyCompaction {
   }
 
   void run() throws IOException {
-    List<DataFile> inputs = new ArrayList<>(plan.originalFiles());
-    TransactionalFiles files = context.newTransactionalFiles();
+    List<DataFile> inputs = new ArrayList<>(plan.preAcidInputFiles());
+    TransactionalFileFinder files = context.newTransactionalFiles();
     for (WriteDirectory input : plan.inputs()) {
       if (input.kind() == Kind.DELETE_DELTA) {
         throw new NyalaException(
@@ -87,9 +87,9 @@ final class InsertOnlyCompaction {
       // Hive 3 marks a compacted base directory with a metadata file. Without that file, a base
       // that has no rows
       // would be an empty directory, which Hive's recursive listing would not find.
-      output.writeMarker(
+      output.writeMarkerFile(
           kind,
-          WriteNames.METADATA_FILE,
+          AcidFileNames.METADATA_FILE,
           "{\"thisFileVersion\":\"0\",\"dataFormat\":\"compacted\"}");
     } else {
       context.hdfs().createDirectory(output.stagingFile(kind, "any").getParent());
@@ -117,7 +117,8 @@ final class InsertOnlyCompaction {
                     ErrorCode.NOT_SUPPORTED,
                     "Cannot compact the bucketed table: the name of the file "
                         + file.path()
-                        + " has no bucket number. Rewrite the table or partition with INSERT OVERWRITE"));
+                        + " has no bucket number. Rewrite the table or partition with INSERT"
+                        + " OVERWRITE"));
   }
 
   private Split wholeFileSplit(String path, long length, long modificationTime) {
@@ -184,13 +185,14 @@ final class InsertOnlyCompaction {
     for (WrittenFile file : written) {
       reader.read(
           scan,
-          wholeFileSplit(file.stagingPath(), file.bytes(), Split.GROWING),
+          wholeFileSplit(file.stagingPath(), file.bytes(), Split.GROWING_FILE_MODIFICATION_TIME),
           outputChecksum::add);
     }
     if (!outputChecksum.matches(inputChecksum)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
-          "Cannot compact the table: the rows would change, because the files hold values that their format cannot write back unchanged."
+          "Cannot compact the table: the rows would change, because the files hold values that"
+              + " their format cannot write back unchanged."
               + " Copy the rows into a table of another format, such as ORC");
     }
   }

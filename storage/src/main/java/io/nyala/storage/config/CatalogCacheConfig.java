@@ -7,15 +7,15 @@ import java.util.List;
 /**
  * Settings that limit the age of cached table metadata and file listings.
  *
- * @param metadataFreshnessMillis age up to which cached table metadata is used without asking the
+ * @param metadataMaxAgeMillis age up to which cached table metadata is used without asking the
  *     metastore
- * @param listingFreshnessMillis age up to which a cached file listing is used without asking the
+ * @param listingMaxAgeMillis age up to which a cached file listing is used without asking the
  *     NameNode
  * @param eventPollIntervalMillis pause between requests for the metastore's notification events; 0
  *     turns polling off
  */
 public record CatalogCacheConfig(
-    long metadataFreshnessMillis, long listingFreshnessMillis, long eventPollIntervalMillis) {
+    long metadataMaxAgeMillis, long listingMaxAgeMillis, long eventPollIntervalMillis) {
   private static final ConfigKey<Long> CATALOG_FRESHNESS =
       ConfigKey.longInteger(
           "nyala.catalog.freshness",
@@ -39,7 +39,8 @@ public record CatalogCacheConfig(
           0,
           3_600_000,
           "ms",
-          "Pause between two requests for the metastore's notification events; 0 turns polling off.");
+          "Pause between two requests for the metastore's notification events; 0 turns polling"
+              + " off.");
 
   static final List<ConfigKey<?>> KEYS =
       List.of(CATALOG_FRESHNESS, LISTING_FRESHNESS, EVENT_POLL_INTERVAL);
@@ -50,7 +51,7 @@ public record CatalogCacheConfig(
    * relying on events, and metadata expires by age.
    */
   public long maxEventDelayMillis() {
-    return Math.max(metadataFreshnessMillis, 2 * eventPollIntervalMillis);
+    return Math.max(metadataMaxAgeMillis, 2 * eventPollIntervalMillis);
   }
 
   static CatalogCacheConfig from(SiteConfiguration site) {

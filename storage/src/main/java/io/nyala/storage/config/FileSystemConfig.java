@@ -50,7 +50,8 @@ public record FileSystemConfig(
           "",
           "Mount points that Hadoop's configuration files do not list, such as the mount table of"
               + " an HDFS Router. Entries have the form hdfs://router/sales=hdfs://ns1/data and are"
-              + " separated by commas. Policies are checked for every path of a mounted directory.");
+              + " separated by commas. Policies are checked for every path of a mounted"
+              + " directory.");
 
   static final List<ConfigKey<?>> KEYS =
       List.of(PERMITTED_FILE_SYSTEMS, SHARED_CREDENTIALS, MOUNTS);
@@ -63,12 +64,12 @@ public record FileSystemConfig(
 
   static FileSystemConfig from(SiteConfiguration site) {
     return new FileSystemConfig(
-        split(site.get(PERMITTED_FILE_SYSTEMS)),
-        split(site.get(SHARED_CREDENTIALS)),
-        split(site.get(MOUNTS)));
+        splitCommaSeparated(site.get(PERMITTED_FILE_SYSTEMS)),
+        splitCommaSeparated(site.get(SHARED_CREDENTIALS)),
+        splitCommaSeparated(site.get(MOUNTS)));
   }
 
-  private static List<String> split(String list) {
+  private static List<String> splitCommaSeparated(String list) {
     return Stream.of(list.split(",", -1)).map(String::strip).filter(e -> !e.isEmpty()).toList();
   }
 }

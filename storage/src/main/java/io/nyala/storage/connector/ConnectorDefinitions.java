@@ -1,7 +1,7 @@
 package io.nyala.storage.connector;
 
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -43,8 +43,8 @@ public final class ConnectorDefinitions {
    *
    * @throws NyalaException DDL_FAILED
    */
-  public static void requireStorable(ConnectorInfo connector) {
-    var unused = url(connector);
+  public static void requireSafeToStore(ConnectorInfo connector) {
+    var unused = parseUrl(connector);
     if (connector.properties().containsKey(JdbcProperties.PASSWORD)) {
       throw invalidConnectorError(
           connector,
@@ -81,7 +81,7 @@ public final class ConnectorDefinitions {
    *
    * @throws NyalaException DDL_FAILED if the URL is not permitted or does not fit the type
    */
-  public static JdbcUrl url(ConnectorInfo connector) {
+  public static JdbcUrl parseUrl(ConnectorInfo connector) {
     JdbcUrl url;
     try {
       url = JdbcUrl.parse(connector.url());
@@ -102,7 +102,7 @@ public final class ConnectorDefinitions {
    * Returns a JDBC table without columns that has the connector's URL and login. The table's owner
    * is the connector's owner, whose privileges on the URL are checked at each use.
    */
-  public static RemoteTable asTable(ConnectorInfo connector, TableName name) {
+  public static RemoteTable toJdbcTableTemplate(ConnectorInfo connector, TableName name) {
     Map<String, String> properties = new HashMap<>(connector.properties());
     // A connector that Hive created may hold any property, even a password. Keep only the login,
     // the password and the fetch size.
@@ -113,10 +113,10 @@ public final class ConnectorDefinitions {
                 !LOGIN_PROPERTIES.contains(key)
                     && !key.equals(JdbcProperties.PASSWORD)
                     && !key.equals(FETCH_SIZE_PROPERTY));
-    properties.put(JdbcProperties.DATABASE_TYPE, url(connector).dialect().databaseType());
+    properties.put(JdbcProperties.DATABASE_TYPE, parseUrl(connector).dialect().databaseType());
     properties.put(JdbcProperties.URL, connector.url());
     String owner = connector.ownerType().equals("USER") ? connector.owner() : "";
-    return new RemoteTable(RemoteKind.JDBC, name, owner, List.of(), properties);
+    return new RemoteTable(RemoteTableKind.JDBC, name, owner, List.of(), properties);
   }
 
   private static NyalaException invalidConnectorError(ConnectorInfo connector, String problem) {

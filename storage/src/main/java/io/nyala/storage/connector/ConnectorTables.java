@@ -1,7 +1,7 @@
 package io.nyala.storage.connector;
 
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
@@ -46,40 +46,45 @@ public final class ConnectorTables implements RemoteDatabases.TableSource {
   /**
    * The last listing of a remote database.
    *
-   * @param schema a table without columns that holds the connection properties of the database
-   * @param exactNames maps each lower-case name to the other server's spelling
+   * @param tableTemplateOfDatabase a table without columns that holds the connection properties of
+   *     the database
+   * @param remoteNamesByLowerCaseName maps each lower-case name to the other server's spelling
    */
-  private record Listing(RemoteTable schema, Map<String, String> exactNames) {}
+  private record Listing(
+      RemoteTable tableTemplateOfDatabase, Map<String, String> remoteNamesByLowerCaseName) {}
 
   private final ConnectorStore connectors;
-  private final Function<RemoteTable, RemoteHandler> authorizer;
+  private final Function<RemoteTable, RemoteHandler> authorizeAndGetHandler;
   private final Map<String, Listing> listingsByDatabase = new ConcurrentHashMap<>();
 
   /**
    * Creates the source of tables for remote databases.
    *
-   * @param authorizer checks that a connection with the properties of a table may be opened, and
-   *     returns the table's handler
+   * @param authorizeAndGetHandler checks that a connection with the properties of a table may be
+   *     opened, and returns the table's handler
    */
   public ConnectorTables(
-      ConnectorStore connectors, Function<RemoteTable, RemoteHandler> authorizer) {
+      ConnectorStore connectors, Function<RemoteTable, RemoteHandler> authorizeAndGetHandler) {
     this.connectors = connectors;
-    this.authorizer = authorizer;
+    this.authorizeAndGetHandler = authorizeAndGetHandler;
   }
 
   @Override
   public List<String> tableNames(DatabaseInfo database) {
     RemoteTable schema = tableTemplate(database);
-    return List.copyOf(listTables((JdbcHandler) authorizer.apply(schema), schema).keySet());
+    return List.copyOf(
+        listTables((JdbcHandler) authorizeAndGetHandler.apply(schema), schema).keySet());
   }
 
   @Override
   public Optional<Table> table(DatabaseInfo database, TableName name) {
     RemoteTable schema = tableTemplate(database);
-    JdbcHandler handler = (JdbcHandler) authorizer.apply(schema);
+    JdbcHandler handler = (JdbcHandler) authorizeAndGetHandler.apply(schema);
     Listing last = listingsByDatabase.get(database.name());
     String knownName =
-        last != null && last.schema().equals(schema) ? last.exactNames().get(name.table()) : null;
+        last != null && last.tableTemplateOfDatabase().equals(schema)
+            ? last.remoteNamesByLowerCaseName().get(name.table())
+            : null;
     if (knownName != null) {
       try {
         return Optional.of(toMetastoreTable(handler, schema, name, knownName));
@@ -114,9 +119,9 @@ public final class ConnectorTables implements RemoteDatabases.TableSource {
                             + ", which does not exist. Create the connector, or drop the"
                             + " database"));
     RemoteTable login =
-        ConnectorDefinitions.asTable(connector, new TableName(database.name(), "*"));
+        ConnectorDefinitions.toJdbcTableTemplate(connector, new TableName(database.name(), "*"));
     Map<String, String> properties = new HashMap<>(login.properties());
-    JdbcUrl url = ConnectorDefinitions.url(connector);
+    JdbcUrl url = ConnectorDefinitions.parseUrl(connector);
     String name = database.remoteName();
     // For PostgreSQL, the remote name that Hive stores usually names the database in the URL, not a
     // schema.
@@ -158,12 +163,13 @@ public final class ConnectorTables implements RemoteDatabases.TableSource {
       JdbcHandler handler, RemoteTable schema, TableName name, String quoteName) {
     Map<String, String> parameters = new HashMap<>(schema.properties());
     parameters.put(JdbcProperties.TABLE, quote(quoteName));
-    StorageDescriptor descriptor = StorageFormats.descriptor(handler.format());
+    StorageDescriptor descriptor = StorageFormats.toStorageDescriptor(handler.metastoreFormat());
     descriptor.setCols(
         MetastoreObjects.toFieldSchemas(
-            handler.columnsOf(
-                new RemoteTable(RemoteKind.JDBC, name, schema.owner(), List.of(), parameters))));
-    parameters.put(RemoteKind.HANDLER_PARAMETER, RemoteKind.JDBC.handlerClass());
+            handler.readRemoteColumns(
+                new RemoteTable(
+                    RemoteTableKind.JDBC, name, schema.owner(), List.of(), parameters))));
+    parameters.put(RemoteTableKind.HANDLER_PARAMETER, RemoteTableKind.JDBC.handlerClass());
     parameters.put("EXTERNAL", "TRUE");
     return MetastoreObjects.table(
         name, schema.owner(), TableKind.EXTERNAL_TABLE, descriptor, new ArrayList<>(), parameters);

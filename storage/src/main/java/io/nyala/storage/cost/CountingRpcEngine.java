@@ -66,7 +66,7 @@ public final class CountingRpcEngine extends ProtobufRpcEngine2 {
   }
 
   /** Returns the number of NameNode calls since the start of the process. */
-  public static long callsOfProcess() {
+  public static long processCallCount() {
     return PROCESS_CALL_COUNT.sum();
   }
 
@@ -103,7 +103,7 @@ public final class CountingRpcEngine extends ProtobufRpcEngine2 {
     return new ProtocolProxy<>(protocol, protocol.cast(countingProxy), false);
   }
 
-  private static void count(String method) {
+  private static void countAndChargeCall(String method) {
     PROCESS_CALL_COUNT.increment();
     CostMeter meter = CostMeter.current();
     if (FILE_OPENING_METHODS.contains(method)) {
@@ -120,7 +120,7 @@ public final class CountingRpcEngine extends ProtobufRpcEngine2 {
     @Override
     public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
       if (method.getDeclaringClass() != Object.class) {
-        count(method.getName());
+        countAndChargeCall(method.getName());
       }
       return delegate.invoke(proxy, method, arguments);
     }

@@ -71,7 +71,7 @@ public final class StorageCounters implements IoCounters {
         0,
         readBytes,
         writtenBytes,
-        CountingRpcEngine.callsOfProcess(),
+        CountingRpcEngine.processCallCount(),
         METASTORE_CALLS.sum(),
         0);
   }

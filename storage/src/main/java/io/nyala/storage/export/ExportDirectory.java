@@ -63,7 +63,7 @@ public final class ExportDirectory {
     Path file = new Path(location, METADATA_FILE);
     FileStatus status = hdfs.statusOrNull(file);
     if (status == null || !status.isFile()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.INVALID_EXPORT,
           "Cannot import "
               + location
@@ -74,7 +74,7 @@ public final class ExportDirectory {
     }
     ExportMetadataReader reader = new ExportMetadataReader(location);
     if (status.getLen() > ExportMetadataReader.MAX_BYTES) {
-      throw reader.invalidError(
+      throw reader.invalidMetadataError(
           "it is larger than "
               + (ExportMetadataReader.MAX_BYTES >> 20)
               + " MiB. Export fewer partitions at a time");
@@ -93,9 +93,9 @@ public final class ExportDirectory {
    * @throws NyalaException INVALID_EXPORT if the partition's directory is missing, or holds the
    *     directories of a transactional table
    */
-  public void requireComplete(PartitionSnapshot partition, List<DataFile> files) {
+  public void requireImportablePartition(PartitionSnapshot partition, List<DataFile> files) {
     if (files.isEmpty() && hdfs.statusOrNull(new Path(partition.location())) == null) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.INVALID_EXPORT,
           "Cannot import "
               + location
@@ -107,7 +107,7 @@ public final class ExportDirectory {
     for (DataFile file : files) {
       Path parent = new Path(file.path()).getParent();
       if (parent.depth() > depth && parent.getName().matches("(base|(delete_)?delta)_\\d+.*")) {
-        throw HiveErrors.semantic(
+        throw HiveErrors.semanticError(
             ErrorCode.INVALID_EXPORT,
             "Cannot import "
                 + location
@@ -133,7 +133,7 @@ public final class ExportDirectory {
             && (!status.isDirectory()
                 || hdfs.findBelow(location, this::isVisibleOrMetadataFile).isPresent());
     if (isUsed) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.LOCATION_NOT_EMPTY,
           "Cannot export to "
               + location
@@ -143,7 +143,7 @@ public final class ExportDirectory {
 
   private boolean isVisibleOrMetadataFile(String path) {
     String relative = path.substring(location.length() + 1);
-    return relative.equals(METADATA_FILE) || !DataFile.isHidden(relative);
+    return relative.equals(METADATA_FILE) || !DataFile.isHiddenName(relative);
   }
 
   /**
@@ -174,7 +174,7 @@ public final class ExportDirectory {
       }
       move(metadata, new Path(location, METADATA_FILE));
     } catch (NyalaException e) {
-      remove(created);
+      deleteCreatedDirectories(created);
       throw e;
     }
   }
@@ -187,7 +187,7 @@ public final class ExportDirectory {
     }
   }
 
-  private void remove(List<Path> directories) {
+  private void deleteCreatedDirectories(List<Path> directories) {
     try {
       directories.stream().distinct().forEach(hdfs::delete);
     } catch (NyalaException e) {

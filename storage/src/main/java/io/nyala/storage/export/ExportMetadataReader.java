@@ -9,7 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TransactionalType;
@@ -90,7 +90,8 @@ final class ExportMetadataReader {
         readField(json);
       }
     } catch (JsonProcessingException e) {
-      throw invalidError("it is not valid JSON, or exceeds a limit: " + e.getOriginalMessage());
+      throw invalidMetadataError(
+          "it is not valid JSON, or exceeds a limit: " + e.getOriginalMessage());
     }
     require(hasVersion, "it has no version");
     TableSnapshot found = requireTable();
@@ -115,12 +116,12 @@ final class ExportMetadataReader {
       }
       case ExportMetadataWriter.TABLE_FIELD -> {
         require(table == null, "it has two tables");
-        readTable(decode(json, new Table()));
+        readTable(decodeThriftObject(json, new Table()));
       }
       case ExportMetadataWriter.PARTITIONS_FIELD -> {
         require(value == JsonToken.START_ARRAY, "its partitions are not a list");
         while (json.nextToken() != JsonToken.END_ARRAY) {
-          readPartition(decode(json, new Partition()));
+          readPartition(decodeThriftObject(json, new Partition()));
         }
       }
       case "repl.scope" ->
@@ -130,7 +131,8 @@ final class ExportMetadataReader {
     }
   }
 
-  private <T extends TBase<?, ?>> T decode(JsonParser json, T object) throws IOException {
+  private <T extends TBase<?, ?>> T decodeThriftObject(JsonParser json, T object)
+      throws IOException {
     require(
         json.currentToken() == JsonToken.VALUE_STRING,
         "the entry for a table or partition is not a JSON string");
@@ -147,7 +149,7 @@ final class ExportMetadataReader {
       object.read(new TJSONProtocol(new TMemoryInputTransport(limits, bytes)));
       return object;
     } catch (TException | RuntimeException e) {
-      throw invalidError("a table or partition is not in Thrift's JSON format");
+      throw invalidMetadataError("a table or partition is not in Thrift's JSON format");
     }
   }
 
@@ -159,13 +161,14 @@ final class ExportMetadataReader {
     }
     if (parameters.keySet().stream()
         .map(key -> key.toLowerCase(Locale.ROOT))
-        .anyMatch(key -> key.equals(RemoteKind.HANDLER_PARAMETER) || key.equals("table_type"))) {
+        .anyMatch(
+            key -> key.equals(RemoteTableKind.HANDLER_PARAMETER) || key.equals("table_type"))) {
       throw notSupportedError(
           "it describes an Iceberg table or a table with a storage handler. Copy the rows into a"
               + " table STORED AS ORC, and export that table");
     }
     transactionalType = TransactionalType.of(parameters);
-    stored.setParameters(PortableProperties.of(parameters));
+    stored.setParameters(PortableProperties.keepPortable(parameters));
     stored.unsetOwner();
     stored.unsetViewExpandedText();
     relocateAndDropNonPortableProperties(
@@ -185,7 +188,7 @@ final class ExportMetadataReader {
     try {
       table = MetastoreObjects.table(stored, 0);
     } catch (IllegalArgumentException e) {
-      throw invalidError("the table's definition is not valid: " + e.getMessage());
+      throw invalidMetadataError("the table's definition is not valid: " + e.getMessage());
     }
     requireSupported(table.storage());
     table.allColumns().forEach(this::requireSupported);
@@ -198,12 +201,12 @@ final class ExportMetadataReader {
     require(
         partitions.size() < MAX_PARTITIONS, "it has more than " + MAX_PARTITIONS + " partitions");
     // The name escapes slashes, so the location is always below the export's directory.
-    String name = PartitionNames.name(keys, stored.getValues());
+    String name = PartitionNames.buildName(keys, stored.getValues());
     relocateAndDropNonPortableProperties(
         stored.getSd(), ExportDirectory.dataLocation(directory, name));
     stored.unsetParameters();
-    PartitionSnapshot partition = MetastoreObjects.partition(owner, stored);
-    List<String> values = PartitionNames.values(name);
+    PartitionSnapshot partition = MetastoreObjects.toPartitionSnapshot(owner, stored);
+    List<String> values = PartitionNames.parseValues(name);
     for (int i = 0; i < keys.size(); i++) {
       require(
           partition.values().get(i).value() != null
@@ -217,7 +220,7 @@ final class ExportMetadataReader {
   private void relocateAndDropNonPortableProperties(
       @Nullable StorageDescriptor storage, String location) {
     if (storage == null || !storage.isSetSerdeInfo() || !storage.isSetCols()) {
-      throw invalidError("a table or partition has no columns or no format");
+      throw invalidMetadataError("a table or partition has no columns or no format");
     }
     require(
         storage.getCols().stream().allMatch(column -> column.isSetName() && column.isSetType())
@@ -227,7 +230,7 @@ final class ExportMetadataReader {
     storage.setLocation(location);
     storage
         .getSerdeInfo()
-        .setParameters(PortableProperties.of(storage.getSerdeInfo().getParameters()));
+        .setParameters(PortableProperties.keepPortable(storage.getSerdeInfo().getParameters()));
   }
 
   private void requireSupported(StorageFormat format) {
@@ -248,19 +251,19 @@ final class ExportMetadataReader {
 
   private TableSnapshot requireTable() {
     if (table == null) {
-      throw invalidError("it does not begin with a table");
+      throw invalidMetadataError("it does not begin with a table");
     }
     return table;
   }
 
   private void require(boolean condition, String problem) {
     if (!condition) {
-      throw invalidError(problem);
+      throw invalidMetadataError(problem);
     }
   }
 
-  NyalaException invalidError(String problem) {
-    return HiveErrors.semantic(
+  NyalaException invalidMetadataError(String problem) {
+    return HiveErrors.semanticError(
         ErrorCode.INVALID_EXPORT,
         "Cannot import "
             + directory

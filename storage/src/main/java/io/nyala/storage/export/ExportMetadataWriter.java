@@ -85,7 +85,7 @@ final class ExportMetadataWriter {
     partition.setCatName(table.getCatName());
     partition.setDbName(table.getDbName());
     partition.setTableName(table.getTableName());
-    partition.setValues(PartitionNames.values(snapshot.name()));
+    partition.setValues(PartitionNames.parseValues(snapshot.name()));
     partition.setSd(table.getSd().deepCopy());
     partition.getSd().setLocation(snapshot.location());
     partition.setParameters(new HashMap<>());

@@ -53,9 +53,9 @@ public final class PortableProperties {
    * Returns the properties without statistics, locations, the kind of the table, replication state
    * and Nyala's internal properties. Security tags are kept.
    */
-  public static Map<String, String> of(@Nullable Map<String, String> properties) {
+  public static Map<String, String> keepPortable(@Nullable Map<String, String> properties) {
     Map<String, String> portable =
-        properties == null ? new HashMap<>() : StorageFormats.withoutNulls(properties);
+        properties == null ? new HashMap<>() : StorageFormats.withoutNullEntries(properties);
     portable.keySet().removeIf(key -> isNonPortable(key) && !TableTags.isTagParameter(key));
     return portable;
   }
@@ -76,7 +76,7 @@ public final class PortableProperties {
    * @param other the format to compare with. The parameters of its table must already be merged
    *     into its SerDe properties
    */
-  public static Predicate<StorageFormat> readsFilesLike(
+  public static Predicate<StorageFormat> compatibleFormatPredicate(
       Map<String, String> tableParameters, StorageFormat other) {
     Map<String, String> shared = new HashMap<>(tableParameters);
     shared.keySet().removeIf(key -> !affectsReading(key));

@@ -61,7 +61,7 @@ public final class StagingFileCopier {
     }
     OptionalInt bucket = BucketFileNames.bucketOf(file.name());
     String suffix =
-        HdfsBatchSinkFactory.fileNamePart(queryId)
+        HdfsBatchSinkFactory.queryMarkerInFileNames(queryId)
             + copies.size()
             + ExportFileNames.extension(file.name());
     String name =
@@ -72,7 +72,7 @@ public final class StagingFileCopier {
             new WrittenFile(
                 stagingLocation + "/" + name,
                 partitionName,
-                PartitionNames.values(partitionName),
+                PartitionNames.parseValues(partitionName),
                 name,
                 bucket,
                 rows,
@@ -84,7 +84,7 @@ public final class StagingFileCopier {
    *
    * @throws NyalaException STALE_SNAPSHOT if a file was changed or removed after it was listed
    */
-  public List<WrittenFile> run(CancellationToken cancellation) {
+  public List<WrittenFile> copyAll(CancellationToken cancellation) {
     // A copy can take hours, so it must not occupy the threads that list files for all queries.
     ExecutorService threads =
         Executors.newCachedThreadPool(DaemonThreads.namedFactory("file-copy-" + queryId));

@@ -44,7 +44,7 @@ public enum FileSystemKind {
    * add-on is an optional package, installed with the command {@code nyala add}. Returns empty if
    * the connector is built in.
    */
-  public Optional<String> addOn() {
+  public Optional<String> requiredAddOnName() {
     return addOnName.isEmpty() ? Optional.empty() : Optional.of(addOnName);
   }
 

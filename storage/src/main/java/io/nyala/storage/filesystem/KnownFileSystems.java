@@ -82,7 +82,8 @@ public final class KnownFileSystems {
             key
                 + " has the entry '"
                 + entry
-                + "'; each entry must have the form scheme://authority, without a path, where the scheme is hdfs,"
+                + "'; each entry must have the form scheme://authority, without a path, where the"
+                + " scheme is hdfs,"
                 + " viewfs, s3a, abfs, abfss, gs or ofs");
       }
       names.add(schemeAndAuthority(new Path(entry)));
@@ -106,25 +107,25 @@ public final class KnownFileSystems {
   }
 
   /** Returns whether a qualified path is in a file system that statements may use in locations. */
-  public boolean isPermitted(Path path) {
+  public boolean isPermittedInStatements(Path path) {
     return permittedFileSystemUris.contains(schemeAndAuthority(path));
   }
 
   /**
    * Returns whether the server may open a path that is stored in the metastore or in a table's
-   * metadata. The server may open all paths that {@link #isPermitted} accepts, and the targets of
-   * mount points. The server may also open paths in any HDFS cluster, even an unconfigured one,
-   * because a NameNode checks the server's identity and permissions itself. This includes paths
-   * that reach HDFS through WebHDFS or a Hadoop archive.
+   * metadata. The server may open all paths that {@link #isPermittedInStatements} accepts, and the
+   * targets of mount points. The server may also open paths in any HDFS cluster, even an
+   * unconfigured one, because a NameNode checks the server's identity and permissions itself. This
+   * includes paths that reach HDFS through WebHDFS or a Hadoop archive.
    */
-  public boolean serverMayOpen(Path path) {
+  public boolean isOpenableByServer(Path path) {
     Path qualified = qualify(path);
     FileSystemKind kind = FileSystemKind.of(qualified);
     return kind == FileSystemKind.HDFS
-        || isPermitted(qualified)
+        || isPermittedInStatements(qualified)
         || INDIRECT_HDFS_URI.matcher(schemeAndAuthority(qualified)).matches()
         || mountTable.mounts().stream()
-            .anyMatch(mount -> MountTable.contains(mount.target(), qualified.toString()));
+            .anyMatch(mount -> MountTable.directoryContains(mount.target(), qualified.toString()));
   }
 
   /**
@@ -133,7 +134,7 @@ public final class KnownFileSystems {
    * @throws NyalaException NOT_SUPPORTED
    */
   public void requireServerMayOpen(Path path) {
-    if (!serverMayOpen(path)) {
+    if (!isOpenableByServer(path)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED, "The files cannot be used: " + refusalReason(qualify(path)));
     }
@@ -166,12 +167,12 @@ public final class KnownFileSystems {
    * Returns whether the configuration lets all users access a path with the server's credentials.
    */
   public boolean hasSharedCredentials(Path path) {
-    return fileSystemsWithSharedCredentials.contains(schemeAndAuthority(resolve(path)));
+    return fileSystemsWithSharedCredentials.contains(schemeAndAuthority(resolveMountPoints(path)));
   }
 
   /** Returns the kind of the file system that stores a path, after following all mount points. */
   public FileSystemKind kindOf(Path path) {
-    return FileSystemKind.of(resolve(path));
+    return FileSystemKind.of(resolveMountPoints(path));
   }
 
   /**
@@ -191,12 +192,12 @@ public final class KnownFileSystems {
    * namespaces but Nyala's configuration lacks the Router's mount table.
    */
   public boolean canRename(Path source, Path target) {
-    return renameScope(resolve(source)).equals(renameScope(resolve(target)));
+    return renameScope(resolveMountPoints(source)).equals(renameScope(resolveMountPoints(target)));
   }
 
   /** Returns whether two paths lead to the same file after following all mount points. */
   public boolean resolveToSamePath(Path one, Path other) {
-    return resolve(one).equals(resolve(other));
+    return resolveMountPoints(one).equals(resolveMountPoints(other));
   }
 
   /**
@@ -211,7 +212,7 @@ public final class KnownFileSystems {
         Arrays.stream(path.toUri().getPath().split("/", -1)).limit(elements).toList());
   }
 
-  private Path resolve(Path path) {
+  private Path resolveMountPoints(Path path) {
     Path qualified = qualify(path);
     return mountTable.mounts().isEmpty()
         ? qualified

@@ -33,7 +33,7 @@ public final class MountTable {
    * Limits the length of a chain of mounts, so that a mount whose target lies below its own mount
    * point does not cause an endless loop.
    */
-  private static final int MAX_CHAIN_LENGTH = 4;
+  private static final int MAX_MOUNT_CHAIN_LENGTH = 4;
 
   /**
    * The path of a mount point ({@code name}) and the directory to which it leads ({@code target}).
@@ -152,7 +152,7 @@ public final class MountTable {
    */
   String followOneMount(String location) {
     for (Mount mount : mounts) {
-      if (contains(mount.name(), location)) {
+      if (directoryContains(mount.name(), location)) {
         return replacePathPrefix(location, mount.name(), mount.target());
       }
     }
@@ -162,7 +162,7 @@ public final class MountTable {
   /** Returns the location at which the files are stored, after following all mount points. */
   String resolve(String location) {
     String resolved = location;
-    for (int i = 0; i < MAX_CHAIN_LENGTH; i++) {
+    for (int i = 0; i < MAX_MOUNT_CHAIN_LENGTH; i++) {
       resolved = followOneMount(resolved);
     }
     return resolved;
@@ -171,12 +171,12 @@ public final class MountTable {
   /** Returns all names of a location, beginning with the given one. */
   public Set<String> namesOf(String location) {
     Set<String> names = new LinkedHashSet<>(List.of(location));
-    for (int i = 0; i < 2 * MAX_CHAIN_LENGTH && !mounts.isEmpty(); i++) {
+    for (int i = 0; i < 2 * MAX_MOUNT_CHAIN_LENGTH && !mounts.isEmpty(); i++) {
       List<String> known = List.copyOf(names);
       for (String name : known) {
         names.add(followOneMount(name));
         for (Mount mount : mounts) {
-          if (contains(mount.target(), name)) {
+          if (directoryContains(mount.target(), name)) {
             String other = replacePathPrefix(name, mount.target(), mount.name());
             if (followOneMount(other)
                 .equals(
@@ -198,7 +198,7 @@ public final class MountTable {
     Set<String> names = namesOf(location);
     for (String name : List.copyOf(names)) {
       for (Mount mount : mounts) {
-        if (contains(name, mount.name()) || contains(name, mount.target())) {
+        if (directoryContains(name, mount.name()) || directoryContains(name, mount.target())) {
           names.addAll(namesOf(mount.name()));
         }
       }
@@ -207,7 +207,7 @@ public final class MountTable {
   }
 
   /** Returns whether {@code location} equals {@code directory} or is below it. */
-  static boolean contains(String directory, String location) {
+  static boolean directoryContains(String directory, String location) {
     return withSlash(location).startsWith(withSlash(directory));
   }
 

@@ -2,7 +2,7 @@ package io.nyala.storage.filesystem;
 
 import static org.apache.hadoop.util.functional.FutureIO.awaitFuture;
 
-import io.nyala.spi.error.DistinctFailureOutput;
+import io.nyala.spi.error.DistinctExceptionOutputStream;
 import java.io.DataOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public final class PendingUploads {
     if (receipt.isEmpty() || receipt.get().parts().isEmpty()) {
       return Optional.empty();
     }
-    try (MultipartUploader uploader = uploader(target.get())) {
+    try (MultipartUploader uploader = createUploader(target.get())) {
       awaitFuture(
           uploader.complete(receipt.get().upload(), target.get(), receipt.get().partsByNumber()));
       return target;
@@ -71,7 +71,7 @@ public final class PendingUploads {
   }
 
   /** Aborts the uploads of all files that are staged below a directory. Idempotent. */
-  public void abortBelow(Path directory) throws IOException {
+  public void abortUploadsBelow(Path directory) throws IOException {
     try {
       for (RemoteIterator<LocatedFileStatus> files = bucketFileSystem.listFiles(directory, true);
           files.hasNext(); ) {
@@ -91,21 +91,21 @@ public final class PendingUploads {
     if (target.isEmpty() || receipt.isEmpty()) {
       return;
     }
-    try (MultipartUploader uploader = uploader(target.get())) {
+    try (MultipartUploader uploader = createUploader(target.get())) {
       awaitFuture(uploader.abort(receipt.get().upload(), target.get()));
     } catch (FileNotFoundException e) {
       LOG.debug("The upload of {} has already been completed or aborted", stagedFile);
     }
   }
 
-  MultipartUploader uploader(Path target) throws IOException {
+  MultipartUploader createUploader(Path target) throws IOException {
     return bucketFileSystem.createMultipartUploader(target).build();
   }
 
   void writeReceipt(Path stagedFile, UploadReceipt receipt) throws IOException {
     try (DataOutputStream out =
         new DataOutputStream(
-            new DistinctFailureOutput(
+            new DistinctExceptionOutputStream(
                 bucketFileSystem.create(stagedFile.suffix(RECEIPT_SUFFIX), true)))) {
       receipt.write(out);
     }

@@ -119,12 +119,12 @@ public final class UploadingFileSystem extends FilterFileSystem {
                 + ": the stream is closed, or the upload of a part has failed");
       }
       for (int done = 0; done < length; ) {
-        if (size == partBytes()) {
+        if (size == currentPartSizeBytes()) {
           uploadPart(false);
         }
-        int count = Math.min(length - done, partBytes() - size);
+        int count = Math.min(length - done, currentPartSizeBytes() - size);
         if (size + count > buffer.length) {
-          resizeBuffer(Math.min(partBytes(), Math.max(size + count, 2 * buffer.length)));
+          resizeBuffer(Math.min(currentPartSizeBytes(), Math.max(size + count, 2 * buffer.length)));
         }
         System.arraycopy(bytes, offset + done, buffer, size, count);
         size += count;
@@ -132,7 +132,7 @@ public final class UploadingFileSystem extends FilterFileSystem {
       }
     }
 
-    private int partBytes() {
+    private int currentPartSizeBytes() {
       return INITIAL_PART_BYTES * (1 + parts.size() / PARTS_PER_SIZE_INCREASE);
     }
 
@@ -147,7 +147,7 @@ public final class UploadingFileSystem extends FilterFileSystem {
      */
     private void uploadPart(boolean isLast) throws IOException {
       closed = true;
-      try (MultipartUploader uploader = uploads.uploader(target)) {
+      try (MultipartUploader uploader = uploads.createUploader(target)) {
         if (upload == null) {
           upload = awaitFuture(uploader.startUpload(target));
           if (!isLast) {

@@ -36,7 +36,7 @@ public interface BatchFilter {
     // If fewer than a quarter of the rows remain, it is worth decoding only those rows of the lazy
     // columns.
     return count < batch.size() / 4
-        ? Selection.selectivelyDecodedRows(batch, rows, count)
-        : Selection.lazyRowsForFurtherFiltering(batch, rows, count);
+        ? Selection.selectRowsWithPartialDecoding(batch, rows, count)
+        : Selection.selectRowsForFurtherFiltering(batch, rows, count);
   }
 }

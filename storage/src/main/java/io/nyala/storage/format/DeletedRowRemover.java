@@ -44,7 +44,7 @@ public final class DeletedRowRemover {
    *     Only the first {@code removedCount} elements are used. The caller must not change the array
    *     afterwards
    */
-  public static @Nullable VectorBatch of(
+  public static @Nullable VectorBatch removeRows(
       VectorBatch batch, int[] removedPositions, int removedCount) {
     if (removedCount == 0) {
       return batch;
@@ -130,7 +130,7 @@ public final class DeletedRowRemover {
       }
       originalRows[i] = rows[i] + run;
     }
-    Vector decoded = column.loadOnly(originalRows, count);
+    Vector decoded = column.loadSelectedRows(originalRows, count);
     return decoded == null ? Selection.rows(column, originalRows) : decoded;
   }
 

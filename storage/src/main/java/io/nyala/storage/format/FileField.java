@@ -7,7 +7,7 @@ import java.util.List;
  * A format-independent description of a column or nested field in the schema that a data file
  * stores.
  *
- * @param id the field id that Iceberg's writers record, or {@link #NO_ID}
+ * @param id the field id that Iceberg's writers record, or {@link #NO_FIELD_ID}
  * @param children the fields of a struct, the element of a list, or key and value of a map
  * @param valueType the type of a primitive field. Integers of up to 32 bits are reported as INT,
  *     and VARCHAR is reported as STRING. The value is {@link #OTHER_TYPE} for structs, lists and
@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record FileField(
     String name, int id, Shape shape, List<FileField> children, DataType valueType) {
-  public static final int NO_ID = -1;
+  public static final int NO_FIELD_ID = -1;
   public static final DataType OTHER_TYPE = new DataType.UnsupportedType("another type");
 
   /** Maximum nesting depth to which a file's schema is read. */

@@ -1,6 +1,6 @@
 package io.nyala.storage.format;
 
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
@@ -12,7 +12,8 @@ import io.nyala.spi.vector.LongVector;
  */
 public final class RowNumbers {
   public static final ScanColumn COLUMN =
-      new ScanColumn("row number", DataType.BIGINT, ScanColumn.Origin.VIRTUAL, 0, ReadParts.WHOLE);
+      new ScanColumn(
+          "row number", DataType.BIGINT, ScanColumn.Origin.VIRTUAL, 0, NestedColumnSelection.WHOLE);
 
   private RowNumbers() {}
 
@@ -21,7 +22,7 @@ public final class RowNumbers {
   }
 
   /** Returns a vector of {@code count} consecutive row numbers that starts at {@code first}. */
-  public static LongVector startingAt(long first, int count) {
+  public static LongVector createVectorStartingAt(long first, int count) {
     long[] numbers = new long[count];
     for (int i = 0; i < count; i++) {
       numbers[i] = first + i;

@@ -17,23 +17,23 @@ public final class CachedFileSystem extends FilterFileSystem {
   private final FileCache cache;
   private final FileVersion file;
   private final @Nullable VersionCheck versionCheck;
-  private final AtomicLong hitBytes;
+  private final AtomicLong cacheHitBytes;
 
   /**
    * Creates a view for one version of one file.
    *
    * @param versionCheck checks the file's version before the file is opened. If a check is given,
    *     the file is opened only at the first cache miss. If null, the file is opened immediately
-   * @param hitBytes counts the bytes that are found in the cache
+   * @param cacheHitBytes counts the bytes that are found in the cache
    */
   CachedFileSystem(
       FileSystem fileSystem,
       FileCache cache,
       FileVersion file,
       @Nullable VersionCheck versionCheck,
-      AtomicLong hitBytes) {
+      AtomicLong cacheHitBytes) {
     super(fileSystem);
-    this.hitBytes = hitBytes;
+    this.cacheHitBytes = cacheHitBytes;
     this.cache = cache;
     this.file = file;
     this.versionCheck = versionCheck;
@@ -47,7 +47,7 @@ public final class CachedFileSystem extends FilterFileSystem {
     VersionCheck check = versionCheck;
     return new FSDataInputStream(
         check == null
-            ? new CachedInput(cache, file, openUnderlying(path, bufferSize), hitBytes)
+            ? new CachedInput(cache, file, openUnderlying(path, bufferSize), cacheHitBytes)
             : new CachedInput(
                 cache,
                 file,
@@ -55,7 +55,7 @@ public final class CachedFileSystem extends FilterFileSystem {
                   check.verify();
                   return openUnderlying(path, bufferSize);
                 },
-                hitBytes));
+                cacheHitBytes));
   }
 
   private FSDataInputStream openUnderlying(Path path, int bufferSize) throws IOException {
@@ -88,7 +88,7 @@ public final class CachedFileSystem extends FilterFileSystem {
    */
   public @Nullable PackedColumn decodedColumn(long stripeOffset, int column) {
     PackedColumn cachedColumn = cache.columnCache().get(file, stripeOffset, column);
-    hitBytes.addAndGet(cachedColumn == null ? 0 : cachedColumn.bytes());
+    cacheHitBytes.addAndGet(cachedColumn == null ? 0 : cachedColumn.bytes());
     return cachedColumn;
   }
 

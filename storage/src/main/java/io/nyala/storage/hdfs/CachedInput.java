@@ -94,7 +94,7 @@ final class CachedInput extends InputStream implements Seekable, PositionedReada
       boolean hit = content != null && piece >= endOfFetchedPieces;
       if (content == null) {
         int end = endOfFetch(piece, (int) ((from + bytesToRead - 1) / FileCache.PIECE_BYTES));
-        content = fetch(piece, end);
+        content = fetchAndCachePieces(piece, end);
         endOfFetchedPieces = Math.max(endOfFetchedPieces, end);
       }
       int start = (int) (currentOffset % FileCache.PIECE_BYTES);
@@ -122,7 +122,7 @@ final class CachedInput extends InputStream implements Seekable, PositionedReada
    * Reads and caches the pieces from {@code piece} to {@code end} (exclusive). Returns the first
    * piece.
    */
-  private byte[] fetch(int piece, int end) throws IOException {
+  private byte[] fetchAndCachePieces(int piece, int end) throws IOException {
     long start = (long) piece * FileCache.PIECE_BYTES;
     byte[] run =
         new byte[(int) (Math.min(file.length(), (long) end * FileCache.PIECE_BYTES) - start)];

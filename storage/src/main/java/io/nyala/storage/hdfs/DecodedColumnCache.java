@@ -125,13 +125,13 @@ public final class DecodedColumnCache {
     }
     CachedColumn former = columns.put(new CachedColumnKey(file, stripeOffset, column), entry);
     usedBytes += entry.bytes() - (former == null ? 0 : former.bytes());
-    while (usedBytes > limitBytes && removeEldest()) {
+    while (usedBytes > limitBytes && evictLeastRecentlyUsed()) {
       // remove columns until the new one fits
     }
   }
 
   /** Removes the least recently used column. Returns false if there is none. */
-  synchronized boolean removeEldest() {
+  synchronized boolean evictLeastRecentlyUsed() {
     Iterator<CachedColumn> eldest = columns.values().iterator();
     if (!eldest.hasNext()) {
       return false;

@@ -48,8 +48,8 @@ public final class FileCache {
    *
    * @param fileId the file's inode id
    * @param user the impersonated user who reads the file; empty for the server's own user
-   * @param alwaysGregorian whether old dates are decoded as proleptic Gregorian dates, regardless
-   *     of the calendar that the file declares
+   * @param usesProlepticGregorian whether old dates are decoded as proleptic Gregorian dates,
+   *     regardless of the calendar that the file declares
    */
   public record FileVersion(
       String path,
@@ -57,10 +57,10 @@ public final class FileCache {
       long length,
       long modificationTime,
       String user,
-      boolean alwaysGregorian) {
+      boolean usesProlepticGregorian) {
     /**
-     * Creates a version with {@code alwaysGregorian} set to false: dates are decoded with the
-     * calendar declared in the file.
+     * Creates a version with {@code usesProlepticGregorian} set to false: dates are decoded with
+     * the calendar declared in the file.
      */
     public FileVersion(String path, long fileId, long length, long modificationTime, String user) {
       this(path, fileId, length, modificationTime, user, false);
@@ -192,7 +192,7 @@ public final class FileCache {
       cachedPieceBytes -= oldest.next().length + PIECE_OVERHEAD_BYTES;
       oldest.remove();
     }
-    while (!tryReserveContentBytes.test(bytes()) && columnCache.removeEldest()) {
+    while (!tryReserveContentBytes.test(bytes()) && columnCache.evictLeastRecentlyUsed()) {
       // remove columns until the rest fits
     }
   }

@@ -27,7 +27,7 @@ final class FileMoves {
    * Part of the error message that an HDFS federation Router returns when it refuses a rename
    * between two namespaces (see Hadoop's class {@code RouterFederationRename}).
    */
-  private static final String ROUTER_REFUSAL_MESSAGE =
+  private static final String CROSS_NAMESPACE_RENAME_MESSAGE =
       "no eligible destination in the same namespace";
 
   private final HdfsAccess hdfs;
@@ -74,7 +74,7 @@ final class FileMoves {
     try {
       return renameTo(files, source, target);
     } catch (IOException e) {
-      if (String.valueOf(e.getMessage()).contains(ROUTER_REFUSAL_MESSAGE)) {
+      if (String.valueOf(e.getMessage()).contains(CROSS_NAMESPACE_RENAME_MESSAGE)) {
         return copyAndDelete(source, target);
       }
       throw e;
@@ -138,7 +138,7 @@ final class FileMoves {
    * Moves all files of the source directory into the target directory, and deletes the source. See
    * {@link HdfsAccess#mergeDirectory}.
    */
-  void merge(Path source, Path target) throws IOException {
+  void mergeDirectoryInto(Path source, Path target) throws IOException {
     FileStatus[] entries;
     try {
       entries = hdfs.fileSystem(source).listStatus(source);
@@ -149,7 +149,7 @@ final class FileMoves {
     for (FileStatus entry : entries) {
       Path moved = new Path(target, entry.getPath().getName());
       if (entry.isDirectory()) {
-        merge(entry.getPath(), moved);
+        mergeDirectoryInto(entry.getPath(), moved);
       } else if (!hdfs.rename(entry.getPath(), moved)) {
         FileStatus copy = hdfs.statusOrNull(moved);
         if (copy == null || copy.getLen() != entry.getLen()) {

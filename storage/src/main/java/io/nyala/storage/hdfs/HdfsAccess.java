@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives access to HDFS and the other {@linkplain KnownFileSystems permitted file systems}. Files
  * are accessed as the process's login user. If impersonation ({@link #IMPERSONATION_KEY}) is on,
- * they can also be accessed {@linkplain #as as the user} who runs a statement. Failover and retries
- * follow the cluster's {@code hdfs-site.xml}. Thread-safe. Methods block, so call them on I/O or
- * coordinator threads and never on the worker threads of an executor.
+ * they can also be accessed {@linkplain #asUser as the user} who runs a statement. Failover and
+ * retries follow the cluster's {@code hdfs-site.xml}. Thread-safe. Methods block, so call them on
+ * I/O or coordinator threads and never on the worker threads of an executor.
  */
 public final class HdfsAccess {
   private static final Logger LOG = LoggerFactory.getLogger(HdfsAccess.class);
@@ -67,7 +67,7 @@ public final class HdfsAccess {
 
   private final Configuration hadoopConfiguration;
   private final KnownFileSystems fileSystems;
-  private final @Nullable UserFileSystems userFileSystems;
+  private final @Nullable ImpersonatedClientCache userFileSystems;
 
   /** The impersonated user; empty for the process's own user. */
   private final String user;
@@ -91,12 +91,12 @@ public final class HdfsAccess {
     this.fileSystems = new KnownFileSystems(hadoopConfiguration, config);
     this.userFileSystems =
         hadoopConfiguration.getBoolean(IMPERSONATION_KEY, false)
-            ? new UserFileSystems(this.hadoopConfiguration)
+            ? new ImpersonatedClientCache(this.hadoopConfiguration)
             : null;
     this.user = "";
   }
 
-  private HdfsAccess(HdfsAccess service, UserFileSystems userFileSystems, String user) {
+  private HdfsAccess(HdfsAccess service, ImpersonatedClientCache userFileSystems, String user) {
     this.hadoopConfiguration = service.hadoopConfiguration;
     this.fileSystems = service.fileSystems;
     this.userFileSystems = userFileSystems;
@@ -112,7 +112,7 @@ public final class HdfsAccess {
   }
 
   /**
-   * Returns the user name to pass to {@link #as} for the statements of a requesting user. With
+   * Returns the user name to pass to {@link #asUser} for the statements of a requesting user. With
    * impersonation, the result is the requesting user. Without impersonation, the result is the
    * empty string, which means the process's own user.
    */
@@ -127,7 +127,7 @@ public final class HdfsAccess {
    * @param otherUser the user to impersonate; empty for the process's own user
    * @throws NyalaException INVALID_CONFIGURATION if impersonation is off in this process
    */
-  public HdfsAccess as(String otherUser) {
+  public HdfsAccess asUser(String otherUser) {
     if (otherUser.equals(user)) {
       return this;
     }
@@ -245,7 +245,7 @@ public final class HdfsAccess {
       }
       return connect(path);
     } catch (IOException | RuntimeException | NoClassDefFoundError e) {
-      Optional<NyalaException> missing = Connectors.notInstalledError(target, e);
+      Optional<NyalaException> missing = FileSystemConnectors.notInstalledError(target, e);
       if (missing.isPresent()) {
         throw missing.get();
       }
@@ -309,7 +309,7 @@ public final class HdfsAccess {
     Optional<PendingUploads> uploads = pendingUploads(directory);
     try {
       if (uploads.isPresent()) {
-        uploads.get().abortBelow(fileSystems.followViewFsLink(directory));
+        uploads.get().abortUploadsBelow(fileSystems.followViewFsLink(directory));
       }
     } catch (IOException e) {
       throw storageError("abort the uploads below", directory, e);
@@ -321,7 +321,7 @@ public final class HdfsAccess {
     return fileSystems.kindOf(path).isObjectStore();
   }
 
-  /** Returns the impersonated user (see {@link #as}); empty for the process's own user. */
+  /** Returns the impersonated user (see {@link #asUser}); empty for the process's own user. */
   public String user() {
     return user;
   }
@@ -389,7 +389,7 @@ public final class HdfsAccess {
       RemoteIterator<LocatedFileStatus> entries =
           fileSystem(directory).listLocatedStatus(directory);
       return fileSystems.kindOf(directory) == FileSystemKind.AZURE
-          ? Connectors.withoutDuplicates(entries)
+          ? FileSystemConnectors.withoutDuplicates(entries)
           : entries;
     } catch (FileNotFoundException e) {
       return null;
@@ -455,7 +455,7 @@ public final class HdfsAccess {
 
   /** Creates a directory and its missing parents. */
   public void createDirectory(Path directory) {
-    CancellationToken.beginChange();
+    CancellationToken.beforeExternalChange();
     try {
       if (!fileSystem(directory).mkdirs(directory)) {
         throw new NyalaException(
@@ -471,7 +471,7 @@ public final class HdfsAccess {
    * if the path does not exist.
    */
   public boolean delete(Path path) {
-    CancellationToken.beginChange();
+    CancellationToken.beforeExternalChange();
     abortUploads(path);
     try {
       return fileSystem(path).delete(path, true);
@@ -501,7 +501,7 @@ public final class HdfsAccess {
    * @throws NyalaException ACCESS_DENIED or STORAGE_ERROR if the directory could not even be
    *     renamed
    */
-  public Optional<HiddenDirectory> discard(Path directory, boolean purge) {
+  public Optional<HiddenDirectory> trashOrDelete(Path directory, boolean purge) {
     if (statusOrNull(directory) == null) {
       return Optional.empty();
     }
@@ -535,7 +535,9 @@ public final class HdfsAccess {
     }
   }
 
-  /** Removes a hidden directory that {@link #discard} could not remove, if it still exists. */
+  /**
+   * Removes a hidden directory that {@link #trashOrDelete} could not remove, if it still exists.
+   */
   public void removeHiddenDirectory(HiddenDirectory leftover) {
     if (statusOrNull(leftover.path()) != null && !moveToTrash(leftover.path(), leftover.purge())) {
       delete(leftover.path());
@@ -543,7 +545,7 @@ public final class HdfsAccess {
   }
 
   private boolean moveToTrash(Path directory, boolean purge) {
-    CancellationToken.beginChange();
+    CancellationToken.beforeExternalChange();
     Path target = fileSystems.followViewFsLink(directory); // each file system has its own trash
     try {
       return !purge
@@ -561,7 +563,7 @@ public final class HdfsAccess {
    * object store, an interrupted rename can leave files at both paths.
    */
   public boolean rename(Path source, Path target) {
-    CancellationToken.beginChange();
+    CancellationToken.beforeExternalChange();
     try {
       return new FileMoves(this).move(source, target);
     } catch (FileNotFoundException e) {
@@ -578,7 +580,7 @@ public final class HdfsAccess {
    */
   public void mergeDirectory(Path source, Path target) {
     try {
-      new FileMoves(this).merge(source, target);
+      new FileMoves(this).mergeDirectoryInto(source, target);
     } catch (IOException e) {
       throw storageError("move the files of", source, e);
     }
@@ -612,14 +614,16 @@ public final class HdfsAccess {
    */
   public static NyalaException storageError(String action, Path path, IOException cause) {
     return new NyalaException(
-        ErrorCode.STORAGE_ERROR, "Cannot " + action + " " + path + ": " + firstLine(cause), cause);
+        ErrorCode.STORAGE_ERROR,
+        "Cannot " + action + " " + path + ": " + firstLineOfMessage(cause),
+        cause);
   }
 
   /**
    * Returns the first line of an exception's message. This omits the remote stack trace that Hadoop
    * appends to the message.
    */
-  public static String firstLine(Throwable cause) {
+  public static String firstLineOfMessage(Throwable cause) {
     String message = cause.getMessage();
     if (message == null || message.isEmpty()) {
       return cause.getClass().getSimpleName();

@@ -1,6 +1,6 @@
 package io.nyala.storage.hdfs;
 
-import io.nyala.spi.error.DistinctFailureOutput;
+import io.nyala.spi.error.DistinctExceptionOutputStream;
 import java.io.IOException;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
@@ -10,7 +10,7 @@ import org.apache.hadoop.fs.Syncable;
 /**
  * Creates files whose output streams never throw the same exception object twice. If a write and
  * the following close threw the same object, try-with-resources would add the exception to itself
- * as suppressed, which Java rejects with an error. See {@link DistinctFailureOutput}.
+ * as suppressed, which Java rejects with an error. See {@link DistinctExceptionOutputStream}.
  */
 public final class HdfsOutput {
   private HdfsOutput() {}
@@ -21,7 +21,8 @@ public final class HdfsOutput {
     return new FSDataOutputStream(new SyncableOutput(fileSystem.create(path, overwrite)), null);
   }
 
-  private static final class SyncableOutput extends DistinctFailureOutput implements Syncable {
+  private static final class SyncableOutput extends DistinctExceptionOutputStream
+      implements Syncable {
     private final FSDataOutputStream file;
 
     SyncableOutput(FSDataOutputStream file) {

@@ -22,7 +22,7 @@ public final class HdfsPermissionCheck {
   /**
    * Creates a check for one user.
    *
-   * @param hdfs an instance that {@linkplain HdfsAccess#as impersonates} the user to check
+   * @param hdfs an instance that {@linkplain HdfsAccess#asUser impersonates} the user to check
    */
   public HdfsPermissionCheck(HdfsAccess hdfs) {
     this.hdfs = hdfs;

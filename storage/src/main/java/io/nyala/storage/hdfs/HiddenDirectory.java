@@ -8,7 +8,7 @@ import org.apache.hadoop.fs.Path;
  * A directory whose removal has failed. It has been renamed to a hidden name and must be removed
  * later.
  *
- * @param user the user to {@linkplain HdfsAccess#as impersonate} for the removal; empty for the
+ * @param user the user to {@linkplain HdfsAccess#asUser impersonate} for the removal; empty for the
  *     server's own user
  * @param purge true to delete the directory permanently, false to move it to the user's trash
  */

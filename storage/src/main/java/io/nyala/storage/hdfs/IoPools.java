@@ -36,7 +36,7 @@ public final class IoPools implements AutoCloseable {
    * statement's resource pool has exceeded its budget of NameNode calls, the task is delayed. A
    * delayed task does not occupy a thread.
    */
-  public Executor forHost(String host) {
+  public Executor executorForHost(String host) {
     return CostMeter.propagatingWithBudgetTo(host.isEmpty() ? threads : task -> submit(host, task));
   }
 

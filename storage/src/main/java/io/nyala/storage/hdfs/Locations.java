@@ -105,16 +105,16 @@ public final class Locations {
    *     </ul>
    */
   public String normalize(String location) {
-    return normalize(location, fileSystems::isPermitted);
+    return normalize(location, fileSystems::isPermittedInStatements);
   }
 
   /**
    * Returns the normal form of a location in a policy or in the metadata of a table. Unlike {@link
-   * #normalize}, accepts every file system that {@linkplain KnownFileSystems#serverMayOpen the
+   * #normalize}, accepts every file system that {@linkplain KnownFileSystems#isOpenableByServer the
    * server may open}, even one that is not permitted in statements.
    */
   public String normalizeStoredLocation(String location) {
-    return normalize(location, fileSystems::serverMayOpen);
+    return normalize(location, fileSystems::isOpenableByServer);
   }
 
   /**
@@ -128,7 +128,7 @@ public final class Locations {
   public Set<String> namesOf(String location) {
     Optional<String> unsupported = mounts.firstUnsupportedKey();
     if (unsupported.isPresent()) {
-      throw invalidLocation(
+      throw invalidLocationError(
           location,
           "the server cannot check which other paths lead to the same files, "
               + "because core-site.xml has the unsupported mount table key "
@@ -151,7 +151,7 @@ public final class Locations {
   private String normalize(String location, Predicate<Path> isUsable) {
     Path qualified = qualify(parse(location));
     if (!isUsable.test(qualified)) {
-      throw invalidLocation(location, fileSystems.refusalReason(qualified));
+      throw invalidLocationError(location, fileSystems.refusalReason(qualified));
     }
     String normalized = qualified.toString();
     if (mounts.mounts().isEmpty()) {
@@ -166,13 +166,13 @@ public final class Locations {
 
   private Path parse(String location) {
     if (location.isBlank() || location.chars().anyMatch(Character::isISOControl)) {
-      throw invalidLocation(location, "it is empty or has control characters");
+      throw invalidLocationError(location, "it is empty or has control characters");
     }
     Path path;
     try {
       path = new Path(location);
     } catch (IllegalArgumentException e) {
-      throw invalidLocation(location, "it is not a valid path or URI");
+      throw invalidLocationError(location, "it is not a valid path or URI");
     }
     String scheme = path.toUri().getScheme();
     String authority = path.toUri().getAuthority();
@@ -180,26 +180,26 @@ public final class Locations {
         scheme == null || scheme.equalsIgnoreCase(fileSystems.defaultRoot().toUri().getScheme());
     FileSystemKind kind = FileSystemKind.of(path);
     if (!isDefaultScheme && kind == FileSystemKind.OTHER) {
-      throw invalidLocation(location, fileSystems.refusalReason(path));
+      throw invalidLocationError(location, fileSystems.refusalReason(path));
     }
     if (!path.isAbsolute()) {
-      throw invalidLocation(
+      throw invalidLocationError(
           location,
           "it is a relative path. Give an absolute path or a full URI, such as"
               + " hdfs://cluster/data");
     }
     if (authority != null && scheme == null) {
-      throw invalidLocation(
+      throw invalidLocationError(
           location, "it names an authority (host or nameservice) but no scheme, such as hdfs:");
     }
     if (authority == null && !isDefaultScheme) {
-      throw invalidLocation(
+      throw invalidLocationError(
           location, "it names a scheme but no authority (host, nameservice or bucket)");
     }
     // Refuse a user name before '@', because HDFS would silently ignore it. Azure is exempt: there,
     // the part before '@' names the container.
     if (authority != null && authority.contains("@") && kind != FileSystemKind.AZURE) {
-      throw invalidLocation(location, "it contains a user name in front of the host");
+      throw invalidLocationError(location, "it contains a user name in front of the host");
     }
     return path;
   }
@@ -242,17 +242,17 @@ public final class Locations {
     String path = name.toUri().getPath();
     for (String element : path.split("/", -1)) {
       if (element.equals("..") || element.equals(".")) {
-        throw invalidLocation(location, "it points above the root of the file system");
+        throw invalidLocationError(location, "it points above the root of the file system");
       }
       if (ALIAS_DIRECTORIES.contains(element)) {
-        throw invalidLocation(
+        throw invalidLocationError(
             location,
             "it is in a directory that shows files under an alias. Use the files' original path,"
                 + " or copy them out of "
                 + element);
       }
       if (kind == FileSystemKind.AZURE && (element.endsWith(".") || element.contains("\\"))) {
-        throw invalidLocation(
+        throw invalidLocationError(
             location,
             "one of its path elements contains a backslash or ends with a dot, so Azure may"
                 + " resolve it to a different path");
@@ -263,7 +263,7 @@ public final class Locations {
         && reservedPaths.stream()
             .anyMatch(
                 reserved -> reserved.startsWith(directory) || directory.startsWith(reserved))) {
-      throw invalidLocation(location, "the server keeps its own files there");
+      throw invalidLocationError(location, "the server keeps its own files there");
     }
   }
 
@@ -271,7 +271,7 @@ public final class Locations {
     return directory.endsWith("/") ? directory : directory + "/";
   }
 
-  private static NyalaException invalidLocation(String location, String reason) {
+  private static NyalaException invalidLocationError(String location, String reason) {
     return new NyalaException(
         ErrorCode.DDL_FAILED,
         "The location '" + location.replaceAll("\\p{Cntrl}", "?") + "' cannot be used: " + reason);

@@ -19,7 +19,7 @@ public final class SessionMarkers {
    * states that the session still uses a temporary table's directory, so {@link
    * TemporaryDirectories} does not remove that directory.
    */
-  public static final String KEEPS = ".keeps.";
+  public static final String KEEPS_DIRECTORY_INFIX = ".keeps.";
 
   private final HdfsAccess hdfs;
   private final Path directory;
@@ -53,7 +53,7 @@ public final class SessionMarkers {
     hdfs.delete(new Path(directory, name));
   }
 
-  public List<String> names() {
+  public List<String> listMarkerNames() {
     try {
       return Arrays.stream(hdfs.fileSystem(directory).listStatus(directory))
           .map(marker -> marker.getPath().getName())

@@ -47,7 +47,8 @@ public final class TailPrefetchFileSystem extends FilterFileSystem {
   public FSDataInputStream open(Path path, int bufferSize) throws IOException {
     FSDataInputStream input = super.open(path, bufferSize);
     return path.equals(file)
-        ? new FSDataInputStream(new TailBufferedInput(input, length, memory.child("file end")))
+        ? new FSDataInputStream(
+            new TailBufferedInput(input, length, memory.createChild("file end")))
         : input;
   }
 

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * also renews a heartbeat file. If another coordinator's heartbeat is over an hour old, that
  * coordinator's directories are removed too. A session can continue on another coordinator. A
  * table's directory is therefore never removed while a session marker (see {@link
- * SessionMarkers#KEEPS}) records that a session uses the directory. Thread-safe; blocks on the
- * NameNode.
+ * SessionMarkers#KEEPS_DIRECTORY_INFIX}) records that a session uses the directory. Thread-safe;
+ * blocks on the NameNode.
  */
 public final class TemporaryDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(TemporaryDirectories.class);
@@ -100,7 +100,7 @@ public final class TemporaryDirectories {
     createPrivateDirectory(
         new Path(coordinatorDirectory, randomName + OWNER_SEPARATOR + user), hdfs);
     Path created = pathInSharedDirectory(randomName);
-    createPrivateDirectory(created, hdfs.as(user));
+    createPrivateDirectory(created, hdfs.asUser(user));
     return created.toString();
   }
 
@@ -108,7 +108,7 @@ public final class TemporaryDirectories {
    * Returns the last path element of a location if it looks like a name that Nyala generates for a
    * temporary table's directory; otherwise empty.
    */
-  public static Optional<String> generatedName(String location) {
+  public static Optional<String> findGeneratedDirectoryName(String location) {
     return Optional.of(location.substring(location.lastIndexOf('/') + 1))
         .filter(name -> GENERATED_NAME.matcher(name).matches());
   }
@@ -118,8 +118,8 @@ public final class TemporaryDirectories {
   }
 
   private Set<String> directoryNamesMarkedInUse() {
-    return sessionMarkers.names().stream()
-        .filter(name -> name.contains(SessionMarkers.KEEPS))
+    return sessionMarkers.listMarkerNames().stream()
+        .filter(name -> name.contains(SessionMarkers.KEEPS_DIRECTORY_INFIX))
         .map(name -> name.substring(name.lastIndexOf('.') + 1))
         .collect(Collectors.toSet());
   }
@@ -168,7 +168,7 @@ public final class TemporaryDirectories {
    */
   public void delete(String location, String creator) {
     try {
-      hdfs.as(hdfs.effectiveUser(creator)).delete(new Path(location));
+      hdfs.asUser(hdfs.effectiveUser(creator)).delete(new Path(location));
     } catch (NyalaException e) {
       LOG.warn("Cannot delete directory {} completely: {}", location, e.getMessage());
     }
@@ -235,7 +235,7 @@ public final class TemporaryDirectories {
       }
       LOG.info("Removing {}, because no temporary table or upload uses it", tableDirectory);
       try {
-        hdfs.as(end < 0 ? "" : name.substring(end + 1)).delete(tableDirectory);
+        hdfs.asUser(end < 0 ? "" : name.substring(end + 1)).delete(tableDirectory);
         hdfs.delete(path);
       } catch (NyalaException e) {
         LOG.warn("Cannot delete {} yet: {}", tableDirectory, e.getMessage());

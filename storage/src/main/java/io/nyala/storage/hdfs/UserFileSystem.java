@@ -106,9 +106,9 @@ final class UserFileSystem extends FilterFileSystem {
         LOG.info(
             "HDFS has refused an operation of user {}: {}",
             user.getShortUserName(),
-            HdfsAccess.firstLine(e));
+            HdfsAccess.firstLineOfMessage(e));
         NyalaException refusal =
-            lacksKey ? keyAccessDenied() : accessDenied(cannotImpersonate, permission);
+            lacksKey ? keyAccessDeniedError() : accessDeniedError(cannotImpersonate, permission);
         if (cannotImpersonate) {
           var unused =
               refusal.initCause(
@@ -120,7 +120,7 @@ final class UserFileSystem extends FilterFileSystem {
     }
   }
 
-  private NyalaException keyAccessDenied() {
+  private NyalaException keyAccessDeniedError() {
     return new NyalaException(
         ErrorCode.ACCESS_DENIED,
         HiveErrors.permissionDeniedText(
@@ -135,7 +135,7 @@ final class UserFileSystem extends FilterFileSystem {
    * @param cannotImpersonate whether this process may not impersonate the user at all
    * @param permission the missing permission, to read or to write
    */
-  private NyalaException accessDenied(boolean cannotImpersonate, FsAction permission) {
+  private NyalaException accessDeniedError(boolean cannotImpersonate, FsAction permission) {
     boolean writes = permission.implies(FsAction.WRITE);
     return new NyalaException(
         ErrorCode.ACCESS_DENIED,
@@ -269,7 +269,7 @@ final class UserFileSystem extends FilterFileSystem {
             LOG.info(
                 "Cannot move files of user {} to the trash: {}",
                 user.getShortUserName(),
-                HdfsAccess.firstLine(e));
+                HdfsAccess.firstLineOfMessage(e));
             return false;
           }
         });

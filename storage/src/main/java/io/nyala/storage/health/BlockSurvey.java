@@ -36,8 +36,8 @@ public final class BlockSurvey {
 
   private final HdfsAccess hdfs;
   private final Map<BlockProblem, ProblemCounts> problems = new EnumMap<>(BlockProblem.class);
-  private long files;
-  private long blocks;
+  private long fileCount;
+  private long blockCount;
   private long totalBytes;
   private long filesOutsideHdfs;
   private int defaultReplication = 1;
@@ -68,14 +68,14 @@ public final class BlockSurvey {
     try {
       while (entries != null && entries.hasNext()) {
         LocatedFileStatus entry = entries.next();
-        if (DataFile.isHidden(entry.getPath().getName())) {
+        if (DataFile.isHiddenName(entry.getPath().getName())) {
           continue;
         }
         if (entry.isDirectory()) {
           addFilesBelow(entry.getPath(), isHdfs, fileLengths);
           continue;
         }
-        files++;
+        fileCount++;
         totalBytes += entry.getLen();
         fileLengths.accept(entry.getLen());
         if (isHdfs) {
@@ -94,7 +94,7 @@ public final class BlockSurvey {
         file instanceof HdfsFileStatus status ? status.getErasureCodingPolicy() : null;
     Map<BlockProblem, Long> counts = new EnumMap<>(BlockProblem.class);
     for (BlockLocation block : file.getBlockLocations()) {
-      blocks++;
+      blockCount++;
       Optional<BlockProblem> problem =
           policy == null
               ? BlockProblem.ofReplicated(block, file.getReplication(), defaultReplication)
@@ -109,12 +109,12 @@ public final class BlockSurvey {
                 ProblemCounts::plus));
   }
 
-  public long files() {
-    return files;
+  public long fileCount() {
+    return fileCount;
   }
 
-  public long blocks() {
-    return blocks;
+  public long blockCount() {
+    return blockCount;
   }
 
   /** Returns the total length of the files, without replication. */

@@ -48,7 +48,7 @@ public record FileMergeAdvice(String remedy, String sql, boolean isConcatenate) 
           false);
     }
     // CONCATENATE refuses an external table unless this setting allows it.
-    boolean needsSetting = isPlain && !CatalogEditor.ownsData(table);
+    boolean needsSetting = isPlain && !CatalogEditor.isManagedOrPurged(table);
     return new FileMergeAdvice(
         "Merge them.",
         (needsSetting ? "SET hive.concatenate.external.table = true; " : "")
@@ -60,7 +60,7 @@ public record FileMergeAdvice(String remedy, String sql, boolean isConcatenate) 
   }
 
   private static String partitionClause(TableSnapshot table, String partitionName) {
-    List<String> values = PartitionNames.values(partitionName);
+    List<String> values = PartitionNames.parseValues(partitionName);
     List<String> keys = new ArrayList<>();
     for (int i = 0; i < values.size(); i++) {
       keys.add(

@@ -59,14 +59,15 @@ public record HdfsCapacity(
           status.getRemaining(),
           defaults.getBlockSize(),
           defaults.getReplication(),
-          liveDataNodes(fileSystem),
+          countLiveDataNodes(fileSystem),
           journalNodes(hdfs.configuration(), fileSystem.getUri().getHost()));
     } catch (IOException e) {
       throw HdfsAccess.storageError("read the capacity of", root, e);
     }
   }
 
-  private static OptionalLong liveDataNodes(DistributedFileSystem fileSystem) throws IOException {
+  private static OptionalLong countLiveDataNodes(DistributedFileSystem fileSystem)
+      throws IOException {
     try {
       return OptionalLong.of(fileSystem.getDataNodeStats(DatanodeReportType.LIVE).length);
     } catch (IOException e) {

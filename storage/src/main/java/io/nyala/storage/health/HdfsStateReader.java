@@ -72,7 +72,8 @@ public final class HdfsStateReader implements AutoCloseable {
       if (answer.totals().isPresent()) {
         totals = answer.totals();
         info =
-            readNodesFromJmx(webAddress(nameService, node.getKey(), node.getValue()), readFailures);
+            readNodesFromJmx(
+                webUrlOfNameNode(nameService, node.getKey(), node.getValue()), readFailures);
       }
     }
     return new HdfsState(
@@ -114,7 +115,10 @@ public final class HdfsStateReader implements AutoCloseable {
           role, role.equals(ACTIVE) ? Optional.of(readTotals(nameNode)) : Optional.empty());
     } catch (IOException e) {
       readFailures.add(
-          "NameNode " + formatAddress(address) + " did not answer: " + HdfsAccess.firstLine(e));
+          "NameNode "
+              + formatAddress(address)
+              + " did not answer: "
+              + HdfsAccess.firstLineOfMessage(e));
       return new NameNodeAnswer("unreachable", Optional.empty());
     } finally {
       if (nameNode != null) {
@@ -136,7 +140,7 @@ public final class HdfsStateReader implements AutoCloseable {
   }
 
   /** Returns the URL of a NameNode's web port. The default ports are those of Hadoop 3. */
-  private String webAddress(String nameService, String id, InetSocketAddress rpcAddress) {
+  private String webUrlOfNameNode(String nameService, String id, InetSocketAddress rpcAddress) {
     boolean usesTls =
         configuration.get("dfs.http.policy", "").toUpperCase(Locale.ROOT).contains("HTTPS");
     String scheme = usesTls ? "https" : "http";
@@ -161,7 +165,7 @@ public final class HdfsStateReader implements AutoCloseable {
           "The state of the DataNodes and JournalNodes cannot be read from "
               + webAddress
               + "/jmx ("
-              + HdfsAccess.firstLine(e)
+              + HdfsAccess.firstLineOfMessage(e)
               + "). Check the NameNode's web address in the coordinator's hdfs-site.xml, and the"
               + " trust store in its ssl-client.xml.");
       return new NameNodeInfo(List.of(), List.of());

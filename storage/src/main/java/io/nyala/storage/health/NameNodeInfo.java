@@ -41,22 +41,22 @@ record NameNodeInfo(List<DataNodeState> dataNodes, List<JournalNodeState> journa
       throw new IOException("the response does not list the DataNodes");
     }
     List<DataNodeState> dataNodes = new ArrayList<>();
-    for (Map.Entry<String, JsonNode> node : nestedJson(bean, "LiveNodes").properties()) {
+    for (Map.Entry<String, JsonNode> node : parseJsonAttribute(bean, "LiveNodes").properties()) {
       String state = node.getValue().path("adminState").asText().toLowerCase(Locale.ROOT);
-      dataNodes.add(dataNode(node.getKey(), node.getValue(), state));
+      dataNodes.add(toDataNodeState(node.getKey(), node.getValue(), state));
     }
-    for (Map.Entry<String, JsonNode> node : nestedJson(bean, "DeadNodes").properties()) {
+    for (Map.Entry<String, JsonNode> node : parseJsonAttribute(bean, "DeadNodes").properties()) {
       boolean wasRetired = node.getValue().path("decommissioned").asBoolean();
       dataNodes.add(
-          dataNode(node.getKey(), node.getValue(), wasRetired ? "decommissioned" : "dead"));
+          toDataNodeState(node.getKey(), node.getValue(), wasRetired ? "decommissioned" : "dead"));
     }
     dataNodes.sort(Comparator.comparing(DataNodeState::rack).thenComparing(DataNodeState::name));
     List<JournalNodeState> journalNodes = new ArrayList<>();
-    for (JsonNode journal : nestedJson(bean, "NameJournalStatus")) {
+    for (JsonNode journal : parseJsonAttribute(bean, "NameJournalStatus")) {
       Matcher addresses = JOURNAL_ADDRESSES.matcher(journal.path("manager").asText());
       if (addresses.matches()) {
         for (String address : addresses.group(1).split(", ", -1)) {
-          journalNodes.add(journalNode(address, journal.path("stream").asText()));
+          journalNodes.add(parseJournalNodeState(address, journal.path("stream").asText()));
         }
       }
     }
@@ -64,11 +64,11 @@ record NameNodeInfo(List<DataNodeState> dataNodes, List<JournalNodeState> journa
   }
 
   /** Parses an attribute of the bean whose value is a string that contains JSON. */
-  private static JsonNode nestedJson(JsonNode bean, String attribute) throws IOException {
+  private static JsonNode parseJsonAttribute(JsonNode bean, String attribute) throws IOException {
     return JSON.readTree(bean.path(attribute).asText(""));
   }
 
-  private static DataNodeState dataNode(String name, JsonNode node, String state) {
+  private static DataNodeState toDataNodeState(String name, JsonNode node, String state) {
     return new DataNodeState(
         name,
         node.path("location").asText(""),
@@ -84,7 +84,7 @@ record NameNodeInfo(List<DataNodeState> dataNodes, List<JournalNodeState> journa
    * an entry such as {@code 10.0.0.1:8485 (Written txid 7 (3 txns/10ms behind))} for each
    * JournalNode.
    */
-  private static JournalNodeState journalNode(String address, String description) {
+  private static JournalNodeState parseJournalNodeState(String address, String description) {
     Matcher entry =
         Pattern.compile("(?:^|\\s)" + Pattern.quote(address) + " \\(([^,]*)").matcher(description);
     String state;

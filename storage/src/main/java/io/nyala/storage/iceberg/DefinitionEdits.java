@@ -71,7 +71,7 @@ public final class DefinitionEdits {
                     update.addColumn(
                         /* parent= */ null,
                         column.name(),
-                        IcebergSchemas.type(column),
+                        IcebergSchemas.toIcebergType(column),
                         column.comment().isEmpty() ? null : column.comment())));
   }
 
@@ -117,7 +117,7 @@ public final class DefinitionEdits {
         (table, update) -> {
           NestedField field = findColumn(table.schema(), change.oldName());
           Column definition = change.definition();
-          changeType(field, IcebergSchemas.type(definition), update);
+          changeType(field, IcebergSchemas.toIcebergType(definition), update);
           update.updateColumnDoc(
               field.name(), definition.comment().isEmpty() ? null : definition.comment());
           if (change.movesToFirst()) {
@@ -165,7 +165,7 @@ public final class DefinitionEdits {
       List<Column> authorizedColumns,
       Map<String, Set<String>> addedTags,
       BiConsumer<Table, UpdateSchema> change) {
-    edit.run(
+    edit.runWithRetries(
         parameters ->
             parameters.putAll(new TableTags(parameters).parametersWithAddedTags(addedTags)),
         table -> {
@@ -196,14 +196,14 @@ public final class DefinitionEdits {
     String old = before.properties().get(TableProperties.DEFAULT_NAME_MAPPING);
     String updated = transaction.table().properties().get(TableProperties.DEFAULT_NAME_MAPPING);
     if (old != null
-        && !containsAllNames(
+        && !keepsAllMappedNames(
             NameMappingParser.fromJson(updated),
             NameMappingParser.fromJson(old).asMappedFields())) {
       transaction.updateProperties().set(TableProperties.DEFAULT_NAME_MAPPING, old).commit();
     }
   }
 
-  private static boolean containsAllNames(NameMapping mapping, MappedFields expected) {
+  private static boolean keepsAllMappedNames(NameMapping mapping, MappedFields expected) {
     return expected.fields().stream()
         .filter(field -> field.id() != null)
         .allMatch(
@@ -214,10 +214,10 @@ public final class DefinitionEdits {
 
   /** Sets the partition spec for future writes. Existing files keep their old partitioning. */
   public void setPartitioning(List<PartitionTransform> transforms) {
-    edit.run(
+    edit.runWithRetries(
         table -> {
           List<PartitionField> missing =
-              new ArrayList<>(IcebergSchemas.partitionSpec(table.schema(), transforms).fields());
+              new ArrayList<>(IcebergSchemas.toPartitionSpec(table.schema(), transforms).fields());
           UpdatePartitionSpec update = table.updateSpec();
           for (PartitionField field : table.spec().fields()) {
             if (!missing.removeIf(wanted -> isSameField(wanted, field))
@@ -245,13 +245,13 @@ public final class DefinitionEdits {
    * another engine would copy stale tags from that file back to the metastore.
    */
   public void changeProperties(Map<String, ? extends @Nullable String> changes) {
-    edit.run(
+    edit.runWithRetries(
         parameters ->
             changes.forEach(
                 (name, value) -> {
                   if (value == null) {
                     parameters.remove(MetastoreEntry.toMetastoreParameterName(name));
-                  } else if (!name.equals(IcebergProperties.FORMAT_VERSION)) {
+                  } else if (!name.equals(IcebergProperties.FORMAT_VERSION_PROPERTY)) {
                     parameters.put(MetastoreEntry.toMetastoreParameterName(name), value);
                   }
                 }),
@@ -271,7 +271,7 @@ public final class DefinitionEdits {
             updated.put(MetastoreEntry.toIcebergPropertyName(name), value);
           }
         });
-    String version = updated.remove(IcebergProperties.FORMAT_VERSION);
+    String version = updated.remove(IcebergProperties.FORMAT_VERSION_PROPERTY);
     // Do not use UpdateProperties: it would skip the commit if only metastore parameters change.
     TableMetadata next =
         TableMetadata.buildFrom(base)

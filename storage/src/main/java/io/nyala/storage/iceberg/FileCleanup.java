@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class FileCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(FileCleanup.class);
 
-  /** Largest number of file paths that {@link #deleteOrphans} holds in memory. */
+  /** Largest number of file paths that {@link #deleteOrphanFiles} holds in memory. */
   private static final int MAX_LISTED_FILES = 2_000_000;
 
   /** The id that Iceberg's metadata uses for "no snapshot". */
@@ -59,7 +59,7 @@ public final class FileCleanup {
   }
 
   /** Expires snapshots according to the table's {@code history.expire.*} retention properties. */
-  public void expireByTableProperties() {
+  public void expireSnapshotsByRetentionProperties() {
     expire((table, update) -> {});
   }
 
@@ -111,9 +111,9 @@ public final class FileCleanup {
   }
 
   private void expire(BiConsumer<Table, ExpireSnapshots> selection) {
-    edit.run(
+    edit.runWithRetries(
         table -> {
-          OwnedFiles tableFiles = ownedFiles(table, List.of());
+          DeletableFileScope tableFiles = deletableFileScope(table, List.of());
           Collection<String> unused = new ConcurrentLinkedQueue<>();
           ExpireSnapshots update = table.expireSnapshots().deleteWith(unused::add);
           if (table.currentSnapshot() != null) {
@@ -136,16 +136,17 @@ public final class FileCleanup {
    * @param olderThan only files that were last modified before this time are deleted. The time must
    *     be before the start of every running write
    */
-  public void deleteOrphans(Instant olderThan) {
-    edit.run(
+  public void deleteOrphanFiles(Instant olderThan) {
+    edit.runWithRetries(
         table -> {
-          OwnedFiles tableFiles =
-              ownedFiles(
+          DeletableFileScope tableFiles =
+              deletableFileScope(
                   table,
                   edit.catalog().otherLocationsInExternalCatalogs(edit.caller(), edit.tableName()));
           if (tableFiles.isInsideOtherTable) {
             throw edit.alterError(
-                "The table's location is inside the directory of another table, whose files could be mistaken for orphan files");
+                "The table's location is inside the directory of another table, whose files could"
+                    + " be mistaken for orphan files");
           }
           Map<String, String> orphans = listOldFiles(tableFiles, olderThan);
           // Refresh, so that the files of commits made during the listing are not mistaken for
@@ -169,8 +170,8 @@ public final class FileCleanup {
    * Lists the table's files that were last modified before {@code olderThan}. Maps each file's path
    * (without scheme and authority) to its full location.
    */
-  private Map<String, String> listOldFiles(OwnedFiles tableFiles, Instant olderThan) {
-    HdfsAccess hdfs = edit.catalog().tables().hdfs().as(edit.caller().hdfsUser());
+  private Map<String, String> listOldFiles(DeletableFileScope tableFiles, Instant olderThan) {
+    HdfsAccess hdfs = edit.catalog().tables().hdfs().asUser(edit.caller().hdfsUser());
     Map<String, String> files = new HashMap<>();
     Deque<Path> directories = new ArrayDeque<>(List.of(new Path(tableFiles.location)));
     while (!directories.isEmpty()) {
@@ -183,7 +184,7 @@ public final class FileCleanup {
           FileStatus entry = entries.next();
           String name = entry.getPath().getName();
           String location = directory + "/" + name;
-          if (DataFile.isHidden(name) || !tableFiles.contains(location)) {
+          if (DataFile.isHiddenName(name) || !tableFiles.contains(location)) {
             continue;
           }
           if (entry.isDirectory()) {
@@ -270,7 +271,7 @@ public final class FileCleanup {
    * @param externalLocations the locations of other tables in an external catalog, such as a REST
    *     catalog
    */
-  private OwnedFiles ownedFiles(BaseTable table, List<String> externalLocations) {
+  private DeletableFileScope deletableFileScope(BaseTable table, List<String> externalLocations) {
     if (!table.operations().current().propertyAsBoolean(TableProperties.GC_ENABLED, true)) {
       throw edit.alterError(
           "The table's files must not be deleted, because its property gc.enabled or"
@@ -294,7 +295,7 @@ public final class FileCleanup {
     }
     boolean isInsideOtherTable = otherTablePaths.stream().anyMatch(directory::startsWith);
     otherTablePaths.removeIf(other -> !other.startsWith(directory));
-    return new OwnedFiles(location, otherTablePaths, isInsideOtherTable);
+    return new DeletableFileScope(location, otherTablePaths, isInsideOtherTable);
   }
 
   /**
@@ -305,13 +306,13 @@ public final class FileCleanup {
   }
 
   /** The files below the table's location, except those in the directory of a nested table. */
-  private final class OwnedFiles {
+  private final class DeletableFileScope {
     private final String location;
     private final List<String> nestedTablePaths;
 
     private final boolean isInsideOtherTable;
 
-    OwnedFiles(String location, List<String> nestedTablePaths, boolean isInsideOtherTable) {
+    DeletableFileScope(String location, List<String> nestedTablePaths, boolean isInsideOtherTable) {
       this.isInsideOtherTable = isInsideOtherTable;
       this.location = location;
       this.nestedTablePaths = nestedTablePaths;
@@ -320,7 +321,7 @@ public final class FileCleanup {
     boolean contains(String file) {
       String normalized;
       try {
-        normalized = edit.catalog().normalize(file);
+        normalized = edit.catalog().normalizeLocation(file);
       } catch (NyalaException e) {
         return false; // the file is in a file system or directory that tables cannot use
       }

@@ -61,7 +61,7 @@ final class FilePlanner {
   private final IcebergSnapshot snapshot;
   private final ScanSpec scan;
   private final HdfsAccess hdfs;
-  private final FileStatuses fileStatuses;
+  private final FileStatusCache fileStatuses;
   private final PermittedDirectories permittedDirectories;
   private final @Nullable NameMapping nameMapping;
 
@@ -85,7 +85,8 @@ final class FilePlanner {
    */
   private final IdentityHashMap<DeleteFile, Delete> convertedDeleteFiles = new IdentityHashMap<>();
 
-  FilePlanner(IcebergSnapshot snapshot, ScanSpec scan, HdfsAccess hdfs, FileStatuses fileStatuses) {
+  FilePlanner(
+      IcebergSnapshot snapshot, ScanSpec scan, HdfsAccess hdfs, FileStatusCache fileStatuses) {
     this.snapshot = snapshot;
     this.scan = scan;
     this.hdfs = hdfs;
@@ -109,7 +110,7 @@ final class FilePlanner {
       checkAndRecordFile(task.file(), paths, lengths);
       task.deletes().forEach(delete -> checkAndRecordFile(delete, paths, lengths));
     }
-    Map<String, DataFile> found = fileStatuses.find(hdfs, lengths);
+    Map<String, DataFile> found = fileStatuses.lookUpFiles(hdfs, lengths);
     List<FieldId> columns =
         scan.outputColumns().stream()
             .filter(ScanColumn::isStored)
@@ -136,20 +137,20 @@ final class FilePlanner {
                   nameMapping != null,
                   constantsForMissingColumns(task),
                   fileDeletes,
-                  rowLineage(task.file()),
+                  rowLineageDefaults(task.file()),
                   partitionValues(task))));
     }
     files.sort(Comparator.comparing(file -> file.file().path()));
     return List.copyOf(files);
   }
 
-  private static Optional<IcebergFile.Lineage> rowLineage(ContentFile<?> file) {
+  private static Optional<IcebergFile.Lineage> rowLineageDefaults(ContentFile<?> file) {
     return Optional.ofNullable(file.firstRowId())
         .map(firstRowId -> new IcebergFile.Lineage(firstRowId, file.dataSequenceNumber()));
   }
 
   /** Returns the data files that may contain rows matching a filter, each with its delete files. */
-  static List<FileScanTask> planTasks(
+  static List<FileScanTask> planFileScanTasks(
       IcebergSnapshot snapshot, Expression filter, HdfsAccess hdfs, ExecutorService threads)
       throws IOException {
     PermittedDirectories permittedDirectories = snapshot.metadataKey().directories();
@@ -174,7 +175,8 @@ final class FilePlanner {
               permittedDirectories.table(),
               "the query needs more than "
                   + MAX_FILES
-                  + " data files and delete files. Add a more selective filter condition, or compact the table");
+                  + " data files and delete files. Add a more selective filter condition, or"
+                  + " compact the table");
         }
       }
     }
@@ -222,7 +224,7 @@ final class FilePlanner {
       primitiveFields.put(field.fieldId(), field);
       if (field.initialDefault() != null) {
         initialDefaultsByFieldId.put(
-            field.fieldId(), IcebergTypes.literal(field.type(), field.initialDefault()));
+            field.fieldId(), IcebergTypes.toSqlLiteral(field.type(), field.initialDefault()));
       }
     }
     IcebergTypes.childFields(field).forEach(this::recordPrimitiveFields);
@@ -240,7 +242,7 @@ final class FilePlanner {
       NestedField source = primitiveFields.get(fields.get(i).sourceId());
       if (source != null && fields.get(i).transform().isIdentity()) {
         Object value = task.file().partition().get(i, Object.class);
-        constants.put(source.fieldId(), IcebergTypes.literal(source.type(), value));
+        constants.put(source.fieldId(), IcebergTypes.toSqlLiteral(source.type(), value));
       }
     }
     return constants;
@@ -259,7 +261,7 @@ final class FilePlanner {
       if (position != null && source != null && fields.get(i).transform().isIdentity()) {
         values.put(
             position,
-            IcebergTypes.literal(source.type(), task.file().partition().get(i, Object.class)));
+            IcebergTypes.toSqlLiteral(source.type(), task.file().partition().get(i, Object.class)));
       }
     }
     return values;

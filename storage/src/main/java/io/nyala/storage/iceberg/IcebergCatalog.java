@@ -88,20 +88,20 @@ public final class IcebergCatalog {
 
   private final MetastoreCatalog metastore;
   private final ExternalCatalogTables externalCatalogTables;
-  private final MetastoreCommits commits;
+  private final MetastoreCommits metastoreCommits;
   private final CatalogEditor catalogEditor;
   private final IcebergTables tableReader;
   private final Locations locations;
 
   public IcebergCatalog(
       MetastoreCatalog metastore,
-      MetastoreCommits commits,
+      MetastoreCommits metastoreCommits,
       CatalogEditor catalogEditor,
       IcebergTables tableReader,
       ExternalCatalogTables externalCatalogTables) {
     this.externalCatalogTables = externalCatalogTables;
     this.metastore = metastore;
-    this.commits = commits;
+    this.metastoreCommits = metastoreCommits;
     this.catalogEditor = catalogEditor;
     this.tableReader = tableReader;
     this.locations = tableReader.locations();
@@ -121,7 +121,7 @@ public final class IcebergCatalog {
    * Loads the current state of a table from the metastore.
    *
    * @throws NyalaException TABLE_NOT_FOUND; STALE_SNAPSHOT if it is not an Iceberg table; the
-   *     errors of {@link IcebergTables#open}
+   *     errors of {@link IcebergTables#openSnapshot}
    */
   public Table load(IcebergCaller caller, TableName name) {
     return load(caller, name, Map.of());
@@ -165,12 +165,12 @@ public final class IcebergCatalog {
             this,
             caller.hdfsUser(),
             name,
-            normalize(MetastoreObjects.table(entry, 0).location()),
+            normalizeLocation(MetastoreObjects.table(entry, 0).location()),
             (base, next, file) ->
-                commits.replace(
+                metastoreCommits.replaceMetadata(
                     caller,
                     name,
-                    new MetastoreCommits.Replacement(base, next, file, this::normalize),
+                    new MetastoreCommits.Replacement(base, next, file, this::normalizeLocation),
                     parameterEdit));
     TableMetadata unused = operations.refreshFrom(entry);
     return operations;
@@ -199,14 +199,15 @@ public final class IcebergCatalog {
           properties);
     }
     String location =
-        normalize(table.location().orElseGet(() -> catalogEditor.defaultLocation(table.name())));
+        normalizeLocation(
+            table.location().orElseGet(() -> catalogEditor.defaultLocation(table.name())));
     MetastoreOperations operations =
         new MetastoreOperations(
             this,
             caller.hdfsUser(),
             table.name(),
             location,
-            (base, next, file) -> register(caller, table, next, file));
+            (base, next, file) -> registerInMetastore(caller, table, next, file));
     return Transactions.createTableTransaction(
         table.name().toString(), operations, initialMetadata(table, transforms, location), r -> {});
   }
@@ -230,10 +231,10 @@ public final class IcebergCatalog {
         .partitionColumns()
         .forEach(key -> partitioning.add(PartitionTransform.identity(key.name())));
     partitioning.addAll(transforms);
-    Schema schema = IcebergSchemas.schema(columns);
+    Schema schema = IcebergSchemas.toIcebergSchema(columns);
     return TableMetadata.newTableMetadata(
         schema,
-        IcebergSchemas.partitionSpec(schema, partitioning),
+        IcebergSchemas.toPartitionSpec(schema, partitioning),
         location,
         initialProperties(table));
   }
@@ -244,11 +245,11 @@ public final class IcebergCatalog {
         .parameters()
         .forEach(
             (name, value) -> {
-              if (!MetastoreEntry.isMetastoreOnly(name)) {
+              if (!MetastoreEntry.isMetastoreOnlyParameter(name)) {
                 properties.put(MetastoreEntry.toIcebergPropertyName(name), value);
               }
             });
-    properties.remove(IcebergProperties.MARKS_PROPERTY);
+    properties.remove(IcebergProperties.WRITE_MARKS_PROPERTY);
     if (!table.external()) {
       properties.putIfAbsent(TableProperties.GC_ENABLED, "TRUE");
     }
@@ -269,10 +270,10 @@ public final class IcebergCatalog {
     return properties;
   }
 
-  private void register(
+  private void registerInMetastore(
       IcebergCaller caller, NewTable table, TableMetadata metadata, String metadataFile) {
     Map<String, String> metastoreParameters = new HashMap<>(table.parameters());
-    metastoreParameters.keySet().removeIf(name -> !MetastoreEntry.isMetastoreOnly(name));
+    metastoreParameters.keySet().removeIf(name -> !MetastoreEntry.isMetastoreOnlyParameter(name));
     // Remove this parameter, because it makes the metastore move the table's directory when the
     // table is renamed.
     metastoreParameters.remove("TRANSLATED_TO_EXTERNAL");
@@ -280,7 +281,7 @@ public final class IcebergCatalog {
     caller.cancellation().preventCancellation();
     boolean unused =
         catalogEditor
-            .as(caller.hdfsUser())
+            .asUser(caller.hdfsUser())
             .createTable(
                 new NewTable(
                     table.name(),
@@ -288,7 +289,7 @@ public final class IcebergCatalog {
                     table.owner(),
                     Optional.of(metadata.location()),
                     MetastoreEntry.FORMAT,
-                    MetastoreEntry.columns(metadata),
+                    MetastoreEntry.toMetastoreColumns(metadata),
                     List.of(),
                     Optional.empty(),
                     Optional.empty(),
@@ -351,14 +352,14 @@ public final class IcebergCatalog {
   List<String> otherLocationsInExternalCatalogs(IcebergCaller caller, TableName name) {
     return isInExternalCatalog(name)
         ? externalCatalogTables.locationsOfOtherTables(caller, name)
-        : metastore.externalCatalogs().directories();
+        : metastore.externalCatalogs().tableRootDirectories();
   }
 
   private boolean isInExternalCatalog(TableName name) {
-    return metastore.externalCatalogs().contains(name.database());
+    return metastore.externalCatalogs().containsDatabase(name.database());
   }
 
-  String normalize(String location) {
+  String normalizeLocation(String location) {
     return locations.normalize(location);
   }
 
@@ -366,8 +367,8 @@ public final class IcebergCatalog {
     return metastore;
   }
 
-  MetastoreCommits commits() {
-    return commits;
+  MetastoreCommits metastoreCommits() {
+    return metastoreCommits;
   }
 
   IcebergTables tables() {

@@ -152,23 +152,24 @@ public final class IcebergConversion {
   public void convert(Supplier<Source> sourceLoader, Map<String, String> properties) {
     try {
       catalog
-          .commits()
+          .metastoreCommits()
           .runWithExclusiveLock(
-              caller, tableName, () -> convertLocked(sourceLoader.get(), properties));
+              caller, tableName, () -> convertWhileLocked(sourceLoader.get(), properties));
     } catch (RuntimeException e) {
       throw IcebergCatalog.toClientError(tableName, e);
     }
   }
 
-  private void convertLocked(Source source, Map<String, String> properties) {
+  private void convertWhileLocked(Source source, Map<String, String> properties) {
     TableSnapshot table = source.table();
     requireConvertible(table);
-    if (table.isPartitioned() && !catalog.commits().canRemovePartitionKeys(tableName)) {
+    if (table.isPartitioned() && !catalog.metastoreCommits().canRemovePartitionKeys(tableName)) {
       throw notConvertibleError(
           tableName,
-          "the conversion must remove the table's partition keys, which the metastore of Hive 3 cannot do");
+          "the conversion must remove the table's partition keys, which the metastore of Hive 3"
+              + " cannot do");
     }
-    String location = catalog.normalize(table.location());
+    String location = catalog.normalizeLocation(table.location());
     TableMetadata initialMetadata =
         IcebergCatalog.initialMetadata(
             icebergTableDefinition(table, properties), List.of(), location);
@@ -192,7 +193,7 @@ public final class IcebergConversion {
             caller.hdfsUser(),
             tableName,
             location,
-            (base, next, file) -> register(next, file, properties));
+            (base, next, file) -> switchMetastoreEntryToIceberg(next, file, properties));
     operations.useMetadataDirectory(METADATA_DIRECTORY);
     Transaction creation =
         org.apache.iceberg.Transactions.createTableTransaction(
@@ -250,12 +251,12 @@ public final class IcebergConversion {
       DataFile file,
       Set<FileSchema> schemas) {
     caller.cancellation().check();
-    String path = catalog.normalize(file.path());
+    String path = catalog.normalizeLocation(file.path());
     if (!path.startsWith(metadata.location() + "/")) {
       throw notConvertibleError(
           tableName, "partition " + partition.name() + " is outside of the table's location");
     }
-    HdfsAccess hdfs = catalog.tables().hdfs().as(caller.hdfsUser());
+    HdfsAccess hdfs = catalog.tables().hdfs().asUser(caller.hdfsUser());
     ImportedFile imported =
         ImportedFile.read(hdfs, file, partition.storage().withTableParameters(table.parameters()));
     if (schemas.add(imported.schema()) && imported.format() == FileFormat.AVRO) {
@@ -267,7 +268,8 @@ public final class IcebergConversion {
           tableName,
           "the file "
               + path
-              + " may have dates in the Julian calendar, or timestamps in its writer's time zone. Iceberg would read such values differently than Hive does");
+              + " may have dates in the Julian calendar, or timestamps in its writer's time zone."
+              + " Iceberg would read such values differently than Hive does");
     }
     PartitionSpec spec = metadata.spec();
     PartitionData values = new PartitionData(spec.partitionType());
@@ -309,39 +311,45 @@ public final class IcebergConversion {
    * Turns the metastore entry into an Iceberg table with a single metastore call. The Hive table's
    * partitions stay in the metastore until after this call, so no rows are lost if the call fails.
    */
-  private void register(TableMetadata metadata, String file, Map<String, String> properties) {
+  private void switchMetastoreEntryToIceberg(
+      TableMetadata metadata, String file, Map<String, String> properties) {
     Table table = catalog.loadMetastoreEntry(tableName);
-    Map<String, String> stored = StorageFormats.withoutNulls(table.getParameters());
+    Map<String, String> stored = StorageFormats.withoutNullEntries(table.getParameters());
     stored.keySet().removeIf(IcebergConversion::isHiveTableParameter);
     stored.putAll(new TableTags(properties).tagParameters());
     stored.put("EXTERNAL", "TRUE");
     stored.put("storage_handler", MetastoreEntry.STORAGE_HANDLER);
     table.setParameters(MetastoreEntry.parametersAfterCommit(stored, null, metadata, file));
     table.setTableType(TableKind.EXTERNAL_TABLE.name());
-    StorageDescriptor descriptor = StorageFormats.descriptor(MetastoreEntry.FORMAT);
+    StorageDescriptor descriptor = StorageFormats.toStorageDescriptor(MetastoreEntry.FORMAT);
     descriptor.setLocation(table.getSd().getLocation());
     descriptor.setCols(table.getSd().getCols());
     table.setSd(descriptor);
     caller.cancellation().preventCancellation();
-    catalog.commits().alter(tableName, table, Map.of());
+    catalog.metastoreCommits().alterTable(tableName, table, Map.of());
   }
 
   /** Removes the partitions from the metastore, and makes the partition keys ordinary columns. */
   private void removePartitions(TableMetadata metadata) {
     try {
-      catalog.commits().dropPartitionsKeepingFiles(tableName);
+      catalog.metastoreCommits().dropPartitionsKeepingFiles(tableName);
       Table table = catalog.loadMetastoreEntry(tableName);
       table.setPartitionKeys(new ArrayList<>());
-      table.getSd().setCols(MetastoreObjects.toFieldSchemas(MetastoreEntry.columns(metadata)));
+      table
+          .getSd()
+          .setCols(MetastoreObjects.toFieldSchemas(MetastoreEntry.toMetastoreColumns(metadata)));
       // This option lets the metastore change partition keys. Hive defines it as
       // HiveMetaHook.ALLOW_PARTITION_KEY_CHANGE.
-      catalog.commits().alter(tableName, table, Map.of("allow_partition_key_change", "true"));
+      catalog
+          .metastoreCommits()
+          .alterTable(tableName, table, Map.of("allow_partition_key_change", "true"));
     } catch (NyalaException e) {
       throw new NyalaException(
           e.code(),
           "Table "
               + tableName
-              + " was converted to Iceberg, but its partition keys could not be removed from the metastore, so Hive"
+              + " was converted to Iceberg, but its partition keys could not be removed from the"
+              + " metastore, so Hive"
               + " cannot use the table: "
               + e.getMessage(),
           e);

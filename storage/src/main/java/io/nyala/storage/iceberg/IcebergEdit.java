@@ -60,16 +60,17 @@ public final class IcebergEdit {
    * Loads the table and passes it to {@code work}, which must commit at most once. Repeats both
    * steps if the commit conflicts with another writer.
    */
-  void run(Consumer<BaseTable> work) {
-    run(parameters -> {}, work);
+  void runWithRetries(Consumer<BaseTable> work) {
+    runWithRetries(parameters -> {}, work);
   }
 
   /**
-   * Works like {@link #run(Consumer)}, but also changes the table's parameters in the metastore.
+   * Works like {@link #runWithRetries(Consumer)}, but also changes the table's parameters in the
+   * metastore.
    *
    * @param parameterEdit changes the table's parameters in the metastore together with the commit
    */
-  void run(Consumer<Map<String, String>> parameterEdit, Consumer<BaseTable> work) {
+  void runWithRetries(Consumer<Map<String, String>> parameterEdit, Consumer<BaseTable> work) {
     for (int attempt = 1; ; attempt++) {
       try {
         work.accept(
@@ -89,7 +90,7 @@ public final class IcebergEdit {
 
   /** Returns the error for a change that is not possible in the table's current state. */
   NyalaException alterError(String reason) {
-    return HiveErrors.ddlTask(
+    return HiveErrors.ddlTaskError(
         ErrorCode.ALTER_FAILED, "Cannot change the Iceberg table " + tableName + ". " + reason);
   }
 }

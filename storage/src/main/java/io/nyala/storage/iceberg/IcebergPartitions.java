@@ -28,11 +28,11 @@ public final class IcebergPartitions {
    * was current when the partition's files were written. The call blocks while it reads the
    * manifests from HDFS.
    */
-  public static SortedSet<String> names(IcebergSnapshot state, HdfsAccess hdfs) {
+  public static SortedSet<String> listPartitionNames(IcebergSnapshot state, HdfsAccess hdfs) {
     SortedSet<String> names = new TreeSet<>();
     Snapshot snapshot = state.snapshot();
     PermittedDirectories directories = state.metadataKey().directories();
-    FileIO files = new MetadataFiles(hdfs.as(state.metadataKey().user()), directories);
+    FileIO files = new MetadataFiles(hdfs.asUser(state.metadataKey().user()), directories);
     try {
       for (ManifestFile manifest :
           snapshot == null ? List.<ManifestFile>of() : snapshot.dataManifests(files)) {

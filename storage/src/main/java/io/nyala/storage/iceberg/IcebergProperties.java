@@ -16,23 +16,23 @@ public final class IcebergProperties {
   /** The name of the table property that sets the format of new data files. */
   public static final String FILE_FORMAT_PROPERTY = TableProperties.DEFAULT_FILE_FORMAT;
 
-  public static final String FORMAT_VERSION = TableProperties.FORMAT_VERSION;
+  public static final String FORMAT_VERSION_PROPERTY = TableProperties.FORMAT_VERSION;
 
   /**
    * The property that holds the table's write marks: key-value pairs, such as Kafka offsets, that
    * are committed atomically with the rows of a write. The property is never copied to the
    * metastore.
    */
-  public static final String MARKS_PROPERTY = "nyala.marks";
+  public static final String WRITE_MARKS_PROPERTY = "nyala.marks";
 
   /**
    * The lower-case names of the properties that statements may not change. The first of them,
-   * {@link #MARKS_PROPERTY}, holds the write marks. The others control which files or columns are
-   * read, where files are written, or which classes and encryption keys other engines load.
+   * {@link #WRITE_MARKS_PROPERTY}, holds the write marks. The others control which files or columns
+   * are read, where files are written, or which classes and encryption keys other engines load.
    */
   private static final Set<String> PROTECTED_NAMES =
       Set.of(
-          MARKS_PROPERTY,
+          WRITE_MARKS_PROPERTY,
           "location",
           "name",
           "io-impl",
@@ -54,7 +54,7 @@ public final class IcebergProperties {
   /** Maps each property that has a fixed set of values to these values, in lower case. */
   private static final Map<String, List<String>> PERMITTED_VALUES =
       Map.of(
-          FORMAT_VERSION,
+          FORMAT_VERSION_PROPERTY,
           List.of("1", "2", "3"),
           FILE_FORMAT_PROPERTY,
           List.of("parquet", "orc", "avro"),
@@ -89,10 +89,10 @@ public final class IcebergProperties {
   /** Returns whether a statement may set or remove a property. */
   public static boolean isSettable(String name) {
     String lowerCase = name.toLowerCase(Locale.ROOT);
-    if (TableTags.isTagParameter(name) || name.equals(FORMAT_VERSION)) {
+    if (TableTags.isTagParameter(name) || name.equals(FORMAT_VERSION_PROPERTY)) {
       return true;
     }
-    return !MetastoreEntry.isMetastoreOnly(name)
+    return !MetastoreEntry.isMetastoreOnlyParameter(name)
         && !TableProperties.RESERVED_PROPERTIES.contains(lowerCase)
         && !PROTECTED_NAMES.contains(lowerCase)
         && PROTECTED_PREFIXES.stream().noneMatch(lowerCase::startsWith);

@@ -30,7 +30,7 @@ final class IcebergSchemas {
    *
    * @throws NyalaException NOT_SUPPORTED for a type that Iceberg does not have
    */
-  static Schema schema(List<Column> columns) {
+  static Schema toIcebergSchema(List<Column> columns) {
     IcebergSchemas converter = new IcebergSchemas();
     List<NestedField> fields = new ArrayList<>();
     for (Column column : columns) {
@@ -44,8 +44,8 @@ final class IcebergSchemas {
     return new Schema(fields);
   }
 
-  /** Converts the type of one column by the same rules as {@link #schema}. */
-  static Type type(Column column) {
+  /** Converts the type of one column by the same rules as {@link #toIcebergSchema}. */
+  static Type toIcebergType(Column column) {
     return new IcebergSchemas().convert(column.name(), column.type());
   }
 
@@ -96,7 +96,7 @@ final class IcebergSchemas {
    *
    * @throws NyalaException SEMANTIC_ERROR if a column is missing or a transform does not fit it
    */
-  static PartitionSpec partitionSpec(Schema schema, List<PartitionTransform> transforms) {
+  static PartitionSpec toPartitionSpec(Schema schema, List<PartitionTransform> transforms) {
     PartitionSpec.Builder builder = PartitionSpec.builderFor(schema).caseSensitive(false);
     PartitionSpec spec = PartitionSpec.unpartitioned();
     for (PartitionTransform transform : transforms) {

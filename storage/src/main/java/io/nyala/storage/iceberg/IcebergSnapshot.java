@@ -185,8 +185,8 @@ public final class IcebergSnapshot {
    * Returns what the planner needs to analyze a write: the partitioning, and whether the table has
    * row lineage (format version 3 or later).
    */
-  public IcebergLayout layout() {
-    String unused = writableBranch();
+  public IcebergLayout layoutForWriting() {
+    String unused = requireWritableBranch();
     return new IcebergLayout(
         IcebergDefinition.partitioning(metadata), metadata.formatVersion() >= 3);
   }
@@ -196,7 +196,7 @@ public final class IcebergSnapshot {
    *
    * @throws NyalaException NOT_SUPPORTED if this state was selected by tag, snapshot id or time
    */
-  public String writableBranch() {
+  public String requireWritableBranch() {
     if (branch == null) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
@@ -229,7 +229,7 @@ public final class IcebergSnapshot {
    */
   public InsertRules withWriteDefaults(InsertRules rules) {
     Map<String, String> defaults = new HashMap<>(rules.defaults());
-    defaults.putAll(WriteDefaults.defaults(schema));
+    defaults.putAll(WriteDefaults.writeDefaultsAsSql(schema));
     return new InsertRules(rules.notNullColumns(), defaults, rules.checks());
   }
 

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class IcebergTables {
   /** The table parameter with the path of the current metadata file. */
-  public static final String METADATA_LOCATION = "metadata_location";
+  public static final String METADATA_LOCATION_PARAMETER = "metadata_location";
 
   private static final Logger LOG = LoggerFactory.getLogger(IcebergTables.class);
 
@@ -79,7 +79,7 @@ public final class IcebergTables {
 
   private final Function<TableName, List<String>> excludedDirectoriesOfTable;
   private final Executor executor;
-  private final FileStatuses fileStatuses;
+  private final FileStatusCache fileStatuses;
   private final WeightedLruCache<MetadataKey, TableMetadata> metadataCache =
       new WeightedLruCache<>(MAX_METADATA_BYTES);
   private final WeightedLruCache<ScanKey, List<ScannedFile>> scannedFilesCache =
@@ -103,7 +103,8 @@ public final class IcebergTables {
     this.sharedDirectories = config.sharedIcebergDirectories();
     this.excludedDirectoriesOfTable = excludedDirectoriesOfTable;
     this.executor = executor;
-    this.fileStatuses = new FileStatuses(new ParallelCalls(executor, MAX_PARALLEL_NAMENODE_CALLS));
+    this.fileStatuses =
+        new FileStatusCache(new ParallelCalls(executor, MAX_PARALLEL_NAMENODE_CALLS));
   }
 
   /**
@@ -111,9 +112,9 @@ public final class IcebergTables {
    * Returns empty if the server's own user cannot read the metadata. The caller then uses the
    * metastore's columns, so that an unreadable table can still be described and dropped.
    */
-  public Optional<List<Column>> columns(TableSnapshot table) {
+  public Optional<List<Column>> tryReadCurrentColumns(TableSnapshot table) {
     try {
-      return Optional.of(open("", table, TableVersion.CURRENT).columns());
+      return Optional.of(openSnapshot("", table, TableVersion.CURRENT).columns());
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.CANCELED) {
         throw e;
@@ -135,7 +136,7 @@ public final class IcebergTables {
    *     directories; SEMANTIC_ERROR if the table has no such version; NOT_SUPPORTED if the table
    *     uses an unsupported feature; CORRUPT_FILE if the metadata file cannot be read or parsed
    */
-  public IcebergSnapshot open(String user, TableSnapshot table, TableVersion version) {
+  public IcebergSnapshot openSnapshot(String user, TableSnapshot table, TableVersion version) {
     if (table.location().isEmpty()
         && table.parameters().containsKey(MetastoreEntry.CATALOG_PARAMETER)) {
       throw new NyalaException(
@@ -145,12 +146,12 @@ public final class IcebergTables {
               + " is outside of the directories that are configured for its catalog. Move the"
               + " table, or ask an administrator to add its directory");
     }
-    String location = table.parameters().getOrDefault(METADATA_LOCATION, "");
+    String location = table.parameters().getOrDefault(METADATA_LOCATION_PARAMETER, "");
     if (location.isEmpty()) {
       throw IcebergErrors.unsupportedTableError(
           table.name(),
           "it has no parameter "
-              + METADATA_LOCATION
+              + METADATA_LOCATION_PARAMETER
               + ". Register the table with Iceberg's Hive catalog");
     }
     PermittedDirectories directories =
@@ -187,7 +188,7 @@ public final class IcebergTables {
    */
   private String readMetadataJson(MetadataKey key) throws IOException {
     boolean isCompressed = Codec.fromFileName(key.path()) == Codec.GZIP;
-    MetadataFiles files = new MetadataFiles(hdfs.as(key.user()), key.directories());
+    MetadataFiles files = new MetadataFiles(hdfs.asUser(key.user()), key.directories());
     try (InputStream stored = files.newInputFile(key.path()).newStream();
         InputStream in = isCompressed ? new GZIPInputStream(stored) : stored) {
       byte[] bytes = in.readNBytes(MAX_METADATA_BYTES + 1);
@@ -208,12 +209,12 @@ public final class IcebergTables {
    */
   public MetadataTable metadataTable(IcebergSnapshot current, String name) {
     return new MetadataTable(
-        current, name, hdfs.as(current.metadataKey().user()), manifestExecutor());
+        current, name, hdfs.asUser(current.metadataKey().user()), manifestExecutor());
   }
 
   private MetadataKey checkAccessAndCreateKey(
       String user, PermittedDirectories directories, Path path) {
-    HdfsAccess asUser = hdfs.as(user);
+    HdfsAccess asUser = hdfs.asUser(user);
     FileStatus status = asUser.statusOrNull(path);
     if (status == null) {
       throw new NyalaException(
@@ -256,7 +257,8 @@ public final class IcebergTables {
     List<ScannedFile> files = scannedFilesCache.get(key);
     if (files == null) {
       files =
-          toScannedFiles(snapshot, scan, planTasks(snapshot, filterOf(snapshot, List.of(scan))));
+          toScannedFiles(
+              snapshot, scan, planFileScanTasks(snapshot, filterOf(snapshot, List.of(scan))));
       if (source.user().isEmpty()) {
         scannedFilesCache.put(key, files, cacheWeight(files));
       }
@@ -280,11 +282,11 @@ public final class IcebergTables {
    * Reads the manifests, and returns the data files that may contain rows matching a filter. The
    * result is not cached.
    */
-  public List<FileScanTask> planTasks(
+  public List<FileScanTask> planFileScanTasks(
       IcebergSnapshot snapshot, org.apache.iceberg.expressions.Expression filter) {
     try {
-      return FilePlanner.planTasks(
-          snapshot, filter, hdfs.as(snapshot.metadataKey().user()), manifestExecutor());
+      return FilePlanner.planFileScanTasks(
+          snapshot, filter, hdfs.asUser(snapshot.metadataKey().user()), manifestExecutor());
     } catch (IOException | RuntimeException e) {
       throw IcebergErrors.readError(
           snapshot.metadataKey().directories().table(), "the manifests", e);
@@ -299,7 +301,8 @@ public final class IcebergTables {
   public List<ScannedFile> toScannedFiles(
       IcebergSnapshot snapshot, ScanSpec scan, List<FileScanTask> tasks) {
     try {
-      return new FilePlanner(snapshot, scan, hdfs.as(snapshot.metadataKey().user()), fileStatuses)
+      return new FilePlanner(
+              snapshot, scan, hdfs.asUser(snapshot.metadataKey().user()), fileStatuses)
           .toScannedFiles(tasks);
     } catch (RuntimeException e) {
       throw IcebergErrors.readError(
@@ -336,7 +339,7 @@ public final class IcebergTables {
    */
   public WritableFiles writableFiles(String hdfsUser, TableName name, String location) {
     return new WritableFiles(
-        hdfs.as(hdfsUser),
+        hdfs.asUser(hdfsUser),
         location,
         permittedDirectories(name, location, sharedDirectories),
         permittedDirectories(name, location, List.of()));
@@ -352,7 +355,7 @@ public final class IcebergTables {
    * Clears the cached file lists and file attributes of all tables. The server calls this method
    * for a REFRESH statement, and before it plans a query again.
    */
-  public void invalidate() {
+  public void clearFileCaches() {
     scannedFilesCache.clear();
     fileStatuses.clear();
   }

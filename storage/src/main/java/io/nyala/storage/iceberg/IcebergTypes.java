@@ -142,7 +142,7 @@ public final class IcebergTypes {
    * @param value the value in the Java representation of Iceberg's library, for example a Long of
    *     microseconds for a timestamp
    */
-  static Literal literal(Type type, @Nullable Object value) {
+  static Literal toSqlLiteral(Type type, @Nullable Object value) {
     if (value == null) {
       return new Literal(toSqlType(type), null);
     }

@@ -44,16 +44,16 @@ record ImportedFile(FileFormat format, long rowCount, FileSchema schema) {
             of(
                 FileFormat.ORC,
                 new OrcRowCounts().rowCount(hdfs, file),
-                OrcReaders.fields(fileSystem, hdfs.configuration(), split),
+                OrcReaders.readFileFields(fileSystem, hdfs.configuration(), split),
                 !"false".equalsIgnoreCase(properties.get("orc.force.positional.evolution")));
         case PARQUET ->
             of(
                 FileFormat.PARQUET,
                 ParquetReaders.countRows(fileSystem, split),
-                ParquetReaders.fields(fileSystem, split),
+                ParquetReaders.readFileFields(fileSystem, split),
                 "true".equalsIgnoreCase(properties.get("parquet.column.index.access")));
         case AVRO -> {
-          List<FileField> fields = AvroReader.fields(fileSystem, split);
+          List<FileField> fields = AvroReader.readFileFields(fileSystem, split);
           yield of(FileFormat.AVRO, countAvroRows(fileSystem, path), fields, false);
         }
         default ->
@@ -76,8 +76,8 @@ record ImportedFile(FileFormat format, long rowCount, FileSchema schema) {
     Split split = wholeFileSplit(file, storage);
     try {
       return switch (storage.kind()) {
-        case ORC -> OrcReaders.hasWriterDependentTimes(fileSystem, hdfs.configuration(), split);
-        case PARQUET -> ParquetReaders.hasWriterDependentTimes(fileSystem, split);
+        case ORC -> OrcReaders.mayHaveJulianCalendarValues(fileSystem, hdfs.configuration(), split);
+        case PARQUET -> ParquetReaders.mayDependOnWriterZoneOrCalendar(fileSystem, split);
         default -> AvroReader.hasWriterDependentTimes(fileSystem, split);
       };
     } catch (IOException e) {

@@ -38,7 +38,7 @@ public final class InterruptedCommits {
    *     for file access
    * @return UNKNOWN if the table is gone, or if its metadata log does not reach back far enough
    */
-  public Effect end(ChangeStep commit) {
+  public Effect resolveAndFence(ChangeStep commit) {
     TableName name = commit.object();
     String newFile = commit.evidence().get(0);
     String expectedFile = commit.evidence().get(1);

@@ -2,7 +2,7 @@ package io.nyala.storage.iceberg;
 
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.TimestampValue;
-import io.nyala.storage.pushdown.PushedConditions;
+import io.nyala.storage.pushdown.PushedConditionTranslator;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>conditions on nested columns
  * </ul>
  */
-final class ManifestConditions extends PushedConditions<Expression> {
+final class ManifestConditions extends PushedConditionTranslator<Expression> {
   private static final int NANOS_PER_MICRO = 1_000;
   private static final long MICROS_PER_SECOND = 1_000_000L;
 
@@ -70,7 +70,7 @@ final class ManifestConditions extends PushedConditions<Expression> {
   }
 
   @Override
-  protected @Nullable Expression isNull(int column, boolean negated) {
+  protected @Nullable Expression nullCondition(int column, boolean negated) {
     NestedField field = schemaFieldOfColumn(column);
     if (!field.type().isPrimitiveType()) {
       return null;
@@ -79,7 +79,8 @@ final class ManifestConditions extends PushedConditions<Expression> {
   }
 
   @Override
-  protected @Nullable Expression compare(Comparison comparison, int column, Object literal) {
+  protected @Nullable Expression comparisonCondition(
+      Comparison comparison, int column, Object literal) {
     String name = schemaFieldOfColumn(column).name();
     Object value = toIcebergValue(schemaFieldOfColumn(column).type(), literal);
     if (value == null) {
@@ -95,7 +96,7 @@ final class ManifestConditions extends PushedConditions<Expression> {
   }
 
   @Override
-  protected @Nullable Expression in(int column, List<Object> literals, boolean negated) {
+  protected @Nullable Expression inCondition(int column, List<Object> literals, boolean negated) {
     List<Object> values = new ArrayList<>();
     for (Object literal : literals) {
       Object value = toIcebergValue(schemaFieldOfColumn(column).type(), literal);
@@ -119,7 +120,8 @@ final class ManifestConditions extends PushedConditions<Expression> {
       case LONG ->
           isIntegerWithinLimit(literal, Long.MAX_VALUE - Integer.MAX_VALUE) ? literal : null;
       case DATE -> isIntegerWithinLimit(literal, MAX_DAYS_FROM_EPOCH) ? literal : null;
-      case STRING -> literal instanceof String text && isBelowSurrogates(text) ? text : null;
+      case STRING ->
+          literal instanceof String text && hasOnlyCharactersBelowSurrogates(text) ? text : null;
       case DECIMAL ->
           literal instanceof BigDecimal number
                   && number.scale() == ((Types.DecimalType) type).scale()
@@ -145,7 +147,7 @@ final class ManifestConditions extends PushedConditions<Expression> {
    * used to skip files. A higher character may be an unpaired surrogate, or U+FFFD, which replaces
    * invalid UTF-8. Neither of these corresponds to the bytes that the files store.
    */
-  private static boolean isBelowSurrogates(String text) {
+  private static boolean hasOnlyCharactersBelowSurrogates(String text) {
     return text.chars().allMatch(unit -> unit < Character.MIN_SURROGATE);
   }
 

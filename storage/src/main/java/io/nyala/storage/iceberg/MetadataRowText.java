@@ -66,7 +66,7 @@ final class MetadataRowText {
    * left empty.
    */
   static String formatRow(Schema schema, StructLike row, BitSet readColumns) {
-    StringJoiner line = joiner(0);
+    StringJoiner line = joinerForLevel(0);
     for (int i = 0; i < schema.columns().size(); i++) {
       line.add(
           readColumns.get(i)
@@ -79,7 +79,7 @@ final class MetadataRowText {
   /**
    * Returns a joiner with the separator of a nesting level. Level 0 is the level of the columns.
    */
-  private static StringJoiner joiner(int level) {
+  private static StringJoiner joinerForLevel(int level) {
     return new StringJoiner(Character.toString(level + 1));
   }
 
@@ -91,12 +91,12 @@ final class MetadataRowText {
       return formatPrimitive(type, value);
     }
     List<NestedField> fields = type.asNestedType().fields();
-    StringJoiner parts = joiner(level);
+    StringJoiner parts = joinerForLevel(level);
     if (value instanceof Map<?, ?> map) {
       map.forEach(
           (key, entry) ->
               parts.merge(
-                  joiner(level + 1)
+                  joinerForLevel(level + 1)
                       .add(formatValue(fields.get(0).type(), key, level + 2))
                       .add(formatValue(fields.get(1).type(), entry, level + 2))));
     } else if (value instanceof Collection<?> list) {

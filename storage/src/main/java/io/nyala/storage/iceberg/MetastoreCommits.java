@@ -76,7 +76,7 @@ public final class MetastoreCommits {
    * @param parameterEdit makes further changes to the table's parameters in the same call
    * @throws CommitFailedException if another commit has already replaced {@code replacement.base()}
    */
-  void replace(
+  void replaceMetadata(
       IcebergCaller caller,
       TableName name,
       Replacement replacement,
@@ -99,7 +99,7 @@ public final class MetastoreCommits {
     long lock;
     try {
       lock =
-          locks.acquireEvenIfDisabled(
+          locks.acquireEvenIfLockingDisabled(
               Map.of(name, TableLock.EXCLUSIVE),
               caller.queryId(),
               caller.cancellation(),
@@ -140,8 +140,8 @@ public final class MetastoreCommits {
     if (table == null) {
       throw HiveErrors.tableNotFound(name);
     }
-    Map<String, String> stored = StorageFormats.withoutNulls(table.getParameters());
-    String storedFile = stored.get(IcebergTables.METADATA_LOCATION);
+    Map<String, String> stored = StorageFormats.withoutNullEntries(table.getParameters());
+    String storedFile = stored.get(IcebergTables.METADATA_LOCATION_PARAMETER);
     if (storedFile == null
         || !commit
             .locationNormalizer()
@@ -161,12 +161,14 @@ public final class MetastoreCommits {
         alwaysChecksExpectedMetadataFile || !isLocked
             ? Map.of(
                 "expected_parameter_key",
-                IcebergTables.METADATA_LOCATION,
+                IcebergTables.METADATA_LOCATION_PARAMETER,
                 "expected_parameter_value",
                 storedFile)
             : Map.of();
     List<FieldSchema> storedColumns = table.getSd().getCols();
-    table.getSd().setCols(MetastoreObjects.toFieldSchemas(MetastoreEntry.columns(commit.next())));
+    table
+        .getSd()
+        .setCols(MetastoreObjects.toFieldSchemas(MetastoreEntry.toMetastoreColumns(commit.next())));
     ChangeStep step =
         ChangeStep.of(
             ChangeStep.Kind.ICEBERG_METADATA,
@@ -176,7 +178,7 @@ public final class MetastoreCommits {
             caller.hdfsUser());
     caller.cancellation().preventCancellation();
     try {
-      alter(name, table, condition, step);
+      alterTable(name, table, condition, step);
     } catch (NyalaException e) {
       if (!(e.getCause() instanceof InvalidOperationException refusal)
           || !String.valueOf(refusal.getMessage()).contains("types incompatible")) {
@@ -188,7 +190,7 @@ public final class MetastoreCommits {
       // (DefaultIncompatibleTableChangeHandler). Outdated columns do no harm, because readers take
       // the columns from the metadata file.
       table.getSd().setCols(storedColumns);
-      alter(name, table, condition, step);
+      alterTable(name, table, condition, step);
     }
   }
 
@@ -211,7 +213,8 @@ public final class MetastoreCommits {
       request.setDeleteData(false);
       request.setIfExists(true);
       request.setNeedResult(false);
-      client.callOnce(name, "drop partitions of " + name, c -> c.drop_partitions_req(request));
+      client.callAtMostOnce(
+          name, "drop partitions of " + name, c -> c.drop_partitions_req(request));
     }
   }
 
@@ -222,17 +225,17 @@ public final class MetastoreCommits {
    * @param environment options for the metastore call, such as {@code expected_parameter_key} and
    *     {@code expected_parameter_value}
    */
-  void alter(TableName name, Table table, Map<String, String> environment) {
-    alter(name, table, environment, ChangeStep.UNTRACEABLE);
+  void alterTable(TableName name, Table table, Map<String, String> environment) {
+    alterTable(name, table, environment, ChangeStep.UNTRACEABLE);
   }
 
-  private void alter(
+  private void alterTable(
       TableName name, Table table, Map<String, String> environment, ChangeStep step) {
     Map<String, String> options = new HashMap<>(environment);
     options.put("DO_NOT_UPDATE_STATS", "true");
     EnvironmentContext context = new EnvironmentContext(options);
     try {
-      client.change(
+      client.changeExactlyOnce(
           name,
           "commit to " + name,
           step,

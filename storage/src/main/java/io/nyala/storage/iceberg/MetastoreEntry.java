@@ -93,7 +93,7 @@ public final class MetastoreEntry {
    * parameters. If the tags were taken from the metadata file, a user who can write that file could
    * remove the table's security tags.
    */
-  static boolean isMetastoreOnly(String parameter) {
+  static boolean isMetastoreOnlyParameter(String parameter) {
     return METASTORE_ONLY_PARAMETERS.contains(parameter.toLowerCase(Locale.ROOT))
         || TableTags.isTagParameter(parameter);
   }
@@ -125,8 +125,10 @@ public final class MetastoreEntry {
     copyChangedProperties(base == null ? Map.of() : base.properties(), next, parameters);
     parameters.put("table_type", "ICEBERG");
     putOrRemove(
-        parameters, "previous_metadata_location", stored.get(IcebergTables.METADATA_LOCATION));
-    parameters.put(IcebergTables.METADATA_LOCATION, metadataFile);
+        parameters,
+        "previous_metadata_location",
+        stored.get(IcebergTables.METADATA_LOCATION_PARAMETER));
+    parameters.put(IcebergTables.METADATA_LOCATION_PARAMETER, metadataFile);
     putOrRemove(parameters, TableProperties.UUID, next.uuid());
     putOrRemove(parameters, TableProperties.CURRENT_SCHEMA, SchemaParser.toJson(next.schema()));
     putOrRemove(
@@ -141,7 +143,7 @@ public final class MetastoreEntry {
     putSnapshotParameters(next.currentSnapshot(), parameters);
     // Clear the flag "statistics are accurate", or Hive would answer count(*), min and max from
     // outdated statistics.
-    parameters.remove(AccurateStatistics.PARAMETER);
+    parameters.remove(AccurateStatistics.PARAMETER_NAME);
     return parameters;
   }
 
@@ -170,7 +172,7 @@ public final class MetastoreEntry {
             /* owner= */ "",
             location,
             FORMAT,
-            columns(metadata),
+            toMetastoreColumns(metadata),
             List.of(),
             Optional.empty(),
             Optional.empty(),
@@ -182,7 +184,7 @@ public final class MetastoreEntry {
   private static void copyChangedProperties(
       Map<String, String> before, TableMetadata next, Map<String, String> parameters) {
     for (String name : before.keySet()) {
-      if (!next.properties().containsKey(name) && !isMetastoreOnly(name)) {
+      if (!next.properties().containsKey(name) && !isMetastoreOnlyParameter(name)) {
         parameters.remove(toMetastoreParameterName(name));
       }
     }
@@ -190,8 +192,8 @@ public final class MetastoreEntry {
         .forEach(
             (name, value) -> {
               if (!value.equals(before.get(name))
-                  && !isMetastoreOnly(name)
-                  && !name.equals(IcebergProperties.MARKS_PROPERTY)) {
+                  && !isMetastoreOnlyParameter(name)
+                  && !name.equals(IcebergProperties.WRITE_MARKS_PROPERTY)) {
                 putOrRemove(parameters, toMetastoreParameterName(name), value);
               }
             });
@@ -203,9 +205,9 @@ public final class MetastoreEntry {
       parameters.remove(TableProperties.CURRENT_SNAPSHOT_ID);
       parameters.remove(TableProperties.CURRENT_SNAPSHOT_TIMESTAMP);
       parameters.remove(TableProperties.CURRENT_SNAPSHOT_SUMMARY);
-      parameters.put(StatisticsStore.FILE_COUNT, "0");
-      parameters.put(StatisticsStore.ROW_COUNT, "0");
-      parameters.put(StatisticsStore.TOTAL_SIZE, "0");
+      parameters.put(StatisticsStore.FILE_COUNT_PARAMETER, "0");
+      parameters.put(StatisticsStore.ROW_COUNT_PARAMETER, "0");
+      parameters.put(StatisticsStore.TOTAL_SIZE_PARAMETER, "0");
       return;
     }
     Map<String, String> summary = current.summary() == null ? Map.of() : current.summary();
@@ -217,11 +219,17 @@ public final class MetastoreEntry {
         TableProperties.CURRENT_SNAPSHOT_SUMMARY,
         JsonUtil.mapper().valueToTree(summary).toString());
     putOrRemove(
-        parameters, StatisticsStore.FILE_COUNT, summary.get(SnapshotSummary.TOTAL_DATA_FILES_PROP));
+        parameters,
+        StatisticsStore.FILE_COUNT_PARAMETER,
+        summary.get(SnapshotSummary.TOTAL_DATA_FILES_PROP));
     putOrRemove(
-        parameters, StatisticsStore.ROW_COUNT, summary.get(SnapshotSummary.TOTAL_RECORDS_PROP));
+        parameters,
+        StatisticsStore.ROW_COUNT_PARAMETER,
+        summary.get(SnapshotSummary.TOTAL_RECORDS_PROP));
     putOrRemove(
-        parameters, StatisticsStore.TOTAL_SIZE, summary.get(SnapshotSummary.TOTAL_FILE_SIZE_PROP));
+        parameters,
+        StatisticsStore.TOTAL_SIZE_PARAMETER,
+        summary.get(SnapshotSummary.TOTAL_FILE_SIZE_PROP));
   }
 
   /** Sets a parameter, or removes it if the value is null or too long for the metastore. */
@@ -238,7 +246,7 @@ public final class MetastoreEntry {
    * Returns the table's current columns for the metastore. Types that Hive does not have are
    * replaced by STRING.
    */
-  static List<Column> columns(TableMetadata metadata) {
+  static List<Column> toMetastoreColumns(TableMetadata metadata) {
     return IcebergTypes.columns(metadata.schema()).stream()
         .map(
             column ->

@@ -44,7 +44,7 @@ final class MetastoreOperations implements TableOperations {
   private static final Pattern METADATA_FILE_PATH = Pattern.compile(".*/([0-9]{1,9})-[^/]*");
 
   /** The step of a commit that makes a new metadata file the current one in the metastore. */
-  interface Publisher {
+  interface MetadataPublisher {
     /**
      * Makes {@code metadataFile} the current metadata file.
      *
@@ -60,7 +60,7 @@ final class MetastoreOperations implements TableOperations {
   private final TableName name;
   private final String location;
   private final WritableFiles files;
-  private final Publisher publisher;
+  private final MetadataPublisher publisher;
 
   private volatile String metadataDirectoryName = "metadata";
 
@@ -79,7 +79,7 @@ final class MetastoreOperations implements TableOperations {
       String hdfsUser,
       TableName name,
       String location,
-      Publisher publisher) {
+      MetadataPublisher publisher) {
     this.catalog = catalog;
     this.hdfsUser = hdfsUser;
     this.name = name;
@@ -125,10 +125,10 @@ final class MetastoreOperations implements TableOperations {
 
   private TableMetadata read(Table entry) {
     TableSnapshot table = MetastoreObjects.table(entry, 0);
-    if (!table.isIceberg() || !catalog.normalize(table.location()).equals(location)) {
+    if (!table.isIceberg() || !catalog.normalizeLocation(table.location()).equals(location)) {
       throw tableReplacedError();
     }
-    return catalog.tables().open(hdfsUser, table, TableVersion.CURRENT).metadata();
+    return catalog.tables().openSnapshot(hdfsUser, table, TableVersion.CURRENT).metadata();
   }
 
   private NyalaException tableReplacedError() {
@@ -228,10 +228,11 @@ final class MetastoreOperations implements TableOperations {
     if (!table.isIceberg()) {
       return false;
     }
-    if (file.equals(table.parameters().get(IcebergTables.METADATA_LOCATION))) {
+    if (file.equals(table.parameters().get(IcebergTables.METADATA_LOCATION_PARAMETER))) {
       return true;
     }
-    TableMetadata latest = catalog.tables().open(hdfsUser, table, TableVersion.CURRENT).metadata();
+    TableMetadata latest =
+        catalog.tables().openSnapshot(hdfsUser, table, TableVersion.CURRENT).metadata();
     TableMetadata base = current;
     if (base == null) {
       return content.uuid().equals(latest.uuid());

@@ -58,7 +58,7 @@ final class NameMappingBuilder {
   static NameMapping buildMapping(List<NestedField> columns, Set<FileSchema> files) {
     NameMappingBuilder names = new NameMappingBuilder();
     for (FileSchema file : files) {
-      if (file.fields().stream().anyMatch(field -> field.id() != FileField.NO_ID)) {
+      if (file.fields().stream().anyMatch(field -> field.id() != FileField.NO_FIELD_ID)) {
         throw new IllegalArgumentException(
             "its files already contain field ids, which were assigned for another table");
       }

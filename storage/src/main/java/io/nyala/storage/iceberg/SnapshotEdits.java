@@ -44,7 +44,7 @@ public final class SnapshotEdits {
 
   /** Creates a branch. In a table without snapshots, the branch begins with an empty snapshot. */
   public void createBranch(String name, TableVersion start, Retention retention) {
-    edit.run(
+    edit.runWithRetries(
         table -> {
           requireUnusedName(table, name);
           ManageSnapshots update = table.manageSnapshots();
@@ -63,7 +63,7 @@ public final class SnapshotEdits {
   }
 
   public void createTag(String name, TableVersion version, Optional<Duration> maxAge) {
-    edit.run(
+    edit.runWithRetries(
         table -> {
           requireUnusedName(table, name);
           ManageSnapshots update =
@@ -81,7 +81,7 @@ public final class SnapshotEdits {
 
   /** Drops a branch or a tag. The snapshots of that branch or tag are kept until they expire. */
   public void dropReference(String name, boolean isBranch, boolean ifExists) {
-    edit.run(
+    edit.runWithRetries(
         table -> {
           if (ifExists && !table.refs().containsKey(name)) {
             return;
@@ -95,7 +95,7 @@ public final class SnapshotEdits {
    * Rolls the table back to the given snapshot, which must be an ancestor of the current snapshot.
    */
   public void rollBackTo(long snapshotId) {
-    edit.run(table -> table.manageSnapshots().rollbackTo(snapshotId).commit());
+    edit.runWithRetries(table -> table.manageSnapshots().rollbackTo(snapshotId).commit());
   }
 
   /**
@@ -103,7 +103,8 @@ public final class SnapshotEdits {
    * time}.
    */
   public void rollBackTo(Instant time) {
-    edit.run(table -> table.manageSnapshots().rollbackToTime(time.toEpochMilli()).commit());
+    edit.runWithRetries(
+        table -> table.manageSnapshots().rollbackToTime(time.toEpochMilli()).commit());
   }
 
   /**
@@ -111,7 +112,7 @@ public final class SnapshotEdits {
    * current snapshot.
    */
   public void setCurrentSnapshot(TableVersion version) {
-    edit.run(
+    edit.runWithRetries(
         table ->
             table.manageSnapshots().setCurrentSnapshot(resolveSnapshotId(table, version)).commit());
   }
@@ -121,7 +122,8 @@ public final class SnapshotEdits {
    * snapshot must descend from the branch's current snapshot.
    */
   public void fastForward(String branch, String target) {
-    edit.run(table -> table.manageSnapshots().fastForwardBranch(branch, target).commit());
+    edit.runWithRetries(
+        table -> table.manageSnapshots().fastForwardBranch(branch, target).commit());
   }
 
   /**
@@ -129,7 +131,7 @@ public final class SnapshotEdits {
    * snapshot.
    */
   public void cherryPick(long snapshotId) {
-    edit.run(table -> table.manageSnapshots().cherrypick(snapshotId).commit());
+    edit.runWithRetries(table -> table.manageSnapshots().cherrypick(snapshotId).commit());
   }
 
   /**
@@ -137,7 +139,7 @@ public final class SnapshotEdits {
    * size allows.
    */
   public void rewriteManifests() {
-    edit.run(
+    edit.runWithRetries(
         table -> {
           if (table.currentSnapshot() != null) {
             // Use one clustering key for all files, so that Iceberg starts a new manifest only at
@@ -175,7 +177,7 @@ public final class SnapshotEdits {
    * combined with AND, and the clauses are combined with OR.
    */
   public void dropPartitions(List<List<PartitionCondition>> clauses) {
-    edit.run(
+    edit.runWithRetries(
         table -> {
           Expression rows =
               clauses.stream()

@@ -67,7 +67,7 @@ public final class WritableFiles implements FileIO {
    *     write.metadata.path} is unset or is not below the table's location
    */
   public String metadataDirectory(@Nullable TableMetadata metadata, String defaultSubdirectory) {
-    return configuredDirectory(metadata, TableProperties.WRITE_METADATA_LOCATION)
+    return configuredDirectoryBelowTable(metadata, TableProperties.WRITE_METADATA_LOCATION)
         .orElse(tableLocation + "/" + defaultSubdirectory);
   }
 
@@ -81,7 +81,7 @@ public final class WritableFiles implements FileIO {
    */
   public LocationProvider locationProvider(@Nullable TableMetadata metadata) {
     Map<String, String> properties = new HashMap<>();
-    configuredDirectory(metadata, TableProperties.WRITE_DATA_LOCATION)
+    configuredDirectoryBelowTable(metadata, TableProperties.WRITE_DATA_LOCATION)
         .ifPresent(directory -> properties.put(TableProperties.WRITE_DATA_LOCATION, directory));
     if (metadata != null
         && metadata.propertyAsBoolean(TableProperties.OBJECT_STORE_ENABLED, false)) {
@@ -94,7 +94,8 @@ public final class WritableFiles implements FileIO {
    * Returns the directory configured in a table property; empty if it is unset or not below the
    * table's location.
    */
-  private Optional<String> configuredDirectory(@Nullable TableMetadata metadata, String property) {
+  private Optional<String> configuredDirectoryBelowTable(
+      @Nullable TableMetadata metadata, String property) {
     String directory = metadata == null ? null : metadata.properties().get(property);
     try {
       return Optional.ofNullable(directory)

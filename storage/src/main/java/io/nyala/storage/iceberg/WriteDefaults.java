@@ -22,14 +22,14 @@ final class WriteDefaults {
    * Returns the write defaults of the columns as HiveQL expressions, keyed by lower-case column
    * name.
    */
-  static Map<String, String> defaults(Schema schema) {
+  static Map<String, String> writeDefaultsAsSql(Schema schema) {
     Map<String, String> defaults = new HashMap<>();
     for (Types.NestedField column : schema.columns()) {
       if (column.writeDefault() != null
           && IcebergTypes.toSqlType(column.type()).kind() != TypeKind.UNSUPPORTED) {
         defaults.put(
             IcebergTypes.lowerCaseName(column),
-            toSql(IcebergTypes.literal(column.type(), column.writeDefault())));
+            toSql(IcebergTypes.toSqlLiteral(column.type(), column.writeDefault())));
       }
     }
     return defaults;

@@ -118,7 +118,7 @@ final class DatabaseSession implements AutoCloseable {
       boolean readOnly = purpose == Purpose.DESCRIBE || purpose == Purpose.READ;
       open.setNetworkTimeout(Runnable::run, (int) purpose.timeout.toMillis());
       try (Statement setup = open.createStatement()) {
-        for (String sql : dialect().sessionSetup(readOnly)) {
+        for (String sql : dialect().sessionSetupStatements(readOnly)) {
           setup.execute(sql);
         }
       }
@@ -137,14 +137,14 @@ final class DatabaseSession implements AutoCloseable {
   }
 
   /** Runs a statement without parameters, and returns the number of rows that it changed. */
-  long update(String sql) throws SQLException {
+  long executeUpdate(String sql) throws SQLException {
     try (PreparedStatement prepared = prepare(BoundSql.ofText(sql))) {
       return prepared.executeLargeUpdate();
     }
   }
 
   /** Runs a query without parameters whose result is one number. */
-  long count(String sql) throws SQLException {
+  long queryForLong(String sql) throws SQLException {
     try (PreparedStatement prepared = prepare(BoundSql.ofText(sql));
         ResultSet row = prepared.executeQuery()) {
       return row.next() ? row.getLong(1) : 0;

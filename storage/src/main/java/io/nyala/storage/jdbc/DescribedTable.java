@@ -6,7 +6,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn;
 import io.nyala.storage.jdbc.dialect.SqlDialect;
-import io.nyala.storage.jdbc.dialect.TextRules;
+import io.nyala.storage.jdbc.dialect.TextComparisonSupport;
 import io.nyala.storage.jdbc.sql.BoundSql;
 import io.nyala.storage.jdbc.sql.SourceTable;
 import java.sql.Connection;
@@ -34,7 +34,7 @@ record DescribedTable(
     DatabaseLogin login,
     Optional<QualifiedTable> name,
     SourceTable source,
-    TextRules textRules) {
+    TextComparisonSupport textRules) {
 
   /** Asks the database for the table's columns. Interrupting the thread cancels the call. */
   static DescribedTable of(RemoteTable table, DatabaseLogin login) {
@@ -59,19 +59,20 @@ record DescribedTable(
             ? Optional.empty()
             : Optional.of(QualifiedTable.of(table, dialect, connection.getMetaData()));
     // Add a line break, in case the query's last line is an SQL comment.
-    String from = name.isPresent() ? name.get().sql(dialect) : "(" + query.orElseThrow() + "\n)";
+    String from =
+        name.isPresent() ? name.get().toQuotedSql(dialect) : "(" + query.orElseThrow() + "\n)";
     List<DatabaseColumn> columns = new ArrayList<>();
     try (PreparedStatement statement =
             session.prepare(BoundSql.ofText("SELECT * FROM " + from + " t0 WHERE 1 = 0"));
         ResultSet noRows = statement.executeQuery()) {
       ResultSetMetaData result = noRows.getMetaData();
       for (int i = 1; i <= result.getColumnCount(); i++) {
-        columns.add(dialect.describe(result, i));
+        columns.add(dialect.describeColumn(result, i));
       }
     }
     SourceTable source =
         new SourceTable(from, table.columns().isEmpty() ? columns : matchColumns(table, columns));
-    return new DescribedTable(table, login, name, source, dialect.textRules(connection));
+    return new DescribedTable(table, login, name, source, dialect.queryTextRules(connection));
   }
 
   /**

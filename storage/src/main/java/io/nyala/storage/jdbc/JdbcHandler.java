@@ -1,8 +1,8 @@
 package io.nyala.storage.jdbc;
 
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -48,22 +48,22 @@ public final class JdbcHandler implements RemoteHandler {
    */
   private static final long ASSUMED_SPLIT_BYTES = 64L << 20;
 
-  private final DatabaseLogins logins;
+  private final DatabaseLoginResolver logins;
   private final Clock clock;
   private final Random random = new SecureRandom();
 
   public JdbcHandler(CredentialStores credentialStores, Clock clock) {
-    this.logins = new DatabaseLogins(credentialStores, clock);
+    this.logins = new DatabaseLoginResolver(credentialStores, clock);
     this.clock = clock;
   }
 
   @Override
-  public RemoteKind kind() {
-    return RemoteKind.JDBC;
+  public RemoteTableKind kind() {
+    return RemoteTableKind.JDBC;
   }
 
   @Override
-  public StorageFormat format() {
+  public StorageFormat metastoreFormat() {
     return new StorageFormat(
         StorageFormat.Kind.UNSUPPORTED,
         HIVE_PACKAGE + "JdbcInputFormat",
@@ -80,7 +80,7 @@ public final class JdbcHandler implements RemoteHandler {
    */
   @Override
   public RemoteResources resources(RemoteTable table) {
-    JdbcUrl url = new JdbcProperties(table).url();
+    JdbcUrl url = new JdbcProperties(table).validatedUrl();
     return new RemoteResources(
         url.serverNames(),
         url.policyUrls(),
@@ -92,9 +92,9 @@ public final class JdbcHandler implements RemoteHandler {
    * columns and default properties filled in.
    */
   @Override
-  public RemoteTable define(RemoteTable table) {
+  public RemoteTable validateAndComplete(RemoteTable table) {
     if (table.properties().containsKey(JdbcProperties.PASSWORD)) {
-      throw table.invalidProperty(
+      throw table.invalidPropertyError(
           JdbcProperties.PASSWORD,
           "is refused, because other clients of the metastore could read it. Put the password into"
               + " a credential store, and set "
@@ -102,7 +102,8 @@ public final class JdbcHandler implements RemoteHandler {
               + " and "
               + JdbcProperties.PASSWORD_ALIAS);
     }
-    RemoteTable complete = table.columns().isEmpty() ? table.withColumns(columnsOf(table)) : table;
+    RemoteTable complete =
+        table.columns().isEmpty() ? table.withColumns(readRemoteColumns(table)) : table;
     DescribedTable described = describe(complete);
     for (int i = 0; i < complete.columns().size(); i++) {
       Column column = complete.columns().get(i);
@@ -124,7 +125,7 @@ public final class JdbcHandler implements RemoteHandler {
    * Asks the database for the columns of a table, and returns them with Hive's types and names in
    * lower case. The declared columns of {@code table} are ignored.
    */
-  public List<Column> columnsOf(RemoteTable table) {
+  public List<Column> readRemoteColumns(RemoteTable table) {
     List<Column> columns = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (DatabaseColumn real : describe(table.withColumns(List.of())).source().columns()) {
@@ -154,7 +155,7 @@ public final class JdbcHandler implements RemoteHandler {
    */
   public List<String> tableNames(RemoteTable schema) {
     try (DatabaseSession session =
-        new DatabaseSession(logins.of(schema), DatabaseSession.Purpose.DESCRIBE)) {
+        new DatabaseSession(logins.loginOf(schema), DatabaseSession.Purpose.DESCRIBE)) {
       return session.runInterruptibly(
           "list the tables of " + schema.name().database(),
           connection ->
@@ -162,7 +163,7 @@ public final class JdbcHandler implements RemoteHandler {
                       QualifiedTable.qualifiers(
                           schema, session.dialect(), connection.getMetaData()),
                       "")
-                  .listSiblings(connection, session.dialect(), "%").stream()
+                  .listTablesInNamespace(connection, session.dialect(), "%").stream()
                       .filter(name -> !StagedInsert.isStagingTable(name))
                       .sorted()
                       .toList());
@@ -178,7 +179,7 @@ public final class JdbcHandler implements RemoteHandler {
   }
 
   DescribedTable describe(RemoteTable table) {
-    return DescribedTable.of(table, logins.of(table));
+    return DescribedTable.of(table, logins.loginOf(table));
   }
 
   /**
@@ -191,14 +192,15 @@ public final class JdbcHandler implements RemoteHandler {
       RemoteTable table, ScanSpec scan, Map<String, String> queryState) {
     DescribedTable described = describe(table);
     List<Integer> columns = scan.outputColumns().stream().map(ScanColumn::ordinal).toList();
-    return parts(
-        described, SelectTranslator.columns(described.dialect(), described.source(), columns));
+    return splitIntoParts(
+        described,
+        SelectTranslator.selectColumnsOfAllRows(described.dialect(), described.source(), columns));
   }
 
   /**
    * Divides a SELECT into ranges that can be read in parallel, and returns one part for each range.
    */
-  static List<RemotePart> parts(DescribedTable described, TranslatedSelect select) {
+  static List<RemotePart> splitIntoParts(DescribedTable described, TranslatedSelect select) {
     List<RemotePart> parts = new ArrayList<>();
     for (BoundSql sql : SplitRanges.split(described, select)) {
       String name = described.table().name() + " part " + (parts.size() + 1);
@@ -211,7 +213,7 @@ public final class JdbcHandler implements RemoteHandler {
   public FileReader openReader(RemoteWork part, ScanSpec scan, SourceContext context) {
     return new ResultSetReader(
         part.table(),
-        logins.of(part.table()),
+        logins.loginOf(part.table()),
         BoundSql.decode(part.details()),
         scan.outputColumns(),
         context);
@@ -242,6 +244,9 @@ public final class JdbcHandler implements RemoteHandler {
   @Override
   public RemoteWriter openWriter(RemoteWork write, String taskAttempt, SourceContext context) {
     return new StagingWriter(
-        write, logins.of(write.table()), random.nextLong(Long.MAX_VALUE), context.cancellation());
+        write,
+        logins.loginOf(write.table()),
+        random.nextLong(Long.MAX_VALUE),
+        context.cancellation());
   }
 }

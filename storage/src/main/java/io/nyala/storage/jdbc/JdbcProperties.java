@@ -52,23 +52,23 @@ public record JdbcProperties(RemoteTable table) {
   private static final int MAX_SPLITS = 1000;
 
   /** Returns the URL, after checking all properties of the connection. */
-  public JdbcUrl url() {
+  public JdbcUrl validatedUrl() {
     String text = table.requiredProperty(URL);
     JdbcUrl url;
     try {
       url = JdbcUrl.parse(text);
     } catch (NyalaException e) {
-      throw table.invalidProperty(URL, "is refused. " + e.getMessage());
+      throw table.invalidPropertyError(URL, "is refused. " + e.getMessage());
     }
     Optional<String> type = table.property(DATABASE_TYPE);
     if (type.isPresent()
         && SqlDialects.ofDatabaseType(type.get()).filter(url.dialect()::equals).isEmpty()) {
-      throw table.invalidProperty(
+      throw table.invalidPropertyError(
           DATABASE_TYPE, "does not fit the URL. Set it to " + url.dialect().databaseType());
     }
     for (String key : REFUSED_PROPERTIES) {
       if (table.property(key).isPresent()) {
-        throw table.invalidProperty(
+        throw table.invalidPropertyError(
             key, "is not supported. Use " + URL + ", " + SCHEMA + " or " + PASSWORD_STORE);
       }
     }
@@ -88,11 +88,11 @@ public record JdbcProperties(RemoteTable table) {
             .property(QUERY)
             .orElseThrow(
                 () ->
-                    table.invalidProperty(
+                    table.invalidPropertyError(
                         TABLE, "is missing. Set either this property or " + QUERY));
     String statement = query.endsWith(";") ? query.substring(0, query.length() - 1) : query;
     if (statement.contains(";")) {
-      throw table.invalidProperty(
+      throw table.invalidPropertyError(
           QUERY,
           "must be one query without a semicolon. Write a semicolon inside a string as chr(59)");
     }
@@ -110,7 +110,7 @@ public record JdbcProperties(RemoteTable table) {
   private int intProperty(String key, int defaultValue, int max) {
     String text = table.property(key).orElse(Integer.toString(defaultValue));
     if (!text.matches("[1-9][0-9]{0,8}") || Integer.parseInt(text) > max) {
-      throw table.invalidProperty(key, "must be a number from 1 to " + max);
+      throw table.invalidPropertyError(key, "must be a number from 1 to " + max);
     }
     return Integer.parseInt(text);
   }
@@ -124,7 +124,7 @@ public record JdbcProperties(RemoteTable table) {
     Optional<Integer> position =
         table.property(SPLIT_COLUMN).map(name -> names.indexOf(name.toLowerCase(Locale.ROOT)));
     if (position.isPresent() && position.get() < 0) {
-      throw table.invalidProperty(SPLIT_COLUMN, "must name a column of the table");
+      throw table.invalidPropertyError(SPLIT_COLUMN, "must name a column of the table");
     }
     return position;
   }
@@ -137,7 +137,7 @@ public record JdbcProperties(RemoteTable table) {
       // Hive permits a column type after a colon. That type is ignored.
       String[] names = entry.split(":", 2)[0].split("=", -1);
       if (names.length != 2 || names[0].isBlank() || names[1].isBlank()) {
-        throw table.invalidProperty(
+        throw table.invalidPropertyError(
             COLUMN_MAPPING, "must have the form column=database_column, column=…");
       }
       mapping.put(names[0].strip().toLowerCase(Locale.ROOT), names[1].strip());

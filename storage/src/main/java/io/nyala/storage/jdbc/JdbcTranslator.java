@@ -1,7 +1,7 @@
 package io.nyala.storage.jdbc;
 
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
@@ -42,8 +42,8 @@ public final class JdbcTranslator implements PushedQueryTranslator {
   }
 
   @Override
-  public boolean handles(TableSnapshot table) {
-    return table.remoteKind().equals(Optional.of(RemoteKind.JDBC));
+  public boolean supportsTable(TableSnapshot table) {
+    return table.remoteKind().equals(Optional.of(RemoteTableKind.JDBC));
   }
 
   @Override
@@ -93,27 +93,27 @@ public final class JdbcTranslator implements PushedQueryTranslator {
         });
   }
 
-  private record Translation(DescribedTable first, TranslatedSelect select)
+  private record Translation(DescribedTable firstTable, TranslatedSelect select)
       implements RemoteSelect {
     /**
      * Returns the SELECT for EXPLAIN. The text of hive.sql.query is omitted, because it could name
      * columns that the user is not allowed to see.
      */
     @Override
-    public String explanation() {
+    public String explainText() {
       BoundSql sql = select.sql();
       String text =
-          first.name().isPresent()
+          firstTable.name().isPresent()
               ? sql.text()
-              : sql.text().replace(first.source().from(), "(<" + JdbcProperties.QUERY + ">)");
+              : sql.text().replace(firstTable.source().from(), "(<" + JdbcProperties.QUERY + ">)");
       return BoundValues.describe(new BoundSql(text, sql.parameters()));
     }
 
     @Override
     public List<Split> planSplits() {
       List<Split> splits = new ArrayList<>();
-      for (RemotePart part : JdbcHandler.parts(first, select)) {
-        RemoteWork work = new RemoteWork(first.table(), part.details());
+      for (RemotePart part : JdbcHandler.splitIntoParts(firstTable, select)) {
+        RemoteWork work = new RemoteWork(firstTable.table(), part.details());
         splits.add(Split.ofRemote(splits.size(), part.name(), part.estimatedBytes(), work));
       }
       return splits;

@@ -55,7 +55,7 @@ record QualifiedTable(List<String> qualifiers, String name) {
       return schema.isEmpty() ? catalog : schema;
     }
     if (schema.isEmpty() && !catalog.isEmpty()) {
-      throw table.invalidProperty(
+      throw table.invalidPropertyError(
           JdbcProperties.CATALOG, "needs " + JdbcProperties.SCHEMA + " too");
     }
     catalog.addAll(schema);
@@ -79,7 +79,7 @@ record QualifiedTable(List<String> qualifiers, String name) {
       }
     }
     if (end < text.length() || parts.size() > 3) {
-      throw table.invalidProperty(
+      throw table.invalidPropertyError(
           key,
           "must be a name such as orders, sales.orders or \"Order Items\". To use a query"
               + " instead, set "
@@ -95,13 +95,13 @@ record QualifiedTable(List<String> qualifiers, String name) {
     return database.storesLowerCaseIdentifiers() ? name.toLowerCase(Locale.ROOT) : name;
   }
 
-  String sql(SqlDialect dialect) {
+  String toQuotedSql(SqlDialect dialect) {
     return qualifiers.stream().map(part -> dialect.quote(part) + ".").collect(Collectors.joining())
         + dialect.quote(name);
   }
 
   /** Returns another table in the same namespace. */
-  QualifiedTable sibling(String otherName) {
+  QualifiedTable withTableName(String otherName) {
     return new QualifiedTable(qualifiers, otherName);
   }
 
@@ -118,7 +118,7 @@ record QualifiedTable(List<String> qualifiers, String name) {
   }
 
   /** Lists the tables and views in this table's namespace whose names match a LIKE pattern. */
-  List<String> listSiblings(Connection connection, SqlDialect dialect, String pattern)
+  List<String> listTablesInNamespace(Connection connection, SqlDialect dialect, String pattern)
       throws SQLException {
     List<String> names = new ArrayList<>();
     Optional<String> namespace = namespace(connection, dialect);

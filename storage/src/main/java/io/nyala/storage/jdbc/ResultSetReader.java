@@ -79,7 +79,7 @@ final class ResultSetReader implements FileReader {
         EvaluationContext.of(context.constants(), context.cancellation());
     for (int i = 0; i < columns.size(); i++) {
       ScanColumn column = columns.get(i);
-      DatabaseColumn real = session.dialect().describe(result.getMetaData(), i + 1);
+      DatabaseColumn real = session.dialect().describeColumn(result.getMetaData(), i + 1);
       DataType type = ValueReaders.typeToRead(real, column.type());
       typesToRead.add(type);
       valueReaders.add(
@@ -114,7 +114,7 @@ final class ResultSetReader implements FileReader {
   private @Nullable VectorBatch read() throws SQLException {
     ResultSet result = resultSet == null ? execute() : resultSet;
     resultSet = result;
-    FlatVectorBuilder[] builders = FlatVectorBuilder.withSharedLimit(typesToRead, 0);
+    FlatVectorBuilder[] builders = FlatVectorBuilder.createWithSharedSizeLimit(typesToRead, 0);
     long maxBytes = context.memory().targetBatchBytes();
     int size = 0;
     while (size < context.batchSize()

@@ -47,7 +47,7 @@ final class SplitRanges {
     this.splitColumn = splitColumn;
     if (!NUMERIC_KINDS.contains(splitColumn.kind())
         && !TEMPORAL_KINDS.contains(splitColumn.kind())) {
-      throw table.invalidProperty(
+      throw table.invalidPropertyError(
           JdbcProperties.SPLIT_COLUMN, "must name a column of numbers, dates or timestamps");
     }
   }
@@ -68,7 +68,7 @@ final class SplitRanges {
     if (new JdbcProperties(describedTable.table()).splitCount() > 1 && ranges.isEmpty()) {
       throw describedTable
           .table()
-          .invalidProperty(
+          .invalidPropertyError(
               JdbcProperties.SPLIT_COUNT, "needs " + JdbcProperties.SPLIT_COLUMN + " too");
     }
     for (String key : List.of(JdbcProperties.LOWER_BOUND, JdbcProperties.UPPER_BOUND)) {
@@ -103,7 +103,7 @@ final class SplitRanges {
     try {
       return table.property(key).map(this::parseBound);
     } catch (NumberFormatException | DateTimeException e) {
-      throw table.invalidProperty(
+      throw table.invalidPropertyError(
           key,
           TEMPORAL_KINDS.contains(splitColumn.kind())
               ? "must have the form 2024-01-31 or 2024-01-31 23:59:59"
@@ -122,7 +122,7 @@ final class SplitRanges {
     if (!BoundValues.isInPortableDateRange(time.toLocalDate().toEpochDay())) {
       throw new DateTimeException(text);
     }
-    return secondsOf(time);
+    return toEpochSeconds(time);
   }
 
   private static BigDecimal requireInRange(BigDecimal number) {
@@ -132,7 +132,7 @@ final class SplitRanges {
     return number;
   }
 
-  private static BigDecimal secondsOf(LocalDateTime time) {
+  private static BigDecimal toEpochSeconds(LocalDateTime time) {
     return BigDecimal.valueOf(time.toEpochSecond(ZoneOffset.UTC));
   }
 
@@ -142,7 +142,7 @@ final class SplitRanges {
       return session.runInterruptibly(
           "find the ranges of table " + table.name(),
           connection -> {
-            try (PreparedStatement statement = session.prepare(select.boundsOf(splitColumn));
+            try (PreparedStatement statement = session.prepare(select.minMaxQuery(splitColumn));
                 ResultSet row = statement.executeQuery()) {
               return row.next()
                   ? List.of(readBound(row, 1), readBound(row, 2))
@@ -159,8 +159,8 @@ final class SplitRanges {
   private Optional<BigDecimal> readBound(ResultSet row, int index) throws SQLException {
     try {
       return TEMPORAL_KINDS.contains(splitColumn.kind())
-          ? Optional.ofNullable(ValueReaders.time(row, index, splitColumn.kind()))
-              .map(SplitRanges::secondsOf)
+          ? Optional.ofNullable(ValueReaders.readDateTime(row, index, splitColumn.kind()))
+              .map(SplitRanges::toEpochSeconds)
           : Optional.ofNullable(row.getString(index))
               .map(text -> requireInRange(new BigDecimal(text)));
     } catch (NumberFormatException | DateTimeException e) {
@@ -175,13 +175,13 @@ final class SplitRanges {
   private List<Literal> rangeBoundaries(BigDecimal lower, BigDecimal upper, int count) {
     List<Literal> cuts = new ArrayList<>();
     BigDecimal width = upper.subtract(lower);
-    Literal previous = literalOf(lower);
+    Literal previous = toBoundaryLiteral(lower);
     for (int i = 1; i < count && width.signum() > 0; i++) {
       BigDecimal offset =
           width
               .multiply(BigDecimal.valueOf(i))
               .divide(BigDecimal.valueOf(count), RANGE_BOUNDARY_TYPE.scale(), RoundingMode.FLOOR);
-      Literal cut = literalOf(lower.add(offset));
+      Literal cut = toBoundaryLiteral(lower.add(offset));
       if (!cut.equals(previous)) {
         cuts.add(cut);
       }
@@ -194,7 +194,7 @@ final class SplitRanges {
    * Converts a range boundary to a literal whose type matches the column, so that the database can
    * use an index.
    */
-  private Literal literalOf(BigDecimal value) {
+  private Literal toBoundaryLiteral(BigDecimal value) {
     long whole =
         value
             .setScale(0, RoundingMode.FLOOR)

@@ -29,23 +29,23 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The name of a staging table holds the time of its creation. A coordinator that dies leaves its
  * staging tables behind. Each INSERT therefore drops the staging tables in its schema that are
- * older than {@link #MAX_AGE}.
+ * older than {@link #MAX_STAGING_TABLE_AGE}.
  */
 final class StagedInsert implements RemoteTransaction {
   /** The key of the staging table's name in the settings that are passed to the writer tasks. */
-  static final String STAGING_TABLE = "staging.table";
+  static final String STAGING_TABLE_KEY = "staging.table";
 
   /**
    * The name of the staging table's column that holds the id of each row's writer task. A writer
    * task also reports its id under this key.
    */
-  static final String WRITER = "writer";
+  static final String WRITER_ID_COLUMN = "writer";
 
   /**
    * The key under which the writer tasks receive the {@code DatabaseColumn.Kind} of each column,
    * separated by commas.
    */
-  static final String COLUMN_KINDS = "column.kinds";
+  static final String COLUMN_KINDS_KEY = "column.kinds";
 
   private static final Logger LOG = LoggerFactory.getLogger(StagedInsert.class);
   private static final String STAGING_NAME_PREFIX = "nyala_stage_";
@@ -65,7 +65,7 @@ final class StagedInsert implements RemoteTransaction {
    * The age at which a staging table is dropped. An INSERT that runs longer may therefore fail,
    * without changing the target.
    */
-  private static final Duration MAX_AGE = Duration.ofHours(24);
+  private static final Duration MAX_STAGING_TABLE_AGE = Duration.ofHours(24);
 
   private static final int MAX_IN_LIST_SIZE = 1000;
 
@@ -100,7 +100,7 @@ final class StagedInsert implements RemoteTransaction {
             return insert;
           });
     } finally {
-      insert.dropStagingTablesOlderThan(now.minus(MAX_AGE));
+      insert.dropStagingTablesOlderThan(now.minus(MAX_STAGING_TABLE_AGE));
     }
   }
 
@@ -125,13 +125,14 @@ final class StagedInsert implements RemoteTransaction {
     for (String column : targetColumns()) {
       columns.add(column + " AS c" + columns.size());
     }
-    columns.add("CAST(0 AS DECIMAL(19)) AS " + WRITER);
+    columns.add("CAST(0 AS DECIMAL(19)) AS " + WRITER_ID_COLUMN);
     String table =
         targetName
-            .sibling(QualifiedTable.toStoredCase(stagingName, connection.getMetaData()))
-            .sql(dialect);
-    session.update(
-        dialect.createEmptyTable(table, String.join(", ", columns), targetName.sql(dialect)));
+            .withTableName(QualifiedTable.toStoredCase(stagingName, connection.getMetaData()))
+            .toQuotedSql(dialect);
+    session.executeUpdate(
+        dialect.createEmptyTableSql(
+            table, String.join(", ", columns), targetName.toQuotedSql(dialect)));
     connection.commit();
     stagingTableName = table;
   }
@@ -155,9 +156,9 @@ final class StagedInsert implements RemoteTransaction {
   @Override
   public Map<String, String> details() {
     return Map.of(
-        STAGING_TABLE,
+        STAGING_TABLE_KEY,
         stagingTableName,
-        COLUMN_KINDS,
+        COLUMN_KINDS_KEY,
         target.source().columns().stream()
             .map(column -> column.kind().name())
             .collect(Collectors.joining(",")));
@@ -172,7 +173,7 @@ final class StagedInsert implements RemoteTransaction {
       var unused =
           session.runInterruptibly(
               actionForErrorMessages, connection -> copyStagedRows(session, reports));
-      CancellationToken.beginChange();
+      CancellationToken.beforeExternalChange();
       session.run(actionForErrorMessages, this::commit);
     }
   }
@@ -183,13 +184,13 @@ final class StagedInsert implements RemoteTransaction {
     for (int i = 0; i < reports.size(); i += MAX_IN_LIST_SIZE) {
       conditions.add(
           reports.subList(i, Math.min(reports.size(), i + MAX_IN_LIST_SIZE)).stream()
-              .map(report -> Long.toString(Long.parseLong(report.details().get(WRITER))))
-              .collect(Collectors.joining(", ", WRITER + " IN (", ")")));
+              .map(report -> Long.toString(Long.parseLong(report.details().get(WRITER_ID_COLUMN))))
+              .collect(Collectors.joining(", ", WRITER_ID_COLUMN + " IN (", ")")));
     }
     String rows = " FROM " + stagingTableName + " WHERE " + String.join(" OR ", conditions);
     // The rows are counted in the staging table, because triggers can change the row count that an
     // INSERT reports.
-    long staged = session.count("SELECT " + dialect.countFunction() + "(*)" + rows);
+    long staged = session.queryForLong("SELECT " + dialect.countFunctionName() + "(*)" + rows);
     long expected = reports.stream().mapToLong(RemoteReport::rows).sum();
     if (staged != expected) {
       throw new SQLException(
@@ -200,9 +201,9 @@ final class StagedInsert implements RemoteTransaction {
               + ". Run the statement again");
     }
     List<String> columns = targetColumns();
-    return session.update(
+    return session.executeUpdate(
         "INSERT INTO "
-            + targetName.sql(dialect)
+            + targetName.toQuotedSql(dialect)
             + " ("
             + String.join(", ", columns)
             + ") SELECT "
@@ -239,10 +240,10 @@ final class StagedInsert implements RemoteTransaction {
         (session, connection) -> {
           String pattern =
               QualifiedTable.toStoredCase(STAGING_NAME_PREFIX, connection.getMetaData()) + "%";
-          for (String table : targetName.listSiblings(connection, dialect, pattern)) {
+          for (String table : targetName.listTablesInNamespace(connection, dialect, pattern)) {
             Matcher parts = STAGING_NAME.matcher(table);
             if (parts.matches() && Long.parseLong(parts.group(1), RADIX) < limit.getEpochSecond()) {
-              drop(session, connection, targetName.sibling(table).sql(dialect));
+              drop(session, connection, targetName.withTableName(table).toQuotedSql(dialect));
             }
           }
         });
@@ -255,7 +256,7 @@ final class StagedInsert implements RemoteTransaction {
   private void drop(DatabaseSession session, Connection connection, String table)
       throws SQLException {
     try {
-      session.update("DROP TABLE " + table);
+      session.executeUpdate("DROP TABLE " + table);
       connection.commit();
     } catch (SQLException e) {
       LOG.warn(
@@ -267,7 +268,7 @@ final class StagedInsert implements RemoteTransaction {
     }
   }
 
-  private interface CleanUp {
+  private interface CleanUpWork {
     void run(DatabaseSession session, Connection connection) throws SQLException;
   }
 
@@ -275,7 +276,7 @@ final class StagedInsert implements RemoteTransaction {
    * Runs clean-up work on a new connection, even if the statement was cancelled. A failure is only
    * logged.
    */
-  private void cleanUp(CleanUp work) {
+  private void cleanUp(CleanUpWork work) {
     if (stagingTableName.isEmpty()) {
       return;
     }

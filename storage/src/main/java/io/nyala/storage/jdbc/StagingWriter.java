@@ -61,7 +61,7 @@ final class StagingWriter implements RemoteWriter {
     this.work = work;
     this.columns = work.table().columns();
     this.columnKinds =
-        Stream.of(requireNonNull(work.details().get(StagedInsert.COLUMN_KINDS)).split(","))
+        Stream.of(requireNonNull(work.details().get(StagedInsert.COLUMN_KINDS_KEY)).split(","))
             .map(Kind::valueOf)
             .toList();
     this.writerNumber = writerNumber;
@@ -82,7 +82,7 @@ final class StagingWriter implements RemoteWriter {
   }
 
   private int write(Connection connection, VectorBatch batch) throws SQLException {
-    PreparedStatement statement = insertStatement == null ? prepare() : insertStatement;
+    PreparedStatement statement = insertStatement == null ? prepareInsert() : insertStatement;
     insertStatement = statement;
     VectorView[] views = batch.columns().stream().map(VectorView::of).toArray(VectorView[]::new);
     for (int row = 0; row < batch.size(); row++) {
@@ -97,15 +97,15 @@ final class StagingWriter implements RemoteWriter {
     return batch.size();
   }
 
-  private PreparedStatement prepare() throws SQLException {
+  private PreparedStatement prepareInsert() throws SQLException {
     return session.prepare(
         BoundSql.ofText(
             "INSERT INTO "
-                + requireNonNull(work.details().get(StagedInsert.STAGING_TABLE))
+                + requireNonNull(work.details().get(StagedInsert.STAGING_TABLE_KEY))
                 + " ("
                 + StagedInsert.stagingColumns(columns.size())
                 + ", "
-                + StagedInsert.WRITER
+                + StagedInsert.WRITER_ID_COLUMN
                 + ") VALUES ("
                 + "?, ".repeat(columns.size())
                 + "?)"));
@@ -141,13 +141,13 @@ final class StagingWriter implements RemoteWriter {
         view.read(row, reusedBytes);
         statement.setBytes(index, reusedBytes.toByteArray());
       }
-      case DATE -> dialect.bindTime(statement, index, LocalDate.ofEpochDay(view.getLong(row)));
+      case DATE -> dialect.bindDateTime(statement, index, LocalDate.ofEpochDay(view.getLong(row)));
       case TIMESTAMP, TIMESTAMPLOCALTZ -> {
         view.read(row, reusedTimestamp);
         LocalDateTime value =
             LocalDateTime.ofEpochSecond(
                 reusedTimestamp.seconds, reusedTimestamp.nanos, ZoneOffset.UTC);
-        dialect.bindTime(
+        dialect.bindDateTime(
             statement,
             index,
             type.kind() == TypeKind.TIMESTAMP ? value : value.atOffset(ZoneOffset.UTC));
@@ -171,7 +171,7 @@ final class StagingWriter implements RemoteWriter {
 
   @Override
   public Map<String, String> finish() {
-    return Map.of(StagedInsert.WRITER, Long.toString(writerNumber));
+    return Map.of(StagedInsert.WRITER_ID_COLUMN, Long.toString(writerNumber));
   }
 
   @Override

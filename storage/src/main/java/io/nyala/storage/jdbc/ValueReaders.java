@@ -176,7 +176,7 @@ final class ValueReaders {
 
   private static ValueReader dateReader(Kind kind) {
     return (row, column, target, position) -> {
-      LocalDateTime value = time(row, column, kind);
+      LocalDateTime value = readDateTime(row, column, kind);
       if (value != null) {
         target.setLong(position, value.toLocalDate().toEpochDay());
       }
@@ -187,7 +187,7 @@ final class ValueReaders {
   private static ValueReader timestampReader(Kind kind) {
     TimestampHolder holder = new TimestampHolder();
     return (row, column, target, position) -> {
-      LocalDateTime value = time(row, column, kind);
+      LocalDateTime value = readDateTime(row, column, kind);
       if (value != null) {
         holder.set(value.toEpochSecond(ZoneOffset.UTC), value.get(ChronoField.NANO_OF_SECOND));
         target.set(position, holder);
@@ -201,7 +201,8 @@ final class ValueReaders {
    * to UTC. The classes of {@code java.sql} are avoided, because they apply the time zone of this
    * process and the Julian calendar.
    */
-  static @Nullable LocalDateTime time(ResultSet row, int column, Kind kind) throws SQLException {
+  static @Nullable LocalDateTime readDateTime(ResultSet row, int column, Kind kind)
+      throws SQLException {
     LocalDateTime value;
     if (kind == Kind.DATE) {
       LocalDate date = row.getObject(column, LocalDate.class);

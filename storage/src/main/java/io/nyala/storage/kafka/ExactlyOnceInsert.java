@@ -34,7 +34,7 @@ final class ExactlyOnceInsert implements RemoteTransaction {
    * The key under which the map from {@link #details()} passes the staging directory to the writer
    * tasks.
    */
-  static final String DIRECTORY = "directory";
+  static final String STAGING_DIRECTORY_KEY = "directory";
 
   private static final Logger LOG = LoggerFactory.getLogger(ExactlyOnceInsert.class);
 
@@ -73,7 +73,7 @@ final class ExactlyOnceInsert implements RemoteTransaction {
     this.fileSystem = fileSystem;
     this.stagingDirectory = new Path(parent, UUID.randomUUID().toString());
     this.details = new HashMap<>(details);
-    this.details.put(DIRECTORY, stagingDirectory.toString());
+    this.details.put(STAGING_DIRECTORY_KEY, stagingDirectory.toString());
     try {
       fileSystem.mkdirs(parent, new FsPermission("700"));
       fileSystem.mkdirs(stagingDirectory);
@@ -103,7 +103,7 @@ final class ExactlyOnceInsert implements RemoteTransaction {
     if (reports.isEmpty()) {
       return;
     }
-    long bytes = reports.stream().mapToLong(StagedRecords::payloadBytes).sum();
+    long bytes = reports.stream().mapToLong(StagedRecordFile::payloadBytes).sum();
     long millis =
         Math.min(
             MAX_TRANSACTION_MILLIS, MIN_TRANSACTION_MILLIS + bytes / ASSUMED_BYTES_PER_MILLISECOND);
@@ -115,7 +115,7 @@ final class ExactlyOnceInsert implements RemoteTransaction {
       sendOrAbort(reports, producer, target);
       commitTransaction(producer);
     } catch (KafkaException e) {
-      throw table.toClientError("write to", e);
+      throw table.toUserError("write to", e);
     } finally {
       target.close();
     }
@@ -123,7 +123,7 @@ final class ExactlyOnceInsert implements RemoteTransaction {
   }
 
   private KafkaProducer<byte[], byte[]> newProducer(long transactionMillis) {
-    return clients.producer(
+    return clients.createProducer(
         table, Optional.of("nyala-" + stagingDirectory.getName()), transactionMillis);
   }
 
@@ -149,12 +149,12 @@ final class ExactlyOnceInsert implements RemoteTransaction {
     boolean isSent = false;
     try {
       for (RemoteReport report : reports) {
-        StagedRecords.replay(fileSystem, stagingDirectory, report, target);
+        StagedRecordFile.replay(fileSystem, stagingDirectory, report, target);
       }
       var unused = target.finish();
       // From here on, the statement cannot be cancelled. An interrupted commit could still succeed,
       // although the client would see a failure.
-      CancellationToken.beginChange();
+      CancellationToken.beforeExternalChange();
       isSent = true;
     } catch (IOException e) {
       throw HdfsAccess.storageError("read", stagingDirectory, e);
@@ -218,7 +218,7 @@ final class ExactlyOnceInsert implements RemoteTransaction {
       LOG.warn(
           "Cannot delete {}; a later INSERT will delete it: {}",
           stagingDirectory,
-          HdfsAccess.firstLine(e));
+          HdfsAccess.firstLineOfMessage(e));
     }
   }
 }

@@ -51,7 +51,7 @@ final class KafkaClients implements AutoCloseable {
     this.clusters = List.copyOf(clusters);
   }
 
-  Admin admin(KafkaTable table) {
+  Admin createAdminClient(KafkaTable table) {
     Map<String, Object> settings = settings(table, Map.of());
     settings.put("default.api.timeout.ms", table.metadataTimeoutMillis());
     settings.put("request.timeout.ms", table.metadataTimeoutMillis());
@@ -63,12 +63,14 @@ final class KafkaClients implements AutoCloseable {
    *
    * @param isolationLevel {@code read_committed} or {@code read_uncommitted}
    */
-  KafkaConsumer<byte[], byte[]> consumer(KafkaTable table, String isolationLevel, int maxRecords) {
+  KafkaConsumer<byte[], byte[]> createConsumer(
+      KafkaTable table, String isolationLevel, int maxRecords) {
     // fetch.max.wait.ms is short, because a scan reads only records that already exist. A fetch
     // that waits for new records would only delay closing the consumer.
     Map<String, Object> settings =
         settings(table, Map.of("fetch.max.wait.ms", 10, "receive.buffer.bytes", -1));
-    settings.putAll(TableClientSettings.of(table, TableClientSettings.CONSUMER));
+    settings.putAll(
+        TableClientSettings.allowedSettings(table, TableClientSettings.CONSUMER_PREFIX));
 
     settings.put("isolation.level", isolationLevel);
     settings.put("enable.auto.commit", false);
@@ -80,13 +82,14 @@ final class KafkaClients implements AutoCloseable {
   }
 
   /** Creates a producer that waits for all replicas, and whose retries write no duplicates. */
-  KafkaProducer<byte[], byte[]> producer(
+  KafkaProducer<byte[], byte[]> createProducer(
       KafkaTable table, Optional<String> transactionalId, long transactionMillis) {
     Map<String, Object> settings =
         settings(
             table,
             Map.of("batch.size", 128 << 10, "transaction.timeout.ms", (int) transactionMillis));
-    settings.putAll(TableClientSettings.of(table, TableClientSettings.PRODUCER));
+    settings.putAll(
+        TableClientSettings.allowedSettings(table, TableClientSettings.PRODUCER_PREFIX));
     settings.remove("transactional.id");
     transactionalId.ifPresent(id -> settings.put("transactional.id", id));
     settings.put("acks", "all");
@@ -118,7 +121,7 @@ final class KafkaClients implements AutoCloseable {
     } catch (KafkaException | IllegalArgumentException e) {
       LOG.warn(
           "Cannot create a Kafka client for {}", table.definition().name(), RedactedFailure.of(e));
-      NyalaException failure = table.toClientError("connect to", e);
+      NyalaException failure = table.toUserError("connect to", e);
       // Drop the cause: errors about a malformed JAAS entry quote parts of the entry, which may
       // hold a password.
       throw new NyalaException(failure.code(), String.valueOf(failure.getMessage()));
@@ -137,7 +140,7 @@ final class KafkaClients implements AutoCloseable {
               if (file.getProperty("security.protocol", "").startsWith("SASL")
                   && file.getProperty("sasl.mechanism", "GSSAPI").strip().equals("GSSAPI")
                   && !file.containsKey("sasl.jaas.config")) {
-                settings.put("sasl.jaas.config", jaasConfigForOwnKeytab(cluster));
+                settings.put("sasl.jaas.config", jaasConfigFromClusterKeytab(cluster));
                 settings.putIfAbsent("sasl.kerberos.service.name", "kafka");
               }
             });
@@ -179,8 +182,8 @@ final class KafkaClients implements AutoCloseable {
       if (table.servers().stream().anyMatch(cluster.servers()::contains)) {
         throw table
             .definition()
-            .invalidProperty(
-                KafkaTable.SERVERS,
+            .invalidPropertyError(
+                KafkaTable.SERVERS_KEY,
                 "names servers of different clusters. List only the servers of one cluster");
       }
     }
@@ -201,7 +204,7 @@ final class KafkaClients implements AutoCloseable {
     return file;
   }
 
-  private static String jaasConfigForOwnKeytab(KafkaClusterConfig cluster) {
+  private static String jaasConfigFromClusterKeytab(KafkaClusterConfig cluster) {
     try {
       return "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true"
           + " doNotPrompt=true keyTab="

@@ -1,8 +1,8 @@
 package io.nyala.storage.kafka;
 
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -62,12 +62,12 @@ public final class KafkaHandler implements RemoteHandler {
   }
 
   @Override
-  public RemoteKind kind() {
-    return RemoteKind.KAFKA;
+  public RemoteTableKind kind() {
+    return RemoteTableKind.KAFKA;
   }
 
   @Override
-  public StorageFormat format() {
+  public StorageFormat metastoreFormat() {
     return new StorageFormat(
         StorageFormat.Kind.UNSUPPORTED,
         HIVE_PACKAGE + "KafkaInputFormat",
@@ -98,7 +98,7 @@ public final class KafkaHandler implements RemoteHandler {
    * columns filled in.
    */
   @Override
-  public RemoteTable define(RemoteTable declared) {
+  public RemoteTable validateAndComplete(RemoteTable declared) {
     KafkaTable table = KafkaTable.of(declared);
     TableClientSettings.requireAllowed(table);
     var unused =
@@ -113,7 +113,7 @@ public final class KafkaHandler implements RemoteHandler {
     if (new ValueFormat(table, registry).isAvro() && registry.isPresent()) {
       // Hive does not use the schema registry. The following properties give Hive the header format
       // and the schema, so that Hive can read the table too.
-      properties.putIfAbsent(ValueFormat.AVRO_TYPE, "confluent");
+      properties.putIfAbsent(ValueFormat.AVRO_HEADER_TYPE_KEY, "confluent");
       if (declared.columns().isEmpty() && KafkaColumns.avroSchema(properties).isEmpty()) {
         properties.put(
             AvroTableSchema.SCHEMA_LITERAL_KEY,
@@ -131,11 +131,11 @@ public final class KafkaHandler implements RemoteHandler {
     try {
       columns = KafkaColumns.derive(declared.columns(), properties);
     } catch (IllegalArgumentException e) {
-      throw declared.invalidProperty(
+      throw declared.invalidPropertyError(
           AvroTableSchema.SCHEMA_LITERAL_KEY, String.valueOf(e.getMessage()));
     }
-    if (!RemoteKind.KAFKA.withoutMetadataColumns(columns).equals(columns)) {
-      throw declared.invalidProperty(
+    if (!RemoteTableKind.KAFKA.withoutMetadataColumns(columns).equals(columns)) {
+      throw declared.invalidPropertyError(
           AvroTableSchema.SCHEMA_LITERAL_KEY,
           "has a field with the name of a metadata column. Rename the field");
     }
@@ -151,8 +151,8 @@ public final class KafkaHandler implements RemoteHandler {
    * offset is the offset below which all transactions have ended. Use {@link TopicOffsets#pin} to
    * make a query read exact ranges of offsets.
    */
-  public TopicOffsets offsets(RemoteTable definition) {
-    try (TopicScans scans = new TopicScans(KafkaTable.of(definition), clients)) {
+  public TopicOffsets committedOffsetRanges(RemoteTable definition) {
+    try (TopicScanPlanner scans = new TopicScanPlanner(KafkaTable.of(definition), clients)) {
       return scans.currentOffsets(IsolationLevel.READ_COMMITTED);
     }
   }
@@ -163,7 +163,7 @@ public final class KafkaHandler implements RemoteHandler {
    */
   public Map<Integer, Long> offsetsAt(
       RemoteTable definition, Set<Integer> partitions, Instant time) {
-    try (TopicScans scans = new TopicScans(KafkaTable.of(definition), clients)) {
+    try (TopicScanPlanner scans = new TopicScanPlanner(KafkaTable.of(definition), clients)) {
       return scans.offsetsAt(partitions, time);
     }
   }
@@ -173,7 +173,7 @@ public final class KafkaHandler implements RemoteHandler {
       RemoteTable definition, ScanSpec scan, Map<String, String> queryState) {
     KafkaTable table = KafkaTable.of(definition);
     valueFormat(table).validate();
-    try (TopicScans scans = new TopicScans(table, clients)) {
+    try (TopicScanPlanner scans = new TopicScanPlanner(table, clients)) {
       return scans.plan(scan, queryState);
     }
   }
@@ -228,15 +228,15 @@ public final class KafkaHandler implements RemoteHandler {
     RecordEncoder encoder =
         valueFormat(table)
             .encoder(Base64.getDecoder().decode(write.details().get(VALUE_HEADER_KEY)));
-    String staging = write.details().get(ExactlyOnceInsert.DIRECTORY);
-    MemoryContext memory = context.memory().child("Kafka writer");
+    String staging = write.details().get(ExactlyOnceInsert.STAGING_DIRECTORY_KEY);
+    MemoryContext memory = context.memory().createChild("Kafka writer");
     try {
       RecordTarget target;
       if (staging == null) {
         memory.setReservedBytes(KafkaClients.PRODUCER_BUFFER_BYTES);
-        target = new TopicProducer(table, clients.producer(table, Optional.empty(), 0));
+        target = new TopicProducer(table, clients.createProducer(table, Optional.empty(), 0));
       } else {
-        target = new StagedRecords(hdfs.fileSystem(new Path(staging)), new Path(staging));
+        target = new StagedRecordFile(hdfs.fileSystem(new Path(staging)), new Path(staging));
       }
       return new RecordWriter(write.table().name(), encoder, target, memory);
     } catch (IOException | RuntimeException e) {

@@ -1,8 +1,8 @@
 package io.nyala.storage.kafka;
 
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -26,13 +26,13 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param servers the bootstrap servers as {@code host:port} in lower case
  */
 record KafkaTable(RemoteTable definition, String topic, List<String> servers) {
-  static final String TOPIC = "kafka.topic";
-  static final String SERVERS = "kafka.bootstrap.servers";
-  static final String WRITE_SEMANTIC = "kafka.write.semantic";
-  static final String MALFORMED_RECORDS = "kafka.malformed.records";
-  static final String POLL_TIMEOUT = "hive.kafka.poll.timeout.ms";
-  static final String MAX_RETRIES = "hive.kafka.max.retries";
-  static final String METADATA_TIMEOUT = "hive.kafka.metadata.poll.timeout.ms";
+  static final String TOPIC_KEY = "kafka.topic";
+  static final String SERVERS_KEY = "kafka.bootstrap.servers";
+  static final String WRITE_SEMANTIC_KEY = "kafka.write.semantic";
+  static final String MALFORMED_RECORDS_KEY = "kafka.malformed.records";
+  static final String POLL_TIMEOUT_KEY = "hive.kafka.poll.timeout.ms";
+  static final String MAX_RETRIES_KEY = "hive.kafka.max.retries";
+  static final String METADATA_TIMEOUT_KEY = "hive.kafka.metadata.poll.timeout.ms";
 
   /**
    * The default values of table properties. They are stored with each new table, because Hive
@@ -42,13 +42,13 @@ record KafkaTable(RemoteTable definition, String topic, List<String> servers) {
       Map.of(
           KafkaColumns.SERDE_KEY,
           "org.apache.hadoop.hive.serde2.JsonSerDe",
-          WRITE_SEMANTIC,
+          WRITE_SEMANTIC_KEY,
           "AT_LEAST_ONCE",
-          POLL_TIMEOUT,
+          POLL_TIMEOUT_KEY,
           "5000",
-          MAX_RETRIES,
+          MAX_RETRIES_KEY,
           "6",
-          METADATA_TIMEOUT,
+          METADATA_TIMEOUT_KEY,
           "30000",
           "hive.kafka.optimistic.commit",
           "false");
@@ -59,50 +59,51 @@ record KafkaTable(RemoteTable definition, String topic, List<String> servers) {
       Pattern.compile("([a-z0-9._-]+|\\[[0-9a-f:.]+]):[1-9][0-9]{0,4}");
 
   static KafkaTable of(RemoteTable definition) {
-    String topic = definition.requiredProperty(TOPIC);
+    String topic = definition.requiredProperty(TOPIC_KEY);
     if (!TOPIC_NAME.matcher(topic).matches()) {
-      throw definition.invalidProperty(
-          TOPIC, "is not the name of one topic. Use letters, digits, '.', '_' and '-'");
+      throw definition.invalidPropertyError(
+          TOPIC_KEY, "is not the name of one topic. Use letters, digits, '.', '_' and '-'");
     }
     List<String> servers =
-        Stream.of(definition.requiredProperty(SERVERS).split(",", -1))
+        Stream.of(definition.requiredProperty(SERVERS_KEY).split(",", -1))
             .map(server -> server.strip().toLowerCase(Locale.ROOT))
             .distinct()
             .toList();
     if (!servers.stream().allMatch(server -> SERVER_PATTERN.matcher(server).matches())) {
-      throw definition.invalidProperty(
-          SERVERS, "must list servers as host:port, separated by commas");
+      throw definition.invalidPropertyError(
+          SERVERS_KEY, "must list servers as host:port, separated by commas");
     }
     return new KafkaTable(definition, topic, servers);
   }
 
   /** Returns the columns that are stored in the value of a record. */
   List<Column> valueColumns() {
-    return RemoteKind.KAFKA.withoutMetadataColumns(definition.columns());
+    return RemoteTableKind.KAFKA.withoutMetadataColumns(definition.columns());
   }
 
   boolean writesExactlyOnce() {
-    return choiceProperty(WRITE_SEMANTIC, "AT_LEAST_ONCE", "EXACTLY_ONCE").equals("EXACTLY_ONCE");
+    return choiceProperty(WRITE_SEMANTIC_KEY, "AT_LEAST_ONCE", "EXACTLY_ONCE")
+        .equals("EXACTLY_ONCE");
   }
 
   /**
    * Returns whether a value that cannot be decoded is read as NULLs, instead of failing the query.
    */
   boolean readsMalformedAsNull() {
-    return choiceProperty(MALFORMED_RECORDS, "FAIL", "NULL").equals("NULL");
+    return choiceProperty(MALFORMED_RECORDS_KEY, "FAIL", "NULL").equals("NULL");
   }
 
   /** Returns how long a reader waits for the next records. */
   Duration readTimeout() {
     long millis =
-        (long) intProperty(POLL_TIMEOUT, 1, MAX_TIMEOUT_MILLIS)
-            * Math.max(1, intProperty(MAX_RETRIES, 0, 1000));
+        (long) intProperty(POLL_TIMEOUT_KEY, 1, MAX_TIMEOUT_MILLIS)
+            * Math.max(1, intProperty(MAX_RETRIES_KEY, 0, 1000));
     return Duration.ofMillis(Math.min(millis, MAX_TIMEOUT_MILLIS));
   }
 
   /** Returns how long a request for partitions or offsets may take. */
   int metadataTimeoutMillis() {
-    return intProperty(METADATA_TIMEOUT, 1, MAX_TIMEOUT_MILLIS);
+    return intProperty(METADATA_TIMEOUT_KEY, 1, MAX_TIMEOUT_MILLIS);
   }
 
   /**
@@ -112,7 +113,7 @@ record KafkaTable(RemoteTable definition, String topic, List<String> servers) {
   String choiceProperty(String key, String... words) {
     String value = definition.property(key).orElse(words[0]).toUpperCase(Locale.ROOT);
     if (!List.of(words).contains(value)) {
-      throw definition.invalidProperty(key, "must be one of " + String.join(", ", words));
+      throw definition.invalidPropertyError(key, "must be one of " + String.join(", ", words));
     }
     return value;
   }
@@ -122,7 +123,7 @@ record KafkaTable(RemoteTable definition, String topic, List<String> servers) {
     if (!text.matches("[0-9]{1,9}")
         || Integer.parseInt(text) < min
         || Integer.parseInt(text) > max) {
-      throw definition.invalidProperty(key, "must be a number from " + min + " to " + max);
+      throw definition.invalidPropertyError(key, "must be a number from " + min + " to " + max);
     }
     return Integer.parseInt(text);
   }
@@ -131,7 +132,7 @@ record KafkaTable(RemoteTable definition, String topic, List<String> servers) {
    * Converts a failure of the Kafka client library to an error for the SQL client. {@code action}
    * is a verb, such as "read".
    */
-  NyalaException toClientError(String action, Throwable thrown) {
+  NyalaException toUserError(String action, Throwable thrown) {
     if (thrown instanceof NyalaException known) {
       return known;
     }
@@ -150,7 +151,7 @@ record KafkaTable(RemoteTable definition, String topic, List<String> servers) {
 
   private String describeCause(Throwable cause) {
     if (cause instanceof UnknownTopicOrPartitionException) {
-      return "the topic does not exist. Create it, or correct the property " + TOPIC;
+      return "the topic does not exist. Create it, or correct the property " + TOPIC_KEY;
     }
     if (cause instanceof TimeoutException) {
       return "no answer from "
@@ -164,7 +165,7 @@ record KafkaTable(RemoteTable definition, String topic, List<String> servers) {
           + "). Ask an administrator to check the cluster's client.file and Kafka's ACLs";
     }
     if (cause instanceof ApiException) {
-      return HdfsAccess.firstLine(cause);
+      return HdfsAccess.firstLineOfMessage(cause);
     }
     // Other messages can quote the administrator's settings, including passwords.
     return "Kafka's client failed with "

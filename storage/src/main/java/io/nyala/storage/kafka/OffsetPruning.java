@@ -2,7 +2,7 @@ package io.nyala.storage.kafka;
 
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
-import io.nyala.storage.pushdown.PushedConditions;
+import io.nyala.storage.pushdown.PushedConditionTranslator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Conditions on timestamps can narrow only the start of the range, because later records may have
  * earlier timestamps.
  */
-final class OffsetPruning extends PushedConditions<OffsetPruning.Bounds> {
+final class OffsetPruning extends PushedConditionTranslator<OffsetPruning.Bounds> {
   /** Inclusive bounds of the offset, and the lower bound of the timestamp. */
   record Bounds(long firstOffset, long lastOffset, long minTimestamp) {
     static final Bounds ALL = new Bounds(0, Long.MAX_VALUE, Long.MIN_VALUE);
@@ -57,12 +57,13 @@ final class OffsetPruning extends PushedConditions<OffsetPruning.Bounds> {
   }
 
   @Override
-  protected @Nullable Bounds isNull(int column, boolean negated) {
+  protected @Nullable Bounds nullCondition(int column, boolean negated) {
     return null;
   }
 
   @Override
-  protected @Nullable Bounds compare(Comparison comparison, int column, Object literal) {
+  protected @Nullable Bounds comparisonCondition(
+      Comparison comparison, int column, Object literal) {
     // The extreme values are not used for pruning, so that adding or subtracting 1 cannot overflow.
     if (!(literal instanceof Long value) || value == Long.MIN_VALUE || value == Long.MAX_VALUE) {
       return null;
@@ -88,10 +89,10 @@ final class OffsetPruning extends PushedConditions<OffsetPruning.Bounds> {
   }
 
   @Override
-  protected @Nullable Bounds in(int column, List<Object> literals, boolean negated) {
+  protected @Nullable Bounds inCondition(int column, List<Object> literals, boolean negated) {
     Bounds union = Bounds.NONE;
     for (Object literal : literals) {
-      Bounds equal = negated ? null : compare(Comparison.EQUAL, column, literal);
+      Bounds equal = negated ? null : comparisonCondition(Comparison.EQUAL, column, literal);
       if (equal == null) {
         return null;
       }

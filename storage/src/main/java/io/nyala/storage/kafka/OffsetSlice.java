@@ -20,7 +20,7 @@ record OffsetSlice(
         details.get("isolation"));
   }
 
-  Map<String, String> toDetails() {
+  Map<String, String> toPartDetails() {
     return Map.of(
         "partition",
         Integer.toString(partition),

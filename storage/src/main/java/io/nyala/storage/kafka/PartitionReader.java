@@ -64,7 +64,7 @@ final class PartitionReader implements FileReader {
     this.cancellation = context.cancellation();
     this.readTimeout = table.readTimeout();
     this.nextOffset = slice.start();
-    this.consumer = clients.consumer(table, slice.isolationLevel(), context.batchSize());
+    this.consumer = clients.createConsumer(table, slice.isolationLevel(), context.batchSize());
     consumer.assign(List.of(partition));
     consumer.seek(partition, nextOffset);
   }
@@ -96,7 +96,7 @@ final class PartitionReader implements FileReader {
         }
       }
     } catch (KafkaException e) {
-      throw table.toClientError("read", e);
+      throw table.toUserError("read", e);
     }
     return decodedBatches.poll();
   }

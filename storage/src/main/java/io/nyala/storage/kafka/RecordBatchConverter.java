@@ -115,7 +115,7 @@ final class RecordBatchConverter {
             + ": "
             + problem.getMessage()
             + ". Correct the table's columns or format, or set '"
-            + KafkaTable.MALFORMED_RECORDS
+            + KafkaTable.MALFORMED_RECORDS_KEY
             + "'='NULL' to read such values as NULL");
   }
 

@@ -1,6 +1,6 @@
 package io.nyala.storage.kafka;
 
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -36,7 +36,7 @@ final class RecordWriter implements RemoteWriter {
 
   @Override
   public void write(VectorBatch batch) throws IOException {
-    int first = batch.columnCount() - RemoteKind.KAFKA.metadataColumns().size();
+    int first = batch.columnCount() - RemoteTableKind.KAFKA.metadataColumns().size();
     ColumnView[] values = ColumnView.of(batch, 0, first);
     ColumnView keys = ColumnView.of(batch.column(first));
     ColumnView partitions = ColumnView.of(batch.column(first + 1));

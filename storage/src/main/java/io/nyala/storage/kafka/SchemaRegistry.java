@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class SchemaRegistry {
   static final String URL_KEY = "schema.registry.url";
 
-  private static final Pattern URL =
+  private static final Pattern URL_PATTERN =
       Pattern.compile(
           "(https?)://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(?::([1-9][0-9]{0,4}))?((?:/[A-Za-z0-9_~-][A-Za-z0-9._~-]*){0,16})/?");
   private static final JsonFactory JSON = new JsonFactory();
@@ -94,9 +94,9 @@ final class SchemaRegistry {
   }
 
   private static Optional<Matcher> parseUrl(RemoteTable table) {
-    Optional<Matcher> parts = table.property(URL_KEY).map(URL::matcher);
+    Optional<Matcher> parts = table.property(URL_KEY).map(URL_PATTERN::matcher);
     if (parts.isPresent() && !parts.get().matches()) {
-      throw table.invalidProperty(
+      throw table.invalidPropertyError(
           URL_KEY, "must be one http or https URL without a user, password or query string");
     }
     return parts;
@@ -110,7 +110,7 @@ final class SchemaRegistry {
       return Optional.of(cached);
     }
     Optional<Schema> schema =
-        call(path, null)
+        callRegistry(path, null)
             .filter(answer -> answer.getOrDefault("schemaType", "AVRO").equals("AVRO"))
             .map(this::parseSchema);
     if (schemaCache.size() >= MAX_CACHED_SCHEMAS) {
@@ -123,7 +123,7 @@ final class SchemaRegistry {
   /** Returns the newest schema of a topic's values. */
   Schema latestSchema(String topic) {
     return parseSchema(
-        call("/subjects/" + topic + "-value/versions/latest", null)
+        callRegistry("/subjects/" + topic + "-value/versions/latest", null)
             .orElseThrow(
                 () ->
                     registryError(
@@ -144,8 +144,8 @@ final class SchemaRegistry {
     // The first request only looks the schema up, so it works without write permission on the
     // subject.
     String id =
-        call(subject, body)
-            .or(() -> call(subject + "/versions", body))
+        callRegistry(subject, body)
+            .or(() -> callRegistry(subject + "/versions", body))
             .orElse(Map.of())
             .getOrDefault("id", "");
     if (!id.matches("[0-9]{1,9}")) {
@@ -170,7 +170,7 @@ final class SchemaRegistry {
    * Sends a GET, or a POST if there is a body. Returns the scalar top-level fields of the JSON
    * response; empty for HTTP status 404.
    */
-  private Optional<Map<String, String>> call(String path, @Nullable String body) {
+  private Optional<Map<String, String>> callRegistry(String path, @Nullable String body) {
     try {
       HttpURLConnection connection =
           (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * server's files or change how the server logs in, so only the administrator can set them.
  */
 final class TableClientSettings {
-  static final String CONSUMER = "kafka.consumer.";
-  static final String PRODUCER = "kafka.producer.";
+  static final String CONSUMER_PREFIX = "kafka.consumer.";
+  static final String PRODUCER_PREFIX = "kafka.producer.";
 
   private static final int MAX_FETCH_BYTES = 64 << 20;
   private static final int MAX_REQUEST_BYTES = 16 << 20;
@@ -24,21 +24,21 @@ final class TableClientSettings {
   /** The largest value of each numeric setting. */
   private static final Map<String, Integer> MAX_VALUE_BY_SETTING =
       Map.of(
-          CONSUMER + "fetch.max.bytes", MAX_FETCH_BYTES,
-          CONSUMER + "max.partition.fetch.bytes", MAX_FETCH_BYTES,
-          CONSUMER + "receive.buffer.bytes", MAX_REQUEST_BYTES,
-          CONSUMER + "request.timeout.ms", MAX_MILLIS,
-          PRODUCER + "batch.size", MAX_REQUEST_BYTES,
-          PRODUCER + "max.request.size", MAX_REQUEST_BYTES,
-          PRODUCER + "linger.ms", 10_000,
-          PRODUCER + "request.timeout.ms", MAX_MILLIS,
-          PRODUCER + "delivery.timeout.ms", MAX_MILLIS,
-          PRODUCER + "transaction.timeout.ms", MAX_MILLIS);
+          CONSUMER_PREFIX + "fetch.max.bytes", MAX_FETCH_BYTES,
+          CONSUMER_PREFIX + "max.partition.fetch.bytes", MAX_FETCH_BYTES,
+          CONSUMER_PREFIX + "receive.buffer.bytes", MAX_REQUEST_BYTES,
+          CONSUMER_PREFIX + "request.timeout.ms", MAX_MILLIS,
+          PRODUCER_PREFIX + "batch.size", MAX_REQUEST_BYTES,
+          PRODUCER_PREFIX + "max.request.size", MAX_REQUEST_BYTES,
+          PRODUCER_PREFIX + "linger.ms", 10_000,
+          PRODUCER_PREFIX + "request.timeout.ms", MAX_MILLIS,
+          PRODUCER_PREFIX + "delivery.timeout.ms", MAX_MILLIS,
+          PRODUCER_PREFIX + "transaction.timeout.ms", MAX_MILLIS);
 
   private static final Map<String, List<String>> ALLOWED_VALUES_BY_SETTING =
       Map.of(
-          CONSUMER + "isolation.level", List.of("READ_COMMITTED", "READ_UNCOMMITTED"),
-          PRODUCER + "compression.type", List.of("NONE", "GZIP", "SNAPPY", "LZ4", "ZSTD"));
+          CONSUMER_PREFIX + "isolation.level", List.of("READ_COMMITTED", "READ_UNCOMMITTED"),
+          PRODUCER_PREFIX + "compression.type", List.of("NONE", "GZIP", "SNAPPY", "LZ4", "ZSTD"));
 
   private TableClientSettings() {}
 
@@ -47,7 +47,7 @@ final class TableClientSettings {
    * result omit the prefix. Ignores the other settings, so that a table which Hive created with its
    * own security settings is read with the administrator's settings instead.
    */
-  static Map<String, Object> of(KafkaTable table, String prefix) {
+  static Map<String, Object> allowedSettings(KafkaTable table, String prefix) {
     Map<String, Object> settings = new HashMap<>();
     for (String key : table.definition().properties().keySet()) {
       if (key.startsWith(prefix) && MAX_VALUE_BY_SETTING.containsKey(key)) {
@@ -63,7 +63,7 @@ final class TableClientSettings {
     return settings;
   }
 
-  /** Refuses the settings that {@link #of} would ignore, and invalid values. */
+  /** Refuses the settings that {@link #allowedSettings} would ignore, and invalid values. */
   static void requireAllowed(KafkaTable table) {
     Set<String> allowed = new TreeSet<>(MAX_VALUE_BY_SETTING.keySet());
     allowed.addAll(ALLOWED_VALUES_BY_SETTING.keySet());
@@ -73,12 +73,12 @@ final class TableClientSettings {
         .forEach(
             (key, value) -> {
               boolean isClientSetting =
-                  Stream.of(CONSUMER, PRODUCER, "hive.kafka.ssl.")
+                  Stream.of(CONSUMER_PREFIX, PRODUCER_PREFIX, "hive.kafka.ssl.")
                       .anyMatch(key.toLowerCase(Locale.ROOT)::startsWith);
               if (isClientSetting && !value.isEmpty() && !allowed.contains(key)) {
                 throw table
                     .definition()
-                    .invalidProperty(
+                    .invalidPropertyError(
                         key,
                         "is not allowed. An administrator can set it in the "
                             + "file nyala.kafka.NAME.client.file."
@@ -86,7 +86,7 @@ final class TableClientSettings {
                             + String.join(", ", allowed));
               }
             });
-    var unusedConsumer = of(table, CONSUMER);
-    var unusedProducer = of(table, PRODUCER);
+    var unusedConsumer = allowedSettings(table, CONSUMER_PREFIX);
+    var unusedProducer = allowedSettings(table, PRODUCER_PREFIX);
   }
 }

@@ -52,7 +52,7 @@ public record TopicOffsets(String topicId, Map<Integer, Range> ranges) {
             queryState.put(RANGE_KEY_PREFIX + partition, range.start() + " " + range.end()));
   }
 
-  static Optional<TopicOffsets> storedIn(Map<String, String> queryState) {
+  static Optional<TopicOffsets> loadFrom(Map<String, String> queryState) {
     Map<Integer, Range> ranges = new HashMap<>();
     queryState.forEach(
         (key, value) -> {

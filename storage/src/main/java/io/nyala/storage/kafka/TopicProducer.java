@@ -53,7 +53,7 @@ final class TopicProducer implements RecordTarget {
                   value),
               sendCallback);
     } catch (KafkaException e) {
-      throw table.toClientError("write to", e);
+      throw table.toUserError("write to", e);
     }
   }
 
@@ -62,7 +62,7 @@ final class TopicProducer implements RecordTarget {
     try {
       producer.flush();
     } catch (KafkaException e) {
-      throw table.toClientError("write to", e);
+      throw table.toUserError("write to", e);
     }
     requireNoFailure();
     return Map.of();
@@ -71,7 +71,7 @@ final class TopicProducer implements RecordTarget {
   private void requireNoFailure() {
     Exception failure = firstFailure.get();
     if (failure != null) {
-      throw table.toClientError("write to", failure);
+      throw table.toUserError("write to", failure);
     }
   }
 

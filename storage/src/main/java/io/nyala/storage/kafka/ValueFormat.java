@@ -8,7 +8,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.storage.avro.AvroRecords;
+import io.nyala.storage.avro.AvroMessageCodec;
 import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.avro.schema.AvroWriteSchema;
 import io.nyala.storage.format.RecordDecoder;
@@ -31,7 +31,7 @@ import org.apache.avro.Schema;
 final class ValueFormat {
 
   /** The table property that says which header precedes the Avro data in each record value. */
-  static final String AVRO_TYPE = "avro.serde.type";
+  static final String AVRO_HEADER_TYPE_KEY = "avro.serde.type";
 
   private static final String SKIP_BYTES_PROPERTY = "avro.serde.skip.bytes";
 
@@ -52,7 +52,7 @@ final class ValueFormat {
           StorageFormat.Kind.AVRO);
 
   private final KafkaTable table;
-  private final StorageFormat storage;
+  private final StorageFormat storageFormat;
   private final Optional<SchemaRegistry> registry;
 
   ValueFormat(KafkaTable table, Optional<SchemaRegistry> registry) {
@@ -63,13 +63,13 @@ final class ValueFormat {
             .orElse(KafkaTable.DEFAULTS.get(KafkaColumns.SERDE_KEY));
     StorageFormat.Kind kind = KIND_BY_SERDE.get(serde);
     if (kind == null) {
-      throw definition.invalidProperty(
+      throw definition.invalidPropertyError(
           KafkaColumns.SERDE_KEY,
           "is not supported. Use one of "
               + String.join(", ", new TreeSet<>(KIND_BY_SERDE.keySet())));
     }
     if (registry.isPresent() && kind != StorageFormat.Kind.AVRO) {
-      throw definition.invalidProperty(
+      throw definition.invalidPropertyError(
           SchemaRegistry.URL_KEY,
           "is supported only for Avro. Set '"
               + KafkaColumns.SERDE_KEY
@@ -78,20 +78,20 @@ final class ValueFormat {
               + "'");
     }
     if (kind == StorageFormat.Kind.AVRO
-        && AvroTableSchema.hasOnlyUrl(definition.properties(), Map.of())) {
-      throw definition.invalidProperty(
+        && AvroTableSchema.hasSchemaUrlButNoLiteral(definition.properties(), Map.of())) {
+      throw definition.invalidPropertyError(
           AvroTableSchema.SCHEMA_URL_KEY,
           "is not supported for Kafka. Set "
               + AvroTableSchema.SCHEMA_LITERAL_KEY
               + " to the text of the schema");
     }
     this.table = table;
-    this.storage = new StorageFormat(kind, "", "", serde, definition.properties());
+    this.storageFormat = new StorageFormat(kind, "", "", serde, definition.properties());
     this.registry = registry;
   }
 
   boolean isAvro() {
-    return storage.kind() == StorageFormat.Kind.AVRO;
+    return storageFormat.kind() == StorageFormat.Kind.AVRO;
   }
 
   /**
@@ -99,9 +99,10 @@ final class ValueFormat {
    * table's columns.
    */
   void validate() {
-    TextFiles.requireReadable(storage);
+    TextFiles.requireSupportedProperties(storageFormat);
     for (Column column : table.valueColumns()) {
-      if (column.type().kind() == TypeKind.UNSUPPORTED || !storage.kind().supports(column.type())) {
+      if (column.type().kind() == TypeKind.UNSUPPORTED
+          || !storageFormat.kind().supports(column.type())) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "Column "
@@ -111,7 +112,7 @@ final class ValueFormat {
                 + " has the type "
                 + column.type().hiveName()
                 + ", which "
-                + storage.serdeLibrary()
+                + storageFormat.serdeLibrary()
                 + " does not support. Choose another type");
       }
     }
@@ -123,11 +124,11 @@ final class ValueFormat {
 
   Schema avroSchema() {
     return AvroWriteSchema.of(
-        table.definition().name(), table.valueColumns(), storage.serdeProperties());
+        table.definition().name(), table.valueColumns(), storageFormat.serdeProperties());
   }
 
   private int headerBytes() {
-    String type = table.choiceProperty(AVRO_TYPE, "NONE", "SKIP", "CONFLUENT");
+    String type = table.choiceProperty(AVRO_HEADER_TYPE_KEY, "NONE", "SKIP", "CONFLUENT");
     if (registry.isPresent() || type.equals("CONFLUENT")) {
       return CONFLUENT_HEADER_BYTES;
     }
@@ -137,27 +138,28 @@ final class ValueFormat {
   /** Creates a decoder for a scan of value columns. */
   RecordDecoder decoder(ScanSpec scan, SourceContext context) {
     if (!isAvro()) {
-      return TextRecords.decoder(scan, storage, context.batchSize(), context.constants().zone());
+      return TextRecords.decoder(
+          scan, storageFormat, context.batchSize(), context.constants().zone());
     }
     Optional<Schema> tableSchema = Optional.of(avroSchema());
-    return new AvroRecords(
+    return new AvroMessageCodec(
         scan.outputColumns(),
         tableSchema.get(),
         headerBytes(),
-        registry.isEmpty() ? message -> tableSchema : new WriterSchemas(registry.get()));
+        registry.isEmpty() ? message -> tableSchema : new WriterSchemaLookup(registry.get()));
   }
 
   /**
    * Finds the schema that a message's header names. Remembers the last schema, because consecutive
    * messages usually share it.
    */
-  private static final class WriterSchemas implements Function<byte[], Optional<Schema>> {
+  private static final class WriterSchemaLookup implements Function<byte[], Optional<Schema>> {
     private final SchemaRegistry registry;
     private final Map<Integer, Optional<Schema>> schemasById = new HashMap<>();
     private int lastId = -1;
     private Optional<Schema> lastSchema = Optional.empty();
 
-    WriterSchemas(SchemaRegistry registry) {
+    WriterSchemaLookup(SchemaRegistry registry) {
       this.registry = registry;
     }
 
@@ -192,8 +194,8 @@ final class ValueFormat {
             () ->
                 table
                     .definition()
-                    .invalidProperty(
-                        AVRO_TYPE,
+                    .invalidPropertyError(
+                        AVRO_HEADER_TYPE_KEY,
                         "requires a header in each record value, which Nyala can write only with"
                             + " a schema registry. Set "
                             + SchemaRegistry.URL_KEY));
@@ -205,7 +207,8 @@ final class ValueFormat {
 
   RecordEncoder encoder(byte[] header) {
     return isAvro()
-        ? AvroRecords.encoder(table.definition().name(), table.valueColumns(), avroSchema(), header)
-        : TextRecords.encoder(table.valueColumns(), storage);
+        ? AvroMessageCodec.createEncoder(
+            table.definition().name(), table.valueColumns(), avroSchema(), header)
+        : TextRecords.encoder(table.valueColumns(), storageFormat);
   }
 }

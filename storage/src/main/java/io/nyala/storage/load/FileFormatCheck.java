@@ -112,7 +112,7 @@ final class FileFormatCheck {
       Path path,
       @org.jspecify.annotations.Nullable MagicFormat expected,
       @org.jspecify.annotations.Nullable MagicFormat actual) {
-    return HiveErrors.moveTask(
+    return HiveErrors.moveTaskError(
         ErrorCode.WRONG_FILE_FORMAT,
         "Wrong file format. Please check the file's format. "
             + path

@@ -47,9 +47,9 @@ public final class SourceFiles {
     this.parallelCalls = parallelCalls;
   }
 
-  /** Returns an instance that accesses HDFS as the given user, see {@link HdfsAccess#as}. */
-  public SourceFiles as(String hdfsUser) {
-    return new SourceFiles(hdfs.as(hdfsUser), commitLog, parallelCalls);
+  /** Returns an instance that accesses HDFS as the given user, see {@link HdfsAccess#asUser}. */
+  public SourceFiles asUser(String hdfsUser) {
+    return new SourceFiles(hdfs.asUser(hdfsUser), commitLog, parallelCalls);
   }
 
   /** A file that was found, with its length in bytes. */
@@ -79,7 +79,8 @@ public final class SourceFiles {
     Path pattern = new Path(location);
     try {
       FileStatus[] matched =
-          hdfs.fileSystem(pattern).globStatus(pattern, path -> !DataFile.isHidden(path.getName()));
+          hdfs.fileSystem(pattern)
+              .globStatus(pattern, path -> !DataFile.isHiddenName(path.getName()));
       List<String> paths = new ArrayList<>();
       for (FileStatus status : matched == null ? new FileStatus[0] : matched) {
         paths.add(status.getPath().toString());
@@ -135,7 +136,7 @@ public final class SourceFiles {
     List<FileStatus> entries = new ArrayList<>();
     try {
       for (FileStatus status : hdfs.fileSystem(path).listStatus(path)) {
-        if (!DataFile.isHidden(status.getPath().getName())) {
+        if (!DataFile.isHiddenName(status.getPath().getName())) {
           entries.add(status);
         }
       }

@@ -92,7 +92,7 @@ public final class UploadDirectories {
       cleanUpLock.readLock().unlock();
     }
     return new UploadDirectory(
-        hdfs.as(hdfs.effectiveUser(user)),
+        hdfs.asUser(hdfs.effectiveUser(user)),
         location,
         maxBytes,
         limits.maxFiles(),

@@ -8,7 +8,7 @@ import java.util.Map;
 /** Limits the number of running uploads, in total and for each user. Thread-safe. */
 public final class UploadSlots {
   /** A maximum number of concurrent uploads, and the configuration key that sets this maximum. */
-  public record Limit(int uploads, String key) {}
+  public record Limit(int maxUploads, String configKey) {}
 
   private final Limit totalLimit;
   private final Limit perUserLimit;
@@ -27,17 +27,17 @@ public final class UploadSlots {
    * @throws NyalaException QUEUE_FULL if a limit is reached
    */
   public synchronized void acquire(String user) {
-    if (uploadsByUser.getOrDefault(user, 0) >= perUserLimit.uploads()) {
+    if (uploadsByUser.getOrDefault(user, 0) >= perUserLimit.maxUploads()) {
       throw tooManyUploadsError("the user " + user, perUserLimit);
     }
-    if (count() >= totalLimit.uploads()) {
+    if (runningUploads() >= totalLimit.maxUploads()) {
       throw tooManyUploadsError("the server", totalLimit);
     }
     uploadsByUser.merge(user, 1, Integer::sum);
   }
 
   /** Returns the number of running uploads. */
-  public synchronized int count() {
+  public synchronized int runningUploads() {
     return uploadsByUser.values().stream().mapToInt(Integer::intValue).sum();
   }
 
@@ -49,6 +49,6 @@ public final class UploadSlots {
     return new NyalaException(
         ErrorCode.QUEUE_FULL,
         "Cannot accept the upload, because %s has reached the limit of %s running uploads (%s). Try again later"
-            .formatted(owner, limit.uploads(), limit.key()));
+            .formatted(owner, limit.maxUploads(), limit.configKey()));
   }
 }

@@ -50,14 +50,14 @@ public final class MarkLog {
    * @param tableKey identifies a table; a valid file name
    */
   public MarkVersion current(String tableKey) {
-    long number = highestNumber(list(tableKey));
+    long number = highestNumber(listFileNames(tableKey));
     while (number > 0) {
       Path file = path(tableKey, Long.toString(number));
       try (InputStream in = hdfs.open(file.toString())) {
         return MarkVersion.decode(in.readAllBytes());
       } catch (IOException e) {
         // Another writer may have added a version and deleted this one.
-        long latest = highestNumber(list(tableKey));
+        long latest = highestNumber(listFileNames(tableKey));
         if (latest == number) {
           throw HdfsAccess.storageError("read the write marks in", file, e);
         }
@@ -73,20 +73,20 @@ public final class MarkLog {
    * @return whether {@code next} is the current version now; false if another writer added that
    *     number first
    */
-  public boolean append(String tableKey, MarkVersion next) {
+  public boolean tryAppend(String tableKey, MarkVersion next) {
     Path target = path(tableKey, Long.toString(next.number()));
     Path temporary = target.suffix("." + UUID.randomUUID());
-    CancellationToken.beginChange();
+    CancellationToken.beforeExternalChange();
     try {
       write(temporary, next);
     } catch (NyalaException e) {
-      if (highestNumber(list(tableKey)) >= next.number()) {
+      if (highestNumber(listFileNames(tableKey)) >= next.number()) {
         return false; // a concurrent writer has won, and deleted the temporary file
       }
       throw e;
     }
     boolean isRenamed = renameIfAbsent(temporary, target);
-    List<String> names = list(tableKey);
+    List<String> names = listFileNames(tableKey);
     long highest = highestNumber(names);
     if (highest < next.number()) {
       throw new NyalaException(
@@ -128,10 +128,10 @@ public final class MarkLog {
    * Records that a query's write was committed, so that its pending marks become the current marks.
    * Does nothing if another coordinator has already recorded that.
    */
-  public void confirm(String tableKey, String queryId) {
+  public void confirmCommit(String tableKey, String queryId) {
     MarkVersion version = current(tableKey);
     if (version.claim().filter(claim -> claim.writer().queryId().equals(queryId)).isPresent()) {
-      boolean unused = append(tableKey, version.settled(true));
+      boolean unused = tryAppend(tableKey, version.withClaimResolved(true));
     }
   }
 
@@ -144,7 +144,7 @@ public final class MarkLog {
     return new Path(new Path(root, tableKey), name);
   }
 
-  private List<String> list(String tableKey) {
+  private List<String> listFileNames(String tableKey) {
     Path directory = new Path(root, tableKey);
     try {
       return Arrays.stream(hdfs.fileSystem(root).listStatus(directory))

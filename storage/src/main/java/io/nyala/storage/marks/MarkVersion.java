@@ -38,12 +38,12 @@ public record MarkVersion(long number, Map<String, String> marks, Optional<Claim
    * Identifies a write, so that any coordinator can find out whether the write was committed.
    *
    * @param table the name that the table had when the write began
-   * @param owner the name of the coordinator that runs the write
+   * @param coordinatorName the name of the coordinator that runs the write
    * @param lockId the id of the write's metastore lock; 0 if locks are turned off
    * @param transactionId the metastore transaction; 0 for a write to a non-transactional table
    */
   public record Writer(
-      TableName table, String queryId, String owner, long lockId, long transactionId) {}
+      TableName table, String queryId, String coordinatorName, long lockId, long transactionId) {}
 
   /**
    * The pending marks of a write, which take effect if and only if the write is committed.
@@ -58,7 +58,7 @@ public record MarkVersion(long number, Map<String, String> marks, Optional<Claim
   }
 
   /** Returns the next version, which adds a claim. */
-  public MarkVersion claimedBy(Claim next) {
+  public MarkVersion withClaim(Claim next) {
     return new MarkVersion(number + 1, marks, Optional.of(next));
   }
 
@@ -66,7 +66,7 @@ public record MarkVersion(long number, Map<String, String> marks, Optional<Claim
    * Returns the next version, which has no claim. It has the claimed marks if the claim's write was
    * committed, and otherwise the old marks.
    */
-  public MarkVersion settled(boolean isCommitted) {
+  public MarkVersion withClaimResolved(boolean isCommitted) {
     return new MarkVersion(
         number + 1, isCommitted ? claim.orElseThrow().marks() : marks, Optional.empty());
   }
@@ -84,7 +84,7 @@ public record MarkVersion(long number, Map<String, String> marks, Optional<Claim
         out.writeUTF(writer.table().database());
         out.writeUTF(writer.table().table());
         out.writeUTF(writer.queryId());
-        out.writeUTF(writer.owner());
+        out.writeUTF(writer.coordinatorName());
         out.writeLong(writer.lockId());
         out.writeLong(writer.transactionId());
         writeMarks(out, claim.get().marks());

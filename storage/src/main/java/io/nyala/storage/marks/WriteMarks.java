@@ -25,10 +25,11 @@ public record WriteMarks(List<Change> changes) {
   /**
    * A compare-and-set of one mark.
    *
-   * @param expected the value that the mark must have at the commit; empty if it must not exist
-   * @param value the new value; empty to remove the mark
+   * @param expectedValue the value that the mark must have at the commit; empty if it must not
+   *     exist
+   * @param newValue the new value; empty to remove the mark
    */
-  public record Change(String name, Optional<String> expected, Optional<String> value) {}
+  public record Change(String name, Optional<String> expectedValue, Optional<String> newValue) {}
 
   public WriteMarks {
     changes = List.copyOf(changes);
@@ -66,7 +67,7 @@ public record WriteMarks(List<Change> changes) {
   public Map<String, String> applyTo(TableName table, Map<String, String> current) {
     Map<String, String> result = new TreeMap<>(current);
     for (Change change : changes) {
-      if (!change.expected().equals(Optional.ofNullable(current.get(change.name())))) {
+      if (!change.expectedValue().equals(Optional.ofNullable(current.get(change.name())))) {
         throw new NyalaException(
             ErrorCode.MARK_CONFLICT,
             "Nothing was written to "
@@ -75,7 +76,7 @@ public record WriteMarks(List<Change> changes) {
                 + " again to continue where the other statement ended");
       }
       change
-          .value()
+          .newValue()
           .ifPresentOrElse(
               value -> result.put(change.name(), value), () -> result.remove(change.name()));
     }

@@ -73,7 +73,7 @@ abstract class BlockFileConcatenator implements FileConcatenator {
   @Override
   public final Optional<List<Object>> compatibilityKey(DataFile file) throws IOException {
     try (DataInputStream in = open(file)) {
-      return Optional.of(List.of(MergeContext.digest(readHeader(in))));
+      return Optional.of(List.of(MergeContext.sha256Hex(readHeader(in))));
     }
   }
 

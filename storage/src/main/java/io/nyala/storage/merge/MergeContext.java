@@ -44,7 +44,7 @@ record MergeContext(
    * FileConcatenator#compatibilityKey} holds this digest instead of a whole file header or footer,
    * to save memory.
    */
-  static String digest(byte[] bytes) {
+  static String sha256Hex(byte[] bytes) {
     try {
       MessageDigest sha = MessageDigest.getInstance("SHA-256");
       sha.update(bytes);

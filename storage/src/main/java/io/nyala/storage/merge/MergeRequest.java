@@ -10,9 +10,9 @@ import java.util.function.Predicate;
  * @param hdfsUser the user who reads and writes the files; empty for the user that Nyala itself
  *     runs as
  * @param fileFilter selects the files that may be merged
- * @param minFiles the minimum number of compatible files that a partition needs for a merge; at
- *     least 2
- * @param maxFiles the maximum number of input files, over all partitions
+ * @param minCompatibleFiles the minimum number of compatible files that a partition needs for a
+ *     merge; at least 2
+ * @param maxInputFiles the maximum number of input files, over all partitions
  * @param targetBytes the maximum total size of the inputs of one merged file
  * @param maxWaitMillis the maximum time to wait for other writers of the table or for other merges
  */
@@ -21,7 +21,7 @@ public record MergeRequest(
     String queryId,
     String hdfsUser,
     Predicate<DataFile> fileFilter,
-    int minFiles,
-    int maxFiles,
+    int minCompatibleFiles,
+    int maxInputFiles,
     long targetBytes,
     long maxWaitMillis) {}

@@ -3,7 +3,7 @@ package io.nyala.storage.merge;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeNameParser;
-import io.nyala.storage.orc.OrcEventFiles;
+import io.nyala.storage.orc.OrcAcidEventFiles;
 import io.nyala.storage.partition.DataFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -73,7 +73,7 @@ final class OrcConcatenator implements FileConcatenator {
           || schema.toString().contains("uniontype<")
           || mayHaveUnlimitedDecimals
           || reader.getColumnEncryptionKeys().length > 0
-          || OrcEventFiles.hasAcidSchema(reader)) {
+          || OrcAcidEventFiles.hasAcidSchema(reader)) {
         return Optional.empty();
       }
       // The key contains the schema twice: as a string, to compare column names case-sensitively,

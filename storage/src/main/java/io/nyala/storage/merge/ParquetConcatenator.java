@@ -69,7 +69,7 @@ final class ParquetConcatenator implements FileConcatenator {
     if (footer.isSetKey_value_metadata()) {
       footer.getKey_value_metadata().sort(Comparator.comparing(KeyValue::getKey));
     }
-    return Optional.of(List.of(MergeContext.digest(encode(footer))));
+    return Optional.of(List.of(MergeContext.sha256Hex(encode(footer))));
   }
 
   @Override

@@ -69,7 +69,7 @@ final class PartitionFileMerger {
                 .withTableParameters(Map.of(AvroTableSchema.SCHEMA_LITERAL_KEY, avroSchema));
     this.isBucketed =
         table.buckets().isPresent()
-            || partition.parameters().containsKey(BucketFileNames.BUCKETS_ALTERED);
+            || partition.parameters().containsKey(BucketFileNames.BUCKETS_ALTERED_PARAMETER);
   }
 
   private FileConcatenator newConcatenator(MergeContext resources) {
@@ -107,7 +107,7 @@ final class PartitionFileMerger {
     // If a file name in a bucketed partition lacks a bucket number, Hive derives the bucket numbers
     // from the order of the files. A merge would change that order, so such a partition is not
     // merged.
-    if (small.size() < request.minFiles()
+    if (small.size() < request.minCompatibleFiles()
         || (isBucketed && files.stream().anyMatch(file -> bucketOf(file).isEmpty()))) {
       return List.of();
     }
@@ -120,7 +120,7 @@ final class PartitionFileMerger {
     }
     List<List<DataFile>> groups = new ArrayList<>();
     compatible.values().stream()
-        .filter(compatibleFiles -> compatibleFiles.size() >= request.minFiles())
+        .filter(compatibleFiles -> compatibleFiles.size() >= request.minCompatibleFiles())
         .forEach(
             compatibleFiles ->
                 groups.addAll(splitIntoGroups(compatibleFiles, request.targetBytes())));
@@ -170,7 +170,7 @@ final class PartitionFileMerger {
     } catch (NyalaException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      LOG.info("Cannot merge file {}; skipping it: {}", path, HdfsAccess.firstLine(e));
+      LOG.info("Cannot merge file {}; skipping it: {}", path, HdfsAccess.firstLineOfMessage(e));
       return Optional.empty();
     }
   }
@@ -215,7 +215,7 @@ final class PartitionFileMerger {
    *     append to an input. If the result is empty, the caller must discard the new file
    */
   Optional<Long> writeAndVerify(List<DataFile> group, Path output) {
-    try (MemoryContext memory = context.memory().child("merged file")) {
+    try (MemoryContext memory = context.memory().createChild("merged file")) {
       FileConcatenator concatenator = newConcatenator(context.withMemory(memory));
       ScanSpec scan = verificationScan(concatenator.reencodedColumns(group.get(0)));
       WholeFileReader reader =
@@ -234,7 +234,8 @@ final class PartitionFileMerger {
       RowChecksum after = new RowChecksum();
       reader.read(
           scan,
-          WholeFileReader.wholeFileSplit(output.toString(), length, Split.GROWING, storageFormat),
+          WholeFileReader.wholeFileSplit(
+              output.toString(), length, Split.GROWING_FILE_MODIFICATION_TIME, storageFormat),
           after::add);
       if (!after.matches(before)) {
         LOG.warn(

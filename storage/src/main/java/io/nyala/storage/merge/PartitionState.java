@@ -37,8 +37,8 @@ record PartitionState(TableSnapshot table, PartitionSnapshot partition, List<Dat
         table.buckets(),
         partition.location(),
         partition.storage(),
-        TextFiles.headerLines(table.parameters()),
-        TextFiles.footerLines(table.parameters()),
+        TextFiles.headerLineCount(table.parameters()),
+        TextFiles.footerLineCount(table.parameters()),
         table.parameters().getOrDefault("textinputformat.record.delimiter", ""));
   }
 
@@ -65,16 +65,17 @@ record PartitionState(TableSnapshot table, PartitionSnapshot partition, List<Dat
     // considered outdated if the total size in the metastore differs from the actual size of the
     // files.
     boolean areStatisticsCurrent =
-        Long.toString(oldBytes).equals(partition.parameters().get(StatisticsStore.TOTAL_SIZE));
+        Long.toString(oldBytes)
+            .equals(partition.parameters().get(StatisticsStore.TOTAL_SIZE_PARAMETER));
     String name = partition.name();
     PartitionChange change =
         new PartitionChange(
             name,
-            name.isEmpty() ? List.of() : PartitionNames.values(name),
+            name.isEmpty() ? List.of() : PartitionNames.parseValues(name),
             qualifiedLocation,
             (long) files.size() - deletes.size() + moves.size(),
             bytes,
-            areStatisticsCurrent ? PartitionStatistics.SAME_ROWS : -1,
+            areStatisticsCurrent ? PartitionStatistics.KEEP_ROW_COUNT : -1,
             false);
     return new TableChange(table.name(), stagingLocation, moves, deletes, List.of(change));
   }

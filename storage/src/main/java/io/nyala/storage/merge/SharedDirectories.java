@@ -84,8 +84,8 @@ final class SharedDirectories {
   private static List<Object> textLineSettings(TableSnapshot table) {
     Map<String, String> parameters = table.parameters();
     return List.of(
-        TextFiles.headerLines(parameters),
-        TextFiles.footerLines(parameters),
+        TextFiles.headerLineCount(parameters),
+        TextFiles.footerLineCount(parameters),
         Arrays.toString(
             TextFiles.recordDelimiter(table.storage().withTableParameters(parameters))));
   }

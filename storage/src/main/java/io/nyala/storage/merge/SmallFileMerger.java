@@ -10,7 +10,7 @@ import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.FileReference;
 import io.nyala.storage.commit.WriteTransaction;
-import io.nyala.storage.commit.WriteTransactions;
+import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.IoPools;
@@ -49,10 +49,10 @@ public final class SmallFileMerger {
   private static final int MAX_CONCURRENT_ROUNDS = 2;
 
   /** The memory limit of one round is the JVM's maximum heap size divided by this number. */
-  private static final int HEAP_DIVISOR = 8;
+  private static final int MEMORY_LIMIT_HEAP_DIVISOR = 8;
 
   /** Once a round has run for this long, it does not start to merge another group. */
-  private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long ROUND_TIME_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
    * Subdirectories of a table where Spark Structured Streaming, Delta Lake and Hudi keep their own
@@ -62,7 +62,7 @@ public final class SmallFileMerger {
       List.of("_spark_metadata", "_delta_log", ".hoodie");
 
   private final Catalog catalog;
-  private final WriteTransactions writeTransactions;
+  private final WriteTransactionService writeTransactions;
   private final HdfsAccess hdfs;
   private final StorageConfig config;
   private final IoPools ioPools;
@@ -70,7 +70,7 @@ public final class SmallFileMerger {
 
   public SmallFileMerger(
       Catalog catalog,
-      WriteTransactions writeTransactions,
+      WriteTransactionService writeTransactions,
       HdfsAccess hdfs,
       StorageConfig config,
       IoPools ioPools) {
@@ -111,12 +111,12 @@ public final class SmallFileMerger {
       LongFunction<MemoryContext> memoryFactory,
       CancellationToken cancellation) {
     try (MemoryContext memory =
-        memoryFactory.apply(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR)) {
+        memoryFactory.apply(Runtime.getRuntime().maxMemory() / MEMORY_LIMIT_HEAP_DIVISOR)) {
       MergeContext context =
-          new MergeContext(hdfs.as(request.hdfsUser()), config, ioPools, memory, cancellation);
+          new MergeContext(hdfs.asUser(request.hdfsUser()), config, ioPools, memory, cancellation);
       SharedDirectories shared = new SharedDirectories(catalog.metastore(), hdfs);
       int removedFiles = 0;
-      int remainingFiles = request.maxFiles();
+      int remainingFiles = request.maxInputFiles();
       for (PartitionState planned : readPartitions(request, Set.copyOf(partitions))) {
         PartitionFileMerger partitionMerger =
             new PartitionFileMerger(context, planned.table(), planned.partition());
@@ -191,7 +191,7 @@ public final class SmallFileMerger {
     WriteTransaction write =
         beginWrite(
             request,
-            new WriteTransactions.Target(planned.table(), id, true),
+            new WriteTransactionService.Target(planned.table(), id, true),
             otherLocks,
             cancellation);
     try {
@@ -201,7 +201,9 @@ public final class SmallFileMerger {
       groups.removeIf(group -> !containsAll(present, group));
       List<MergedFile> merged = new ArrayList<>();
       long start = System.nanoTime();
-      for (int i = 0; !groups.isEmpty() && System.nanoTime() - start < ROUND_NANOS; i++) {
+      for (int i = 0;
+          !groups.isEmpty() && System.nanoTime() - start < ROUND_TIME_LIMIT_NANOS;
+          i++) {
         List<DataFile> group = groups.remove();
         String name =
             partitionMerger.mergedFileName(group, id.replaceAll("[^\\w-]", "-") + "-" + i);
@@ -234,7 +236,7 @@ public final class SmallFileMerger {
 
   private WriteTransaction beginWrite(
       MergeRequest request,
-      WriteTransactions.Target target,
+      WriteTransactionService.Target target,
       Set<TableName> otherLocks,
       CancellationToken cancellation) {
     try {
@@ -296,7 +298,7 @@ public final class SmallFileMerger {
       }
       return states;
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
   }
 

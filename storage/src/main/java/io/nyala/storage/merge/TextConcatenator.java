@@ -40,8 +40,8 @@ final class TextConcatenator implements FileConcatenator {
   /** The bytes written after each output line: the record delimiter, or LF if there is none. */
   private final byte[] lineTerminator;
 
-  private final int headerLines;
-  private final int footerLines;
+  private final int headerLineCount;
+  private final int footerLineCount;
 
   /** Receives the current line's start offset in the buffer of the {@link LineScanner}. */
   private final int[] lineStartOffset = new int[1];
@@ -54,8 +54,8 @@ final class TextConcatenator implements FileConcatenator {
     this.context = context;
     this.delimiter = TextFiles.recordDelimiter(storage.withTableParameters(tableParameters));
     this.lineTerminator = delimiter.length == 0 ? new byte[] {'\n'} : delimiter;
-    this.headerLines = TextFiles.headerLines(tableParameters);
-    this.footerLines = TextFiles.footerLines(tableParameters);
+    this.headerLineCount = TextFiles.headerLineCount(tableParameters);
+    this.footerLineCount = TextFiles.footerLineCount(tableParameters);
   }
 
   @Override
@@ -73,23 +73,23 @@ final class TextConcatenator implements FileConcatenator {
     // An LZO file can be split only with the help of a separate index file, and the merged file
     // would have none.
     if (outputExtension(file).equalsIgnoreCase(".lzo")
-        || Math.max(headerLines, footerLines) > MAX_HEADER_OR_FOOTER_LINES) {
+        || Math.max(headerLineCount, footerLineCount) > MAX_HEADER_OR_FOOTER_LINES) {
       return Optional.empty();
     }
     List<Object> key = new ArrayList<>(List.of(outputExtension(file)));
-    if (headerLines + footerLines == 0) {
+    if (headerLineCount + footerLineCount == 0) {
       return Optional.of(key);
     }
     try (InputStream in = context.open(file);
         LineScanner lines = openLineScanner(file, in)) {
-      for (int i = 0; i < headerLines + footerLines; i++) {
-        if (lines.next(1, lineStartOffset, lineEndOffset) == 0) {
+      for (int i = 0; i < headerLineCount + footerLineCount; i++) {
+        if (lines.nextLines(1, lineStartOffset, lineEndOffset) == 0) {
           // The file has fewer lines than the header and footer together. In the merged file,
           // readers could skip data rows of other files as header or footer lines.
           return Optional.empty();
         }
-        if (i < headerLines) {
-          key.add(MergeContext.digest(copyOfLine(lines)));
+        if (i < headerLineCount) {
+          key.add(MergeContext.sha256Hex(copyOfLine(lines)));
         }
       }
     }
@@ -102,7 +102,10 @@ final class TextConcatenator implements FileConcatenator {
         OutputStream out = new BufferedOutputStream(compress(output, file), BUFFER_BYTES)) {
       for (int i = 0; i < inputs.size(); i++) {
         copyLines(
-            inputs.get(i), i == 0 ? 0 : headerLines, i == inputs.size() - 1 ? 0 : footerLines, out);
+            inputs.get(i),
+            i == 0 ? 0 : headerLineCount,
+            i == inputs.size() - 1 ? 0 : footerLineCount,
+            out);
       }
     }
   }
@@ -113,7 +116,7 @@ final class TextConcatenator implements FileConcatenator {
     Deque<byte[]> lastLines = new ArrayDeque<>();
     try (InputStream in = context.open(file);
         LineScanner lines = openLineScanner(file, in)) {
-      for (long line = 0; lines.next(1, lineStartOffset, lineEndOffset) > 0; line++) {
+      for (long line = 0; lines.nextLines(1, lineStartOffset, lineEndOffset) > 0; line++) {
         context.cancellation().check();
         if (line < headerLinesToSkip) {
           continue;
@@ -139,7 +142,8 @@ final class TextConcatenator implements FileConcatenator {
   private LineScanner openLineScanner(DataFile file, InputStream in) throws IOException {
     InputStream text =
         TextFiles.isCompressed(file.name())
-            ? TextCompression.open(context.hdfs().configuration(), new Path(file.path()), in)
+            ? TextCompression.openDecompressingStream(
+                context.hdfs().configuration(), new Path(file.path()), in)
             : in;
     LineScanner lines =
         new LineScanner(text, file.path(), 0, BUFFER_BYTES, context.config().read().maxLineBytes());
@@ -150,7 +154,7 @@ final class TextConcatenator implements FileConcatenator {
 
   private OutputStream compress(Path path, OutputStream file) throws IOException {
     return TextFiles.isCompressed(path.getName())
-        ? TextCompression.create(context.hdfs().configuration(), path, file)
+        ? TextCompression.createCompressingStream(context.hdfs().configuration(), path, file)
         : file;
   }
 }

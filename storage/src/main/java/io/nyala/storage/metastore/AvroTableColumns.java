@@ -42,7 +42,8 @@ final class AvroTableColumns {
    * then change without an event in the metastore's notification log.
    */
   static boolean mayChangeWithoutEvent(Table table) {
-    return isAvro(table) && AvroTableSchema.hasOnlyUrl(parameters(table), serdeProperties(table));
+    return isAvro(table)
+        && AvroTableSchema.hasSchemaUrlButNoLiteral(parameters(table), serdeProperties(table));
   }
 
   private static boolean isAvro(Table table) {
@@ -53,7 +54,7 @@ final class AvroTableColumns {
   private static Map<String, String> parameters(Table table) {
     return table.getParameters() == null
         ? Map.of()
-        : StorageFormats.withoutNulls(table.getParameters());
+        : StorageFormats.withoutNullEntries(table.getParameters());
   }
 
   private static Map<String, String> serdeProperties(Table table) {
@@ -73,7 +74,7 @@ final class AvroTableColumns {
     }
     List<FieldSchema> stored = table.getSd().getCols();
     try {
-      AvroTableSchema.literal(parameters(table), serdeProperties(table))
+      AvroTableSchema.findSchemaLiteral(parameters(table), serdeProperties(table))
           .ifPresent(text -> setColumns(table, toFieldSchemas(AvroTableSchema.columns(text))));
       if (mayChangeWithoutEvent(table)) {
         List<FieldSchema> all =

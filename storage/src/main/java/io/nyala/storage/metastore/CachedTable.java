@@ -110,7 +110,7 @@ public final class CachedTable {
    * Returns the user who owns the table; empty if it has no owner, or if a role or a group owns it.
    */
   String owner() {
-    return Owners.owningUser(metastoreTable.getOwner(), metastoreTable.getOwnerType());
+    return OwnerLookup.owningUser(metastoreTable.getOwner(), metastoreTable.getOwnerType());
   }
 
   /**
@@ -149,7 +149,7 @@ public final class CachedTable {
             List.copyOf(columns));
     synchronized (this) {
       LoadedStatistics cached = statistics.get(key);
-      if (cached != null && catalog.freshness().isRecent(cached.loadedNanos())) {
+      if (cached != null && catalog.freshness().isWithinMaxAge(cached.loadedNanos())) {
         return cached.values();
       }
     }
@@ -170,7 +170,7 @@ public final class CachedTable {
    */
   public synchronized InsertRules insertRules() {
     InsertRules cached = insertRules;
-    if (cached == null || !catalog.freshness().isRecent(insertRulesLoadedNanos)) {
+    if (cached == null || !catalog.freshness().isWithinMaxAge(insertRulesLoadedNanos)) {
       long startNanos = System.nanoTime();
       cached = new ConstraintStore(catalog.client()).insertRules(snapshot.name());
       insertRulesLoadedNanos = startNanos;

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConstraintStore {
   /** Name of the metastore's default catalog. */
-  private static final String CATALOG = "hive";
+  private static final String DEFAULT_CATALOG = "hive";
 
   private final MetastoreClient client;
 
@@ -53,7 +53,7 @@ public final class ConstraintStore {
       client.temporaryTables().addConstraint(table, constraint);
       return;
     }
-    client.callOnce(
+    client.callAtMostOnce(
         "add constraint to " + table,
         c -> {
           switch (constraint.kind()) {
@@ -84,12 +84,12 @@ public final class ConstraintStore {
       client.temporaryTables().dropConstraint(table, name);
       return;
     }
-    client.callOnce(
+    client.callAtMostOnce(
         "drop constraint of " + table,
         c -> {
           DropConstraintRequest request =
               new DropConstraintRequest(table.database(), table.table(), name);
-          request.setCatName(CATALOG);
+          request.setCatName(DEFAULT_CATALOG);
           c.drop_constraint(request);
           return true;
         });
@@ -108,21 +108,21 @@ public final class ConstraintStore {
               false,
               false,
               constraint.rely());
-      part.setCatName(CATALOG);
+      part.setCatName(DEFAULT_CATALOG);
       parts.add(part);
     }
     return parts;
   }
 
   private static List<SQLForeignKey> toForeignKeys(TableName table, Constraint constraint) {
-    TableName parent = constraint.parent().orElseThrow();
+    TableName parent = constraint.referencedTable().orElseThrow();
     List<SQLForeignKey> parts = new ArrayList<>();
     for (String column : constraint.columns()) {
       SQLForeignKey part =
           new SQLForeignKey(
               parent.database(),
               parent.table(),
-              constraint.parentColumns().get(parts.size()),
+              constraint.referencedColumns().get(parts.size()),
               table.database(),
               table.table(),
               column,
@@ -134,7 +134,7 @@ public final class ConstraintStore {
               false,
               false,
               constraint.rely());
-      part.setCatName(CATALOG);
+      part.setCatName(DEFAULT_CATALOG);
       parts.add(part);
     }
     return parts;
@@ -146,7 +146,7 @@ public final class ConstraintStore {
     for (String column : constraint.columns()) {
       parts.add(
           new SQLUniqueConstraint(
-              CATALOG,
+              DEFAULT_CATALOG,
               table.database(),
               table.table(),
               column,
@@ -165,7 +165,7 @@ public final class ConstraintStore {
     for (String column : constraint.columns()) {
       parts.add(
           new SQLNotNullConstraint(
-              CATALOG,
+              DEFAULT_CATALOG,
               table.database(),
               table.table(),
               column,
@@ -179,7 +179,7 @@ public final class ConstraintStore {
 
   private static SQLDefaultConstraint toDefaultConstraint(TableName table, Constraint constraint) {
     return new SQLDefaultConstraint(
-        CATALOG,
+        DEFAULT_CATALOG,
         table.database(),
         table.table(),
         constraint.columns().get(0),
@@ -192,7 +192,7 @@ public final class ConstraintStore {
 
   private static SQLCheckConstraint toCheckConstraint(TableName table, Constraint constraint) {
     return new SQLCheckConstraint(
-        CATALOG,
+        DEFAULT_CATALOG,
         table.database(),
         table.table(),
         constraint.columns().isEmpty() ? null : constraint.columns().get(0),
@@ -213,8 +213,8 @@ public final class ConstraintStore {
       return client.temporaryTables().constraints(table);
     }
     if (client.systemTables().isSystemTable(table)
-        || client.externalCatalogs().contains(table.database())
-        || client.remoteDatabases().contains(table.database())) {
+        || client.externalCatalogs().containsDatabase(table.database())
+        || client.remoteDatabases().isRemoteDatabase(table.database())) {
       return List.of();
     }
     SQLAllTableConstraints all = fetchConstraints(table);
@@ -284,7 +284,8 @@ public final class ConstraintStore {
         "get the constraints of " + table,
         c ->
             c.get_all_table_constraints(
-                    new AllTableConstraintsRequest(table.database(), table.table(), CATALOG))
+                    new AllTableConstraintsRequest(
+                        table.database(), table.table(), DEFAULT_CATALOG))
                 .getAllTableConstraints());
   }
 
@@ -295,13 +296,13 @@ public final class ConstraintStore {
   public List<TableName> tablesReferencing(TableName parent) {
     if (TemporaryMetastore.isTemporary(parent)
         || client.systemTables().isSystemTable(parent)
-        || client.externalCatalogs().contains(parent.database())
-        || client.remoteDatabases().contains(parent.database())) {
+        || client.externalCatalogs().containsDatabase(parent.database())
+        || client.remoteDatabases().isRemoteDatabase(parent.database())) {
       return List.of();
     }
     ForeignKeysRequest request =
         new ForeignKeysRequest(parent.database(), parent.table(), null, null);
-    request.setCatName(CATALOG);
+    request.setCatName(DEFAULT_CATALOG);
     return client
         .callIdempotent(
             "get the foreign keys that reference " + parent,
@@ -383,8 +384,8 @@ public final class ConstraintStore {
                   first.kind(),
                   first.name(),
                   concatenate(first.columns(), second.columns()),
-                  first.parent(),
-                  concatenate(first.parentColumns(), second.parentColumns()),
+                  first.referencedTable(),
+                  concatenate(first.referencedColumns(), second.referencedColumns()),
                   first.expression(),
                   first.enabled(),
                   first.rely()));

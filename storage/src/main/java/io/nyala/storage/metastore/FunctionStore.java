@@ -46,7 +46,7 @@ public final class FunctionStore {
   }
 
   /** Returns the functions of all databases. */
-  public List<StoredFunction> all() {
+  public List<StoredFunction> listAll() {
     return client.callIdempotent(
         "list functions",
         c -> {
@@ -79,7 +79,7 @@ public final class FunctionStore {
     function.setCatName("hive");
     TableName name = new TableName(newFunction.database(), newFunction.name());
     try {
-      client.change(
+      client.changeExactlyOnce(
           "create function " + name,
           ChangeStep.of(
               ChangeStep.Kind.FUNCTION_CREATED, name, newFunction.owner(), newFunction.className()),
@@ -91,7 +91,7 @@ public final class FunctionStore {
       if (!(e.getCause() instanceof AlreadyExistsException exists)) {
         throw e;
       }
-      throw HiveErrors.ddlTask(
+      throw HiveErrors.ddlTaskError(
           ErrorCode.FUNCTION_FAILED,
           HiveErrors.formatMetastoreException(
               "AlreadyExistsException", "Function " + newFunction.name() + " already exists"),
@@ -102,7 +102,7 @@ public final class FunctionStore {
   /** Drops a function. Returns false if it does not exist. */
   public boolean drop(String database, String name) {
     try {
-      client.change(
+      client.changeExactlyOnce(
           "drop function " + database + "." + name,
           ChangeStep.of(ChangeStep.Kind.FUNCTION_DROPPED, new TableName(database, name)),
           c -> {

@@ -14,7 +14,7 @@ public record LockWait(long timeoutMillis, long deadlineNanos) {
         timeoutMillis, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
   }
 
-  public boolean isOver() {
+  public boolean hasExpired() {
     return System.nanoTime() - deadlineNanos > 0;
   }
 }

@@ -42,19 +42,19 @@ final class MetadataFreshness {
   /**
    * Returns whether a cache entry is young enough to be used without relying on metastore events.
    */
-  boolean isRecent(long loadedNanos) {
+  boolean isWithinMaxAge(long loadedNanos) {
     return System.nanoTime() - loadedNanos <= maxAgeNanos
         && loadedNanos - trustedSinceNanos.get() >= 0;
   }
 
   /**
    * Returns whether a cache entry may be used: either the entry is young enough ({@link
-   * #isRecent}), or the notification log has been read recently, so that an event would have
+   * #isWithinMaxAge}), or the notification log has been read recently, so that an event would have
    * evicted the entry after a change. Use this method only for entries that are evicted when a
    * metastore event reports a change of the cached object.
    */
   boolean isCurrent(long loadedNanos) {
-    return isRecent(loadedNanos) || isFollowingEvents();
+    return isWithinMaxAge(loadedNanos) || isFollowingEvents();
   }
 
   /**
@@ -69,7 +69,7 @@ final class MetadataFreshness {
   /**
    * Marks all existing cache entries as unusable until the notification log has been read again.
    */
-  void distrustOlderEntries() {
+  void distrustExistingEntries() {
     trustedSinceNanos.accumulateAndGet(
         System.nanoTime(), (earlier, now) -> now - earlier > 0 ? now : earlier);
   }

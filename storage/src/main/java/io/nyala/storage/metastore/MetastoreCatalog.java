@@ -64,10 +64,11 @@ import org.jspecify.annotations.Nullable;
  * the metastore and throw METASTORE_ERROR if it does not answer.
  */
 public final class MetastoreCatalog implements AutoCloseable {
-  private static final String ALTER_TABLE = "ALTER_TABLE";
+  private static final String ALTER_TABLE_EVENT = "ALTER_TABLE";
 
   /** Events that may create a materialized view, or enable one for query rewriting. */
-  private static final Set<String> EVENTS_THAT_MAY_ADD_VIEW = Set.of("CREATE_TABLE", ALTER_TABLE);
+  private static final Set<String> EVENTS_THAT_MAY_ADD_VIEW =
+      Set.of("CREATE_TABLE", ALTER_TABLE_EVENT);
 
   /** How long to wait before checking the notification log again after it was found unusable. */
   private static final long NOTIFICATION_LOG_RETRY_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -80,7 +81,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   private final Function<TableSnapshot, Optional<List<Column>>> icebergColumns;
   private final StorageConfig config;
   private final NotificationLogCheck notificationLogCheck;
-  private final EventFollower eventFollower;
+  private final NotificationLogFollower eventFollower;
   private final MetadataFreshness freshness;
   private final AtomicBoolean isExtraPollPending = new AtomicBoolean();
   private final ScheduledExecutorService eventPoller;
@@ -88,7 +89,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   private final TablesByLocation tablesByLocation;
   private final RewriteEnabledViews rewriteEnabledViews;
   private final TableListings tableListings;
-  private final Owners owners;
+  private final OwnerLookup owners;
   private final Object cacheLock = new Object();
 
   /**
@@ -139,7 +140,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     this.config = config;
     this.notificationLogCheck = client.newNotificationLogCheck();
     this.eventFollower =
-        new EventFollower(
+        new NotificationLogFollower(
             client,
             notificationLogCheck::whyEventsMayBeMissing,
             this::applyEvent,
@@ -147,14 +148,14 @@ public final class MetastoreCatalog implements AutoCloseable {
             NOTIFICATION_LOG_RETRY_NANOS);
     this.freshness =
         new MetadataFreshness(
-            TimeUnit.MILLISECONDS.toNanos(config.catalogCache().metadataFreshnessMillis()),
+            TimeUnit.MILLISECONDS.toNanos(config.catalogCache().metadataMaxAgeMillis()),
             TimeUnit.MILLISECONDS.toNanos(config.catalogCache().maxEventDelayMillis()),
             eventFollower::hasReportedChangesBefore);
     this.tablesByLocation =
         new TablesByLocation(client, this, freshness::isFollowingEvents, directoryAliases);
     this.rewriteEnabledViews = new RewriteEnabledViews(client, freshness);
     this.tableListings = new TableListings(client, freshness);
-    this.owners = new Owners(this, freshness);
+    this.owners = new OwnerLookup(this, freshness);
     this.eventPoller =
         Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory("metastore-events"));
     if (config.catalogCache().eventPollIntervalMillis() > 0) {
@@ -198,7 +199,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /** Returns the service that looks up the owners of databases and tables. */
-  public Owners owners() {
+  public OwnerLookup owners() {
     return owners;
   }
 
@@ -211,7 +212,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /** Maps each materialized view that is enabled for query rewriting to its source tables. */
-  public Map<TableName, Set<TableName>> viewsForRewriting() {
+  public Map<TableName, Set<TableName>> sourceTablesByRewriteEnabledView() {
     return rewriteEnabledViews.sourceTablesByView();
   }
 
@@ -222,7 +223,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     }
     if (event.getDbName() != null && event.getTableName() != null) {
       invalidate(new TableName(event.getDbName(), event.getTableName()));
-      if (event.getEventType().equals(ALTER_TABLE)) {
+      if (event.getEventType().equals(ALTER_TABLE_EVENT)) {
         EventMessages.tableNameBeforeAlter(event)
             .ifPresentOrElse(this::invalidate, tableListings::invalidateAll);
       }
@@ -365,12 +366,12 @@ public final class MetastoreCatalog implements AutoCloseable {
     Table table = loadTable(name);
     return table == null || table.getParameters() == null
         ? null
-        : StorageFormats.withoutNulls(table.getParameters());
+        : StorageFormats.withoutNullEntries(table.getParameters());
   }
 
   private boolean isFresh(CachedTable cached) {
     return cached.mayChangeWithoutEvent()
-        ? freshness.isRecent(cached.loadedNanos())
+        ? freshness.isWithinMaxAge(cached.loadedNanos())
         : freshness.isCurrent(cached.loadedNanos());
   }
 
@@ -387,11 +388,11 @@ public final class MetastoreCatalog implements AutoCloseable {
    * Returns the maximum time for which caches can hide a change of metadata or files from
    * statements.
    */
-  public long maxDelayMillis() {
+  public long maxStalenessMillis() {
     CatalogCacheConfig limits = config.catalogCache();
     return Math.max(
-        limits.listingFreshnessMillis(),
-        usesNotifications() ? limits.maxEventDelayMillis() : limits.metadataFreshnessMillis());
+        limits.listingMaxAgeMillis(),
+        usesNotifications() ? limits.maxEventDelayMillis() : limits.metadataMaxAgeMillis());
   }
 
   /**
@@ -399,8 +400,8 @@ public final class MetastoreCatalog implements AutoCloseable {
    * Cached entries are kept, but are not used until the notification log has been read again and
    * shows no change to them.
    */
-  public void catchUp() {
-    freshness.distrustOlderEntries();
+  public void catchUpWithChanges() {
+    freshness.distrustExistingEntries();
     remoteDatabases().invalidateAll();
     if (usesNotifications() && isExtraPollPending.compareAndSet(false, true)) {
       try {
@@ -425,19 +426,19 @@ public final class MetastoreCatalog implements AutoCloseable {
    */
   @Nullable
   public Table loadTable(TableName name) {
-    if (externalCatalogs().contains(name.database())) {
+    if (externalCatalogs().containsDatabase(name.database())) {
       return externalCatalogs().table(name).orElse(null);
     }
     Optional<DatabaseInfo> remote =
         client.systemTables().isSystemTable(name)
             ? Optional.empty()
-            : remoteDatabases().find(name.database());
+            : remoteDatabases().findRemoteDatabase(name.database());
     if (remote.isPresent()) {
       return remoteDatabases().tableSource().table(remote.get(), name).orElse(null);
     }
     GetTableRequest request = new GetTableRequest(name.database(), name.table());
     request.setCapabilities(new ClientCapabilities(List.of(ClientCapability.INSERT_ONLY_TABLES)));
-    request.setProcessorCapabilities(ProcessorCapabilities.ALL);
+    request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
     request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
     return client.callIdempotent(
         name,
@@ -459,7 +460,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     for (int from = 0; from < names.size(); from += PARTITIONS_PER_CALL) {
       List<String> batch = names.subList(from, Math.min(names.size(), from + PARTITIONS_PER_CALL));
       for (Partition partition : partitionsByNames(table.name(), batch)) {
-        partitions.add(MetastoreObjects.partition(table, partition));
+        partitions.add(MetastoreObjects.toPartitionSnapshot(table, partition));
       }
     }
     partitions.sort(Comparator.comparing(PartitionSnapshot::name));
@@ -497,7 +498,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     GetPartitionsByNamesRequest request =
         new GetPartitionsByNamesRequest(name.database(), name.table());
     request.setNames(names);
-    request.setProcessorCapabilities(ProcessorCapabilities.ALL);
+    request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
     request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
     return client.callIdempotent(
         name,
@@ -521,7 +522,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   public List<String> metastoreDatabases() {
     List<String> stored = client.callIdempotent("list databases", c -> c.get_all_databases());
     TreeSet<String> names = new TreeSet<>(stored);
-    names.removeIf(externalCatalogs()::contains);
+    names.removeIf(externalCatalogs()::containsDatabase);
     if (!client.systemTables().summaries().isEmpty()) {
       names.add(SystemDatabase.NAME);
     }
@@ -533,18 +534,18 @@ public final class MetastoreCatalog implements AutoCloseable {
    * under a different name is ignored.
    */
   public Optional<DatabaseInfo> database(String name) {
-    if (externalCatalogs().contains(name)) {
+    if (externalCatalogs().containsDatabase(name)) {
       return externalCatalogs().database(name);
     }
-    return remoteDatabases().load(name).or(() -> client.systemTables().database(name));
+    return remoteDatabases().loadAnyDatabase(name).or(() -> client.systemTables().database(name));
   }
 
   /** Returns the names of all tables and views of a database, sorted. */
   public List<String> tableNames(String database) {
-    if (externalCatalogs().contains(database)) {
+    if (externalCatalogs().containsDatabase(database)) {
       return externalCatalogs().tableNames(database);
     }
-    Optional<DatabaseInfo> remote = remoteDatabases().find(database);
+    Optional<DatabaseInfo> remote = remoteDatabases().findRemoteDatabase(database);
     if (remote.isPresent()) {
       return remoteDatabases().tableSource().tableNames(remote.get());
     }
@@ -565,8 +566,8 @@ public final class MetastoreCatalog implements AutoCloseable {
    * @param database one database, or {@code *} for all tables that the metastore stores
    */
   public List<TableSummary> tableSummaries(String database) {
-    if (externalCatalogs().contains(database)
-        || (!database.equals("*") && remoteDatabases().contains(database))) {
+    if (externalCatalogs().containsDatabase(database)
+        || (!database.equals("*") && remoteDatabases().isRemoteDatabase(database))) {
       return tableNames(database).stream()
           .map(table -> new TableName(database, table))
           .map(name -> new TableSummary(name, TableKind.EXTERNAL_TABLE, "", ""))

@@ -47,9 +47,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Acquires and releases table locks in the metastore. Hive and other coordinators respect these
  * locks too. One thread sends heartbeats for the locks that this process holds. If a coordinator
- * dies, {@link AbandonedLocks} normally releases its locks. If that does not happen, the locks are
- * released when the coordinator starts again, or when the metastore's {@code hive.txn.timeout} has
- * passed. Thread-safe.
+ * dies, {@link AbandonedLockSweeper} normally releases its locks. If that does not happen, the
+ * locks are released when the coordinator starts again, or when the metastore's {@code
+ * hive.txn.timeout} has passed. Thread-safe.
  */
 public final class MetastoreLocks implements AutoCloseable {
   /** Longest time that a statement waits for its locks. */
@@ -58,8 +58,8 @@ public final class MetastoreLocks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetastoreLocks.class);
 
   /**
-   * The heartbeat interval of locks and transactions. {@link AbandonedLocks} checks for missing
-   * heartbeats at the same interval.
+   * The heartbeat interval of locks and transactions. {@link AbandonedLockSweeper} checks for
+   * missing heartbeats at the same interval.
    */
   static final long HEARTBEAT_SECONDS = 3;
 
@@ -69,7 +69,7 @@ public final class MetastoreLocks implements AutoCloseable {
    */
   private static final long CONFIRMATION_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final int MAX_LOCK_REQUESTS = 3;
+  private static final int MAX_LOCK_REQUEST_ATTEMPTS = 3;
 
   private static final long FIRST_POLL_DELAY_MILLIS = 50;
   private static final long MAX_POLL_DELAY_MILLIS = 1_000;
@@ -161,7 +161,7 @@ public final class MetastoreLocks implements AutoCloseable {
    *
    * @throws NyalaException TRANSACTION_ABORTED if a lock is lost
    */
-  public void requireLocksOfThread() {
+  public void requireThreadStillHoldsLocks() {
     if (!locksOfThreadDueForCheck().isEmpty()) {
       boolean unused = client.callIdempotent("check locks", this::checkLocksOfThread);
     }
@@ -239,7 +239,7 @@ public final class MetastoreLocks implements AutoCloseable {
       CancellationToken cancellation,
       long timeoutMillis) {
     return isLockingEnabled
-        ? acquireEvenIfDisabled(tables, queryId, cancellation, timeoutMillis)
+        ? acquireEvenIfLockingDisabled(tables, queryId, cancellation, timeoutMillis)
         : 0;
   }
 
@@ -247,7 +247,7 @@ public final class MetastoreLocks implements AutoCloseable {
    * Like {@link #acquire}, but takes the locks even if locking is disabled. Used for transactional
    * tables, whose writers must always take locks.
    */
-  public long acquireEvenIfDisabled(
+  public long acquireEvenIfLockingDisabled(
       Map<TableName, TableLock> tables,
       String queryId,
       CancellationToken cancellation,
@@ -320,7 +320,7 @@ public final class MetastoreLocks implements AutoCloseable {
         return requestLock(tables, tableNames, queryId);
       } catch (NyalaException e) {
         if (!MetastoreClient.isLostReply(e)
-            || attempt == MAX_LOCK_REQUESTS
+            || attempt == MAX_LOCK_REQUEST_ATTEMPTS
             || Thread.currentThread().isInterrupted()) {
           throw e;
         }
@@ -456,7 +456,7 @@ public final class MetastoreLocks implements AutoCloseable {
     CheckLockRequest check = new CheckLockRequest(lock);
     while (state == LockState.WAITING) {
       cancellation.check();
-      if (wait.isOver()) {
+      if (wait.hasExpired()) {
         throw new NyalaException(
             ErrorCode.TIMED_OUT,
             "Table "

@@ -19,7 +19,7 @@ public final class MetastoreTransactions {
    * The error code that Hive records for an ABORT TRANSACTIONS statement ({@code
    * TxnErrorMsg.ABORT_QUERY} in Hive).
    */
-  private static final long ABORTED_BY_USER = 50_001;
+  private static final long ABORTED_BY_USER_ERROR_CODE = 50_001;
 
   private final MetastoreClient client;
   private final String user;
@@ -51,7 +51,7 @@ public final class MetastoreTransactions {
       String host) {}
 
   /** Returns the transactions that are not committed, ordered by id. */
-  public List<UncommittedTransaction> list() {
+  public List<UncommittedTransaction> listUncommitted() {
     return client
         .callIdempotent("show transactions", c -> c.get_open_txns_info().getOpen_txns())
         .stream()
@@ -74,7 +74,7 @@ public final class MetastoreTransactions {
    */
   public void abort(List<Long> ids) {
     AbortTxnsRequest request = new AbortTxnsRequest(ids);
-    request.setErrorCode(ABORTED_BY_USER);
+    request.setErrorCode(ABORTED_BY_USER_ERROR_CODE);
     boolean unused =
         client.callIdempotent(
             "abort transactions",

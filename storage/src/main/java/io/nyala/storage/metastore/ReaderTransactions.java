@@ -94,12 +94,12 @@ public final class ReaderTransactions implements AutoCloseable {
   }
 
   /** The transaction snapshot of one query. It must be closed when the query has ended. */
-  public final class Reader implements AutoCloseable {
+  public final class ReadSnapshot implements AutoCloseable {
     private final ValidTxnList validTransactions;
     private final SharedTransaction sharedTransaction;
     private final Cleaner.Cleanable cleanup;
 
-    private Reader(SharedTransaction shared, ValidTxnList validTransactions) {
+    private ReadSnapshot(SharedTransaction shared, ValidTxnList validTransactions) {
       this.validTransactions = validTransactions;
       this.sharedTransaction = shared;
       // If a query is compiled but never run, the Cleaner leaves the shared transaction after this
@@ -167,14 +167,14 @@ public final class ReaderTransactions implements AutoCloseable {
 
   /**
    * Returns the action that removes a query from its shared transaction. The action must not refer
-   * to the query's {@link Reader}, or that object could never be garbage-collected.
+   * to the query's {@link ReadSnapshot}, or that object could never be garbage-collected.
    */
   private static Runnable cleanupAction(ReaderTransactions transactions, SharedTransaction shared) {
-    return () -> transactions.leaveTransaction(shared);
+    return () -> transactions.leaveSharedTransaction(shared);
   }
 
   /** Joins a shared transaction and takes the transaction snapshot for a query. */
-  public Reader begin() {
+  public ReadSnapshot begin() {
     SharedTransaction shared = joinOrOpenTransaction();
     try {
       GetOpenTxnsRequest request = new GetOpenTxnsRequest();
@@ -183,9 +183,9 @@ public final class ReaderTransactions implements AutoCloseable {
           client.callIdempotent(
               "list open transactions",
               c -> TxnCommonUtils.createValidReadTxnList(c.get_open_txns_req(request), 0));
-      return new Reader(shared, visible);
+      return new ReadSnapshot(shared, visible);
     } catch (RuntimeException e) {
-      leaveTransaction(shared);
+      leaveSharedTransaction(shared);
       throw e;
     }
   }
@@ -226,7 +226,7 @@ public final class ReaderTransactions implements AutoCloseable {
     }
   }
 
-  private void leaveTransaction(SharedTransaction shared) {
+  private void leaveSharedTransaction(SharedTransaction shared) {
     boolean wasLastReader;
     synchronized (this) {
       shared.readerCount--;

@@ -62,7 +62,7 @@ public final class RewriteEnabledViews {
   Map<TableName, Set<TableName>> sourceTablesByView() {
     CachedViews before = cached;
     if (before != null
-        && (freshness.isRecent(before.loadedNanos())
+        && (freshness.isWithinMaxAge(before.loadedNanos())
             || (before.loadSucceeded() && freshness.isFollowingEvents()))) {
       return before.sourceTablesByView();
     }
@@ -88,7 +88,7 @@ public final class RewriteEnabledViews {
     for (Table table :
         client.callIdempotent(
             "list materialized views", c -> c.get_all_materialized_view_objects_for_rewriting())) {
-      MetastoreObjects.materialization(table)
+      MetastoreObjects.materializationOf(table)
           .map(Materialization::sources)
           .ifPresent(
               sources ->

@@ -37,7 +37,7 @@ public final class ScheduledQueryStore {
    * The maximum length of a query's text, which is the size of its column in the metastore's
    * database. The limit is in bytes, because some databases count bytes and not characters.
    */
-  public static final int MAX_TEXT_BYTES = 4_000;
+  public static final int MAX_QUERY_TEXT_BYTES = 4_000;
 
   private final MetastoreClient client;
   private final String namespace;
@@ -102,7 +102,7 @@ public final class ScheduledQueryStore {
     query.setUser(schedule.user());
     query.setQuery(schedule.text());
     schedule.nextRun().ifPresent(at -> query.setNextExecution((int) at.getEpochSecond()));
-    return client.callOnce(
+    return client.callAtMostOnce(
         "change scheduled query " + schedule.name(),
         requiringHive4(
             c -> {
@@ -150,9 +150,9 @@ public final class ScheduledQueryStore {
   }
 
   /** Takes the run that has been due for the longest time, if there is one. */
-  public Optional<DueRun> poll() {
+  public Optional<DueRun> pollDueRun() {
     ScheduledQueryPollResponse due =
-        client.callOnce(
+        client.callAtMostOnce(
             "poll scheduled queries",
             requiringHive4(c -> c.scheduled_query_poll(new ScheduledQueryPollRequest(namespace))));
     if (!due.isSetExecutionId()) {
@@ -176,7 +176,7 @@ public final class ScheduledQueryStore {
    * @param error the error message; empty if the run has no error
    * @return false if the run has ended already, or if its query was dropped
    */
-  public boolean report(long executionId, RunState state, String queryId, String error) {
+  public boolean reportRunState(long executionId, RunState state, String queryId, String error) {
     ScheduledQueryProgressInfo progress =
         new ScheduledQueryProgressInfo(executionId, QueryState.valueOf(state.name()), queryId);
     if (!error.isEmpty()) {
@@ -214,7 +214,7 @@ public final class ScheduledQueryStore {
   }
 
   private static NyalaException metastoreTooOldError(TException cause) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.NOT_SUPPORTED,
         "Scheduled queries need a metastore of Hive 4 or later, and this metastore is older."
             + " Upgrade the metastore, or run the statement from cron, Airflow or Oozie",

@@ -1,8 +1,8 @@
 package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.Materialization;
-import io.nyala.spi.catalog.RemoteKind;
-import io.nyala.storage.metastore.client.CatalogEvidence;
+import io.nyala.spi.catalog.RemoteTableKind;
+import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
@@ -38,7 +38,7 @@ public final class TableDescription {
   }
 
   /** Returns the query of a view as its creator wrote it; empty for other tables. */
-  public String originalQuery() {
+  public String originalViewText() {
     return table.getViewOriginalText() == null ? "" : table.getViewOriginalText();
   }
 
@@ -60,7 +60,7 @@ public final class TableDescription {
   }
 
   /** Returns a copy of this description without the query text of a view. */
-  public TableDescription withoutQuery() {
+  public TableDescription withoutViewText() {
     Table copy = table.deepCopy();
     copy.unsetViewOriginalText();
     copy.unsetViewExpandedText();
@@ -85,15 +85,15 @@ public final class TableDescription {
     }
     shown.setParameters(visibleParameters(shown.getParameters(), canReadAllRows));
     shown.getParameters().remove(Materialization.FILE_DIGEST_PARAMETER);
-    if (RemoteKind.ofParameters(shown.getParameters()).isPresent()) {
+    if (RemoteTableKind.ofParameters(shown.getParameters()).isPresent()) {
       shown.setParameters(
           RemoteTables.redactedForDisplay(
-              StorageFormats.withoutNulls(shown.getParameters()), canReadAllRows));
+              StorageFormats.withoutNullEntries(shown.getParameters()), canReadAllRows));
       SerDeInfo serde = shown.getSd().getSerdeInfo();
       if (serde != null && serde.getParameters() != null) {
         serde.setParameters(
             RemoteTables.redactedForDisplay(
-                StorageFormats.withoutNulls(serde.getParameters()), canReadAllRows));
+                StorageFormats.withoutNullEntries(serde.getParameters()), canReadAllRows));
       }
     }
     // The creation metadata of a materialized view lists all its source tables, and the user may
@@ -117,7 +117,7 @@ public final class TableDescription {
 
   private static void removeHiddenDetails(
       StorageDescriptor storage, Predicate<String> isColumnVisible, boolean canReadAllRows) {
-    CatalogEvidence.removeStamp(storage);
+    CatalogChangeTracer.removeStamp(storage);
     List<FieldSchema> columns = storage.getCols();
     if (columns != null) {
       columns.removeIf(column -> !isColumnVisible.test(column.getName()));

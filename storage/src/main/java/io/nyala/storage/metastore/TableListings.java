@@ -88,7 +88,7 @@ final class TableListings {
               new TableName(meta.getDbName(), meta.getTableName()),
               parseTableKind(meta.getTableType()),
               meta.getComments() == null ? "" : meta.getComments(),
-              Owners.owningUser(meta.getOwnerName(), meta.getOwnerType())));
+              OwnerLookup.owningUser(meta.getOwnerName(), meta.getOwnerType())));
     }
     summaries.sort(BY_NAME);
     return summaries;

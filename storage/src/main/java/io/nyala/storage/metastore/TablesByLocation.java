@@ -45,7 +45,7 @@ public final class TablesByLocation {
 
   private final MetastoreClient client;
   private final MetastoreCatalog catalog;
-  private final BooleanSupplier isFollowingEvents;
+  private final BooleanSupplier seesChangesOfOtherProcesses;
   private final Function<String, Set<String>> directoryAliases;
   private final AtomicLong invalidationCount = new AtomicLong();
   private final Object lock = new Object();
@@ -96,19 +96,19 @@ public final class TablesByLocation {
   /**
    * Creates the index, which is filled at the first request.
    *
-   * @param isFollowingEvents whether {@link #invalidate} is also called for changes that other
-   *     processes make
+   * @param seesChangesOfOtherProcesses whether {@link #invalidate} is also called for changes that
+   *     other processes make
    * @param directoryAliases returns all paths of a directory and of the mount points below it
    */
   TablesByLocation(
       MetastoreClient client,
       MetastoreCatalog catalog,
-      BooleanSupplier isFollowingEvents,
+      BooleanSupplier seesChangesOfOtherProcesses,
       Function<String, Set<String>> directoryAliases) {
     this.directoryAliases = directoryAliases;
     this.client = client;
     this.catalog = catalog;
-    this.isFollowingEvents = isFollowingEvents;
+    this.seesChangesOfOtherProcesses = seesChangesOfOtherProcesses;
   }
 
   void invalidate(TableName name) {
@@ -156,7 +156,7 @@ public final class TablesByLocation {
    * @throws NyalaException ACCESS_DENIED
    */
   public void requireOutsideExternalCatalogs(TableSnapshot table) {
-    if (client.externalCatalogs().directories().isEmpty()) {
+    if (client.externalCatalogs().tableRootDirectories().isEmpty()) {
       return;
     }
     if (overlapsExternalCatalog(table.location())) {
@@ -175,7 +175,7 @@ public final class TablesByLocation {
    */
   public void requireOutsideExternalCatalogs(
       TableSnapshot table, Collection<PartitionSnapshot> partitions) {
-    if (!client.externalCatalogs().directories().isEmpty()
+    if (!client.externalCatalogs().tableRootDirectories().isEmpty()
         && partitions.stream()
             .map(PartitionSnapshot::location)
             .anyMatch(this::overlapsExternalCatalog)) {
@@ -188,7 +188,7 @@ public final class TablesByLocation {
       return false;
     }
     List<TableLocation> targets = aliasesOf(location);
-    return client.externalCatalogs().directories().stream()
+    return client.externalCatalogs().tableRootDirectories().stream()
         .map(TableLocation::of)
         .anyMatch(directory -> targets.stream().anyMatch(directory::overlaps));
   }
@@ -231,7 +231,8 @@ public final class TablesByLocation {
                 found.add(name);
               }
             });
-    if (found.stream().anyMatch(name -> client.externalCatalogs().contains(name.database()))) {
+    if (found.stream()
+        .anyMatch(name -> client.externalCatalogs().containsDatabase(name.database()))) {
       // An overlapping table is hidden, because an external catalog has a database with the same
       // name as the table's database. Callers that look the table up to check its policies would
       // find a different table, or none.
@@ -243,7 +244,7 @@ public final class TablesByLocation {
   }
 
   /** Returns the table directories that lie outside all of the given directories. */
-  public Set<String> locationsOutside(Collection<String> directories) {
+  public Set<String> tableLocationsOutside(Collection<String> directories) {
     List<TableLocation> covered = directories.stream().map(TableLocation::of).toList();
     Set<String> outside = new TreeSet<>();
     for (TableLocation target : currentLocations().values()) {
@@ -268,7 +269,7 @@ public final class TablesByLocation {
   }
 
   private Map<TableName, TableLocation> currentLocations() {
-    if (!isFollowingEvents.getAsBoolean()) {
+    if (!seesChangesOfOtherProcesses.getAsBoolean()) {
       invalidateAll();
     }
     long invalidationCountBefore = invalidationCount.get();
@@ -307,7 +308,7 @@ public final class TablesByLocation {
       GetTablesRequest request = new GetTablesRequest(database);
       request.setTblNames(tables.subList(from, Math.min(tables.size(), from + TABLES_PER_CALL)));
       request.setCapabilities(new ClientCapabilities(List.of(ClientCapability.INSERT_ONLY_TABLES)));
-      request.setProcessorCapabilities(ProcessorCapabilities.ALL);
+      request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
       request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
       List<Table> found =
           client.callIdempotent(

@@ -86,7 +86,7 @@ public final class WriterTransactions implements AutoCloseable {
     }
 
     /** Returns the name of the lock type, as SHOW LOCKS displays it. */
-    public String lockName() {
+    public String lockTypeName() {
       return lockType.name();
     }
   }
@@ -140,7 +140,7 @@ public final class WriterTransactions implements AutoCloseable {
 
   /**
    * Opens a transaction. If the metastore's response is lost, the call is repeated. The transaction
-   * that the first call opened then stays unused until {@link AbandonedLocks} aborts it.
+   * that the first call opened then stays unused until {@link AbandonedLockSweeper} aborts it.
    *
    * @param tables the table names, for use in messages
    */
@@ -222,7 +222,7 @@ public final class WriterTransactions implements AutoCloseable {
      * method before {@link #lock}, because the metastore records the write id when it handles the
      * lock request.
      */
-    public long writeId(TableName table) {
+    public long allocateWriteId(TableName table) {
       AllocateTableWriteIdsRequest request =
           new AllocateTableWriteIdsRequest(table.database(), table.table());
       request.setTxnIds(List.of(id));
@@ -292,7 +292,7 @@ public final class WriterTransactions implements AutoCloseable {
      * Registers the partitions that a dynamic-partition write has written. Otherwise the metastore
      * would neither compact these partitions nor remove the files of an aborted write.
      */
-    public void addPartitions(
+    public void registerDynamicPartitions(
         TableName table, long writeId, List<String> names, WriteOperation writeOperation) {
       AddDynamicPartitions request =
           new AddDynamicPartitions(id, writeId, table.database(), table.table(), names);

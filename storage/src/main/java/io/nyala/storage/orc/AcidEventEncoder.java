@@ -48,7 +48,7 @@ public final class AcidEventEncoder implements OrcFile.WriterCallback {
   }
 
   /** Creates an encoder for a file of inserted rows. The rows get row IDs from 0 upwards. */
-  public static AcidEventEncoder inserts(long writeId, int bucketId) {
+  public static AcidEventEncoder forInserts(long writeId, int bucketId) {
     return new AcidEventEncoder(writeId, bucketId, -1);
   }
 
@@ -59,7 +59,7 @@ public final class AcidEventEncoder implements OrcFile.WriterCallback {
    * @param firstKeyColumn index of the input column at which the three-column row key (ROW__ID)
    *     starts
    */
-  public static AcidEventEncoder deletes(long writeId, int firstKeyColumn) {
+  public static AcidEventEncoder forDeletes(long writeId, int firstKeyColumn) {
     return new AcidEventEncoder(writeId, 0, firstKeyColumn);
   }
 

@@ -88,7 +88,7 @@ final class ConvertedColumnReader {
     for (int i = convertedColumns.nextSetBit(0); i >= 0; i = convertedColumns.nextSetBit(i + 1)) {
       ScanColumn column = layout.columns().get(i);
       into[i] =
-          converter.convert(column.type(), column.parts(), layout.vector(batch, column), count);
+          converter.convert(column.type(), column.parts(), layout.vectorOf(batch, column), count);
     }
   }
 

@@ -66,7 +66,8 @@ final class CountingRecordReader extends RecordReaderImpl {
    * Opens a file reader that treats all dates as proleptic Gregorian dates, regardless of the
    * calendar in the file's footer.
    */
-  static ReaderImpl openAsGregorian(Path path, OrcFile.ReaderOptions options) throws IOException {
+  static ReaderImpl openFileAsProlepticGregorian(Path path, OrcFile.ReaderOptions options)
+      throws IOException {
     return new ReaderImpl(path, options) {
       @Override
       public boolean writerUsedProlepticGregorian() {

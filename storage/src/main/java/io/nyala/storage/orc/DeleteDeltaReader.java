@@ -75,7 +75,7 @@ public final class DeleteDeltaReader {
 
   private static void requireUnchanged(FileStatus status, FileReference file) {
     boolean changed =
-        file.modificationTime() == Split.GROWING
+        file.modificationTime() == Split.GROWING_FILE_MODIFICATION_TIME
             ? status.getLen() < file.length()
             : status.getLen() != file.length()
                 || FileIdentity.modificationTime(status) != file.modificationTime();

@@ -34,11 +34,11 @@ final class FileColumnMapping {
    * @return the file's column, or null if the values need a conversion. In that case orc-core has
    *     to read the column
    */
-  @Nullable StoredColumn find(TypeDescription tableType, DataType type) {
-    return find(tableType, type, false);
+  @Nullable StoredColumn findStoredColumn(TypeDescription tableType, DataType type) {
+    return findStoredColumn(tableType, type, false);
   }
 
-  private @Nullable StoredColumn find(
+  private @Nullable StoredColumn findStoredColumn(
       TypeDescription tableType, DataType type, boolean isInsideListOrMap) {
     TypeDescription fileType = evolution.getFileType(tableType);
     if (!needsNoConversion(tableType, fileType)) {
@@ -55,7 +55,7 @@ final class FileColumnMapping {
       if (evolution.getFileType(childTypes.get(i)) != null) {
         DataType childType =
             type instanceof UnionType union ? union.members().get(i) : type.children().get(i);
-        child = find(childTypes.get(i), childType, childrenAreRepeated);
+        child = findStoredColumn(childTypes.get(i), childType, childrenAreRepeated);
         if (child == null) {
           return null;
         }

@@ -101,7 +101,7 @@ final class LibraryOrcReader implements FileReader {
           column.equals(OrcLayout.ROW_NUMBER)
               ? OrcLayout.rowNumbers(first, batch.size)
               : converter.convert(
-                  column.type(), column.parts(), layout.vector(batch, column), batch.size);
+                  column.type(), column.parts(), layout.vectorOf(batch, column), batch.size);
     }
     return new VectorBatch(batch.size, vectors);
   }

@@ -45,7 +45,7 @@ final class OrcColumnWriter {
    * Whether orc-core's vectors are flagged as holding proleptic Gregorian dates. The flag must
    * match the calendar that the file declares, or orc-core would convert the dates.
    */
-  private final boolean isMarkedProleptic;
+  private final boolean declaresProlepticCalendar;
 
   /** Whether timestamps are truncated to microseconds. */
   private final boolean truncatesToMicroseconds;
@@ -53,7 +53,7 @@ final class OrcColumnWriter {
   OrcColumnWriter(DataType type) {
     this.type = type;
     this.children = type.children().stream().map(OrcColumnWriter::new).toList();
-    this.isMarkedProleptic = true;
+    this.declaresProlepticCalendar = true;
     this.truncatesToMicroseconds = false;
   }
 
@@ -65,7 +65,7 @@ final class OrcColumnWriter {
   OrcColumnWriter(IcebergField field) {
     this.type = field.type();
     this.children = field.children().stream().map(OrcColumnWriter::new).toList();
-    this.isMarkedProleptic = false;
+    this.declaresProlepticCalendar = false;
     this.truncatesToMicroseconds = !field.hasNanoseconds();
   }
 
@@ -165,7 +165,7 @@ final class OrcColumnWriter {
     long[] values = ((LongVector) input.values()).values();
     long[] out = ((LongColumnVector) target).vector;
     if (target instanceof DateColumnVector dates) {
-      dates.changeCalendar(isMarkedProleptic, false);
+      dates.changeCalendar(declaresProlepticCalendar, false);
     }
     for (int i = 0; i < size; i++) {
       out[i] = values[input.position(rows[from + i])];
@@ -189,7 +189,7 @@ final class OrcColumnWriter {
       ColumnView input, int[] rows, int from, int size, TimestampColumnVector target) {
     TimestampVector values = (TimestampVector) input.values();
     target.setIsUTC(true);
-    target.changeCalendar(isMarkedProleptic, false);
+    target.changeCalendar(declaresProlepticCalendar, false);
     for (int i = 0; i < size; i++) {
       int position = input.position(rows[from + i]);
       int nanos = values.nanos()[position];

@@ -18,10 +18,10 @@ final class OrcFields {
   private OrcFields() {}
 
   static List<FileField> of(TypeDescription schema) {
-    return field("", schema, 0).children();
+    return toFileField("", schema, 0).children();
   }
 
-  private static FileField field(String name, TypeDescription type, int depth) {
+  private static FileField toFileField(String name, TypeDescription type, int depth) {
     Shape shape =
         switch (type.getCategory()) {
           case STRUCT -> Shape.STRUCT;
@@ -36,13 +36,13 @@ final class OrcFields {
     if (type.getChildren() != null && depth < FileField.MAX_DEPTH) {
       for (TypeDescription child : type.getChildren()) {
         String childName = shape == Shape.STRUCT ? type.getFieldNames().get(children.size()) : "";
-        children.add(field(childName, child, depth + 1));
+        children.add(toFileField(childName, child, depth + 1));
       }
     }
     String id = type.getAttributeValue(FIELD_ID_ATTRIBUTE);
     return new FileField(
         name,
-        id == null ? FileField.NO_ID : Integer.parseInt(id),
+        id == null ? FileField.NO_FIELD_ID : Integer.parseInt(id),
         shape,
         children,
         valueType(type));

@@ -43,7 +43,7 @@ public final class OrcFileWriter implements FileWriter {
    * write holds several chunks per column for every open file. With ORC's default size of 256 KiB,
    * these chunks would not fit into the processor's caches.
    */
-  private static final int CHUNK_BYTES = 64 << 10;
+  private static final int COMPRESSION_CHUNK_BYTES = 64 << 10;
 
   private final Path path;
   private final FSDataOutputStream outputStream;
@@ -128,7 +128,9 @@ public final class OrcFileWriter implements FileWriter {
     requireWritable(write);
     boolean isIceberg = !icebergFields.isEmpty();
     TypeDescription table =
-        isIceberg ? OrcSchemas.icebergStruct(icebergFields) : OrcSchemas.table(write.columns());
+        isIceberg
+            ? OrcSchemas.icebergSchema(icebergFields)
+            : OrcSchemas.tableSchema(write.columns());
     TypeDescription schema =
         eventEncoder == null ? table : SchemaEvolution.createEventSchema(table);
     Properties properties = new Properties();
@@ -139,7 +141,7 @@ public final class OrcFileWriter implements FileWriter {
         .forEach(properties::setProperty);
     SinkMemoryManager memoryManager = new SinkMemoryManager();
     OrcFile.WriterOptions options =
-        options(properties, hadoop)
+        parseWriterOptions(properties, hadoop)
             .fileSystem(fileSystem)
             .setSchema(schema)
             .memory(memoryManager)
@@ -154,7 +156,7 @@ public final class OrcFileWriter implements FileWriter {
       options.stripeSize(config.write().orcStripeBytes());
     }
     if (!properties.containsKey("orc.compress.size")) {
-      options.bufferSize(CHUNK_BYTES);
+      options.bufferSize(COMPRESSION_CHUNK_BYTES);
     }
     VectorizedRowBatch batch =
         schema.createRowBatch(TypeDescription.RowBatchVersion.USE_DECIMAL64, BATCH_ROWS);
@@ -173,7 +175,7 @@ public final class OrcFileWriter implements FileWriter {
             fileSystem.getDefaultReplication(path),
             options.getBlockSize());
     try {
-      options.physicalWriter(SelectiveCompression.writer(outputStream, options));
+      options.physicalWriter(SelectiveCompression.createPhysicalWriter(outputStream, options));
       return new OrcFileWriter(
           path,
           outputStream,
@@ -218,7 +220,8 @@ public final class OrcFileWriter implements FileWriter {
    *
    * @throws NyalaException NOT_SUPPORTED if a table property has an invalid value
    */
-  private static OrcFile.WriterOptions options(Properties properties, Configuration hadoop) {
+  private static OrcFile.WriterOptions parseWriterOptions(
+      Properties properties, Configuration hadoop) {
     try {
       OrcFile.WriterOptions options = OrcFile.writerOptions(properties, hadoop);
       if (options.getBufferSize() < 1) {

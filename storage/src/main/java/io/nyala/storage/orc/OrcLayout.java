@@ -1,6 +1,6 @@
 package io.nyala.storage.orc;
 
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanColumn.Origin;
 import io.nyala.spi.type.DataType;
@@ -40,7 +40,7 @@ final class OrcLayout {
   static final int ROW_STRUCT_POSITION = 5;
 
   private final boolean hasAcidSchema;
-  private final TypeDescription schema;
+  private final TypeDescription readSchema;
   private final TypeDescription tableStruct;
   private final List<ScanColumn> columns;
 
@@ -62,15 +62,16 @@ final class OrcLayout {
     // A table may declare the ACID metadata columns as its own columns, to inspect transactional
     // files. The file is then read as an ordinary file.
     this.hasAcidSchema = hasAcidSchema(fileSchema) && !hasAcidSchema(tableSchema);
-    this.schema = hasAcidSchema ? SchemaEvolution.createEventSchema(tableSchema) : tableSchema;
-    this.tableStruct = hasAcidSchema ? schema.getChildren().get(ROW_STRUCT_POSITION) : schema;
+    this.readSchema = hasAcidSchema ? SchemaEvolution.createEventSchema(tableSchema) : tableSchema;
+    this.tableStruct =
+        hasAcidSchema ? readSchema.getChildren().get(ROW_STRUCT_POSITION) : readSchema;
     List<ScanColumn> all = new ArrayList<>(stored);
     all.addAll(additionalColumns);
     this.columns = List.copyOf(all);
   }
 
   private static ScanColumn acidMetadataColumn(String name, DataType type, int position) {
-    return new ScanColumn(name, type, Origin.VIRTUAL, position, ReadParts.WHOLE);
+    return new ScanColumn(name, type, Origin.VIRTUAL, position, NestedColumnSelection.WHOLE);
   }
 
   /** Returns whether a file has the ACID event schema, which stores a key with each row. */
@@ -79,11 +80,11 @@ final class OrcLayout {
   }
 
   /** Returns the schema with which the file is read. */
-  TypeDescription schema() {
-    return schema;
+  TypeDescription readSchema() {
+    return readSchema;
   }
 
-  /** Returns the part of {@link #schema} that has the table's columns. */
+  /** Returns the part of {@link #readSchema} that has the table's columns. */
   TypeDescription tableStruct() {
     return tableStruct;
   }
@@ -97,18 +98,18 @@ final class OrcLayout {
   }
 
   /**
-   * Returns a column's type in {@link #schema}. Must not be called for {@link #ROW_NUMBER}, which
-   * is not in the schema.
+   * Returns a column's type in {@link #readSchema}. Must not be called for {@link #ROW_NUMBER},
+   * which is not in the schema.
    */
-  TypeDescription type(ScanColumn column) {
-    return (column.isStored() ? tableStruct : schema).getChildren().get(column.ordinal());
+  TypeDescription orcTypeOf(ScanColumn column) {
+    return (column.isStored() ? tableStruct : readSchema).getChildren().get(column.ordinal());
   }
 
   /**
    * Returns the vector of a column. The ORC library (orc-core) must have read the batch with {@link
-   * #schema}.
+   * #readSchema}.
    */
-  ColumnVector vector(VectorizedRowBatch batch, ScanColumn column) {
+  ColumnVector vectorOf(VectorizedRowBatch batch, ScanColumn column) {
     return hasAcidSchema && column.isStored()
         ? ((StructColumnVector) batch.cols[ROW_STRUCT_POSITION]).fields[column.ordinal()]
         : batch.cols[column.ordinal()];
@@ -119,6 +120,6 @@ final class OrcLayout {
    * {@code first}.
    */
   static LongVector rowNumbers(long first, int count) {
-    return RowNumbers.startingAt(first, count);
+    return RowNumbers.createVectorStartingAt(first, count);
   }
 }

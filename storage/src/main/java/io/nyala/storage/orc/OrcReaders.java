@@ -2,13 +2,13 @@ package io.nyala.storage.orc;
 
 import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.memory.MemoryContext;
-import io.nyala.spi.source.ReadParts;
-import io.nyala.spi.source.RowVersions;
+import io.nyala.spi.source.AcidRowVisibility;
+import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
 import io.nyala.storage.acid.DeletedRows;
-import io.nyala.storage.calendar.CalendarChange;
+import io.nyala.storage.calendar.CalendarCutoffs;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.FileField;
 import io.nyala.storage.format.FileReader;
@@ -117,10 +117,10 @@ public final class OrcReaders {
       int batchSize,
       MemoryContext memory)
       throws IOException {
-    OrcFile.ReaderOptions options = options(fileSystem, hadoop, split);
+    OrcFile.ReaderOptions options = createReaderOptions(fileSystem, hadoop, split);
     ReaderImpl file = openOrFailIfNotOrc(fileSystem, split, options);
     try {
-      StripeCheck.check(options.getOrcTail(), split.path());
+      StripeCheck.requireConsistentFooter(options.getOrcTail(), split.path());
       ScanSpec scan = scanForFile.choose(() -> OrcFields.of(file.getSchema()));
       List<ScanColumn> rowNumberColumns =
           RowNumbers.isRequestedBy(scan) ? List.of(RowNumbers.COLUMN) : List.of();
@@ -143,10 +143,10 @@ public final class OrcReaders {
   }
 
   /** Returns the columns of the schema that is stored in the file. */
-  public static List<FileField> fields(FileSystem fileSystem, Configuration hadoop, Split split)
-      throws IOException {
+  public static List<FileField> readFileFields(
+      FileSystem fileSystem, Configuration hadoop, Split split) throws IOException {
     try (ReaderImpl file =
-        openOrFailIfNotOrc(fileSystem, split, options(fileSystem, hadoop, split))) {
+        openOrFailIfNotOrc(fileSystem, split, createReaderOptions(fileSystem, hadoop, split))) {
       return OrcFields.of(file.getSchema());
     }
   }
@@ -156,10 +156,10 @@ public final class OrcReaders {
    * Julian calendar. A reader decodes such values correctly only if it takes the writer's calendar
    * into account.
    */
-  public static boolean hasWriterDependentTimes(
+  public static boolean mayHaveJulianCalendarValues(
       FileSystem fileSystem, Configuration hadoop, Split split) throws IOException {
     try (ReaderImpl file =
-        openOrFailIfNotOrc(fileSystem, split, options(fileSystem, hadoop, split))) {
+        openOrFailIfNotOrc(fileSystem, split, createReaderOptions(fileSystem, hadoop, split))) {
       return !file.writerUsedProlepticGregorian()
           && Arrays.stream(file.getStatistics()).anyMatch(OrcReaders::mayPrecedeGregorianCalendar);
     }
@@ -170,15 +170,15 @@ public final class OrcReaders {
       return false;
     }
     if (column instanceof DateColumnStatistics dates) {
-      return dates.getMinimumDayOfEpoch() < CalendarChange.FIRST_GREGORIAN_DAY;
+      return dates.getMinimumDayOfEpoch() < CalendarCutoffs.FIRST_GREGORIAN_DAY;
     }
     return column instanceof TimestampColumnStatistics times
         && (times.getMinimumUTC() == null
             || times.getMinimumUTC().toInstant().getEpochSecond()
-                < CalendarChange.FIRST_GREGORIAN_SECOND);
+                < CalendarCutoffs.FIRST_GREGORIAN_SECOND);
   }
 
-  private static OrcFile.ReaderOptions options(
+  private static OrcFile.ReaderOptions createReaderOptions(
       FileSystem fileSystem, Configuration hadoop, Split split) {
     return OrcFile.readerOptions(hadoop)
         .filesystem(fileSystem)
@@ -199,8 +199,8 @@ public final class OrcReaders {
   private static ReaderImpl createReader(Split split, OrcFile.ReaderOptions options)
       throws IOException {
     Path path = new Path(split.path());
-    return split.isAlwaysGregorian()
-        ? CountingRecordReader.openAsGregorian(path, options)
+    return split.usesProlepticGregorianCalendar()
+        ? CountingRecordReader.openFileAsProlepticGregorian(path, options)
         : CountingRecordReader.openFile(path, options);
   }
 
@@ -227,12 +227,12 @@ public final class OrcReaders {
       StorageConfig config,
       ScanSpec scan,
       Split split,
-      RowVersions versions,
+      AcidRowVisibility versions,
       DeletedRowsReader deletes,
       int batchSize,
       MemoryContext memory)
       throws IOException {
-    MemoryContext account = memory.child("deleted rows");
+    MemoryContext account = memory.createChild("deleted rows");
     boolean filtered = false;
     try {
       RequiredKeyColumns keys =
@@ -240,8 +240,10 @@ public final class OrcReaders {
               file, split.path(), versions, deletes.read(account), rowIdPositionInOutput(scan));
       FileReader reader =
           open(file, fileSystem, config, scan, split, keys.columns(), batchSize, memory);
-      filtered = keys.filter() != null;
-      return keys.filter() == null ? reader : new FilteredReader(reader, keys.filter(), account);
+      filtered = keys.visibleRowFilter() != null;
+      return keys.visibleRowFilter() == null
+          ? reader
+          : new FilteredReader(reader, keys.visibleRowFilter(), account);
     } finally {
       if (!filtered) {
         account.close();
@@ -271,10 +273,10 @@ public final class OrcReaders {
     OrcLayout layout =
         new OrcLayout(
             file.getSchema(),
-            OrcSchemas.table(scan.fileColumns()),
+            OrcSchemas.tableSchema(scan.fileColumns()),
             scan.outputColumns().stream().filter(ScanColumn::isStored).toList(),
             keys);
-    TypeDescription schema = layout.schema();
+    TypeDescription schema = layout.readSchema();
     List<ScanColumn> columns = layout.columns();
     BitSet all = new BitSet();
     all.set(0, columns.size());
@@ -290,12 +292,12 @@ public final class OrcReaders {
             .skipCorruptRecords(false);
     SchemaEvolution evolution = new SchemaEvolution(file.getSchema(), schema, options);
     ToIntFunction<ScanColumn> maxLiteralLength =
-        column -> maxPushableLiteralLength(evolution, layout.type(column));
+        column -> maxPushableLiteralLength(evolution, layout.orcTypeOf(column));
     SearchArgument argument = OrcSearchArguments.of(scan, maxLiteralLength);
     if (argument != null) {
       options.searchArgument(argument, layout.tableStruct().getFieldNames().toArray(new String[0]));
     }
-    TrustedStatistics trustedStatistics = new TrustedStatistics(file);
+    StatisticsTrustPolicy trustedStatistics = new StatisticsTrustPolicy(file);
     if (config.read().useBuiltInOrcDecoders() && isSupportedByNyalaDecoders(file)) {
       FileColumnMapping stored = new FileColumnMapping(file, evolution);
       List<@Nullable StoredColumn> nyalaDecoderColumns = new ArrayList<>();
@@ -305,16 +307,16 @@ public final class OrcReaders {
           nyalaDecoderColumns.add(null);
           continue;
         }
-        TypeDescription tableType = layout.type(columns.get(i));
+        TypeDescription tableType = layout.orcTypeOf(columns.get(i));
         boolean existsInFile = evolution.getFileType(tableType) != null;
         nyalaDecoderColumns.add(
-            existsInFile ? stored.find(tableType, columns.get(i).type()) : null);
+            existsInFile ? stored.findStoredColumn(tableType, columns.get(i).type()) : null);
         libraryColumns.set(i, existsInFile && nyalaDecoderColumns.get(i) == null);
       }
-      return new StreamOrcReader(
+      return new BuiltInOrcReader(
           split,
           file,
-          dataReader(file, config, fileSystem, split),
+          openDataReader(file, config, fileSystem, split),
           columns,
           nyalaDecoderColumns,
           evolution,
@@ -336,7 +338,7 @@ public final class OrcReaders {
                       .clone()
                       .searchArgument(null, null)
                       .include(includedColumns(layout, libraryColumns)),
-                  () -> dataReader(file, config, fileSystem, split),
+                  () -> openDataReader(file, config, fileSystem, split),
                   layout,
                   libraryColumns,
                   batchSize),
@@ -355,7 +357,7 @@ public final class OrcReaders {
     if (trustedArgument == null) {
       options.searchArgument(null, null);
     }
-    CountingDataReader data = dataReader(file, config, fileSystem, split);
+    CountingDataReader data = openDataReader(file, config, fileSystem, split);
     try {
       options.dataReader(data);
       return LibraryOrcReader.open(file, data, layout, split, options, trustedArgument, batchSize);
@@ -371,7 +373,7 @@ public final class OrcReaders {
    */
   private static boolean isRowIndexTrusted(
       ReaderImpl file,
-      TrustedStatistics trustedStatistics,
+      StatisticsTrustPolicy trustedStatistics,
       SchemaEvolution evolution,
       SearchArgument argument) {
     boolean[] compared = new boolean[evolution.getFileIncluded().length];
@@ -410,19 +412,20 @@ public final class OrcReaders {
    * columns. Within a nested column, only the parts that the scan reads are set.
    */
   private static boolean[] includedColumns(OrcLayout layout, BitSet chosen) {
-    boolean[] include = new boolean[layout.schema().getMaximumId() + 1];
+    boolean[] include = new boolean[layout.readSchema().getMaximumId() + 1];
     include[0] = true;
     include[layout.tableStruct().getId()] = true;
     for (int i = chosen.nextSetBit(0); i >= 0; i = chosen.nextSetBit(i + 1)) {
       ScanColumn column = layout.columns().get(i);
       if (!column.equals(OrcLayout.ROW_NUMBER)) {
-        includeParts(layout.type(column), column.parts(), include);
+        includeParts(layout.orcTypeOf(column), column.parts(), include);
       }
     }
     return include;
   }
 
-  private static void includeParts(TypeDescription type, ReadParts parts, boolean[] include) {
+  private static void includeParts(
+      TypeDescription type, NestedColumnSelection parts, boolean[] include) {
     if (parts.whole()) {
       Arrays.fill(include, type.getId(), type.getMaximumId() + 1, true);
       return;
@@ -443,7 +446,7 @@ public final class OrcReaders {
         && file.getSchema().getCategory() == Category.STRUCT;
   }
 
-  private static CountingDataReader dataReader(
+  private static CountingDataReader openDataReader(
       ReaderImpl file, StorageConfig config, FileSystem fileSystem, Split split)
       throws IOException {
     InStream.StreamOptions compression = InStream.options();

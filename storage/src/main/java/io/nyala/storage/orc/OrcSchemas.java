@@ -14,15 +14,15 @@ import org.apache.orc.TypeDescription;
 final class OrcSchemas {
   private OrcSchemas() {}
 
-  static TypeDescription table(List<Column> columns) {
+  static TypeDescription tableSchema(List<Column> columns) {
     TypeDescription struct = TypeDescription.createStruct();
     for (Column column : columns) {
-      struct.addField(column.name(), of(column.type()));
+      struct.addField(column.name(), toOrcType(column.type()));
     }
     return struct;
   }
 
-  static TypeDescription of(DataType type) {
+  static TypeDescription toOrcType(DataType type) {
     return switch (type.kind()) {
       case BOOLEAN -> TypeDescription.createBoolean();
       case TINYINT -> TypeDescription.createByte();
@@ -47,18 +47,22 @@ final class OrcSchemas {
             .withPrecision(decimal.precision())
             .withScale(decimal.scale());
       }
-      case ARRAY -> TypeDescription.createList(of(type.children().get(0)));
-      case MAP -> TypeDescription.createMap(of(type.children().get(0)), of(type.children().get(1)));
+      case ARRAY -> TypeDescription.createList(toOrcType(type.children().get(0)));
+      case MAP ->
+          TypeDescription.createMap(
+              toOrcType(type.children().get(0)), toOrcType(type.children().get(1)));
       case STRUCT -> {
         TypeDescription struct = TypeDescription.createStruct();
         for (DataType.StructType.Field field : ((DataType.StructType) type).fields()) {
-          struct.addField(field.name(), of(field.type()));
+          struct.addField(field.name(), toOrcType(field.type()));
         }
         yield struct;
       }
       case UNION -> {
         TypeDescription union = TypeDescription.createUnion();
-        ((DataType.UnionType) type).members().forEach(member -> union.addUnionChild(of(member)));
+        ((DataType.UnionType) type)
+            .members()
+            .forEach(member -> union.addUnionChild(toOrcType(member)));
         yield union;
       }
       case UNSUPPORTED -> placeholderSchema(type.hiveName());
@@ -91,7 +95,7 @@ final class OrcSchemas {
    * Returns the ORC schema of an Iceberg data file, as defined in appendix A of Iceberg's table
    * specification.
    */
-  static TypeDescription icebergStruct(List<IcebergField> fields) {
+  static TypeDescription icebergSchema(List<IcebergField> fields) {
     TypeDescription struct = TypeDescription.createStruct();
     fields.forEach(field -> struct.addField(field.name(), icebergType(field)));
     return struct;
@@ -101,22 +105,22 @@ final class OrcSchemas {
     List<IcebergField> children = field.children();
     TypeDescription type =
         switch (field.type().kind()) {
-          case STRUCT -> icebergStruct(children);
+          case STRUCT -> icebergSchema(children);
           case ARRAY -> TypeDescription.createList(icebergType(children.get(0)));
           case MAP ->
               TypeDescription.createMap(icebergType(children.get(0)), icebergType(children.get(1)));
-          case BIGINT -> of(field.type()).setAttribute("iceberg.long-type", "LONG");
+          case BIGINT -> toOrcType(field.type()).setAttribute("iceberg.long-type", "LONG");
           case TIMESTAMP, TIMESTAMPLOCALTZ ->
-              of(field.type())
+              toOrcType(field.type())
                   .setAttribute(
                       "iceberg.timestamp-unit", field.hasNanoseconds() ? "NANOS" : "MICROS");
           case BINARY ->
               field.fixedLength() == 0
-                  ? of(field.type()).setAttribute("iceberg.binary-type", "BINARY")
-                  : of(field.type())
+                  ? toOrcType(field.type()).setAttribute("iceberg.binary-type", "BINARY")
+                  : toOrcType(field.type())
                       .setAttribute("iceberg.binary-type", "FIXED")
                       .setAttribute("iceberg.length", Integer.toString(field.fixedLength()));
-          default -> of(field.type());
+          default -> toOrcType(field.type());
         };
     return type.setAttribute("iceberg.id", Integer.toString(field.id()))
         .setAttribute("iceberg.required", Boolean.toString(field.isRequired()));

@@ -182,7 +182,7 @@ final class OrcSearchArguments {
   }
 
   private @Nullable Consumer<SearchArgument.Builder> translateIsNull(Expression argument) {
-    ScanColumn column = storedColumn(argument);
+    ScanColumn column = asStoredColumn(argument);
     PredicateLeaf.Type type = column == null ? null : predicateType(column.type());
     if (column == null || type == null) {
       return null;
@@ -191,7 +191,7 @@ final class OrcSearchArguments {
   }
 
   private @Nullable Consumer<SearchArgument.Builder> translateInList(List<Expression> arguments) {
-    ScanColumn column = storedColumn(arguments.get(0));
+    ScanColumn column = asStoredColumn(arguments.get(0));
     PredicateLeaf.Type type = column == null ? null : predicateType(column.type());
     if (column == null || type == null) {
       return null;
@@ -241,7 +241,7 @@ final class OrcSearchArguments {
 
   private @Nullable Consumer<SearchArgument.Builder> translateColumnComparison(
       String operator, Expression reference, Literal literal) {
-    ScanColumn column = storedColumn(reference);
+    ScanColumn column = asStoredColumn(reference);
     PredicateLeaf.Type type = column == null ? null : predicateType(column.type());
     Object value = column == null ? null : toPredicateValue(column, literal);
     if (column == null || type == null || value == null) {
@@ -263,7 +263,7 @@ final class OrcSearchArguments {
     };
   }
 
-  private @Nullable ScanColumn storedColumn(Expression expression) {
+  private @Nullable ScanColumn asStoredColumn(Expression expression) {
     if (!(expression instanceof ColumnReference reference)) {
       return null;
     }

@@ -2,7 +2,7 @@ package io.nyala.storage.orc;
 
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.expression.Expression.Literal;
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.vector.ArrayVector;
@@ -49,7 +49,7 @@ final class OrcVectorConverter {
    * @param parts the nested fields and elements of the column that were read; all others become
    *     NULL
    */
-  Vector convert(DataType type, ReadParts parts, ColumnVector column, int size) {
+  Vector convert(DataType type, NestedColumnSelection parts, ColumnVector column, int size) {
     if (column.isRepeating && !column.noNulls && column.isNull[0]) {
       return Literals.toVector(new Literal(type, null), size);
     }
@@ -95,15 +95,16 @@ final class OrcVectorConverter {
     List<Vector> parts = new ArrayList<>();
     parts.add(new LongVector(size, null, tags));
     for (ColumnVector member : column.fields) {
-      parts.add(convert(type.children().get(parts.size()), ReadParts.WHOLE, member, size));
+      parts.add(
+          convert(type.children().get(parts.size()), NestedColumnSelection.WHOLE, member, size));
     }
     return new StructVector(size, nulls, parts);
   }
 
   private Vector convertChild(
-      DataType type, ReadParts parts, int index, ColumnVector column, int size) {
+      DataType type, NestedColumnSelection parts, int index, ColumnVector column, int size) {
     DataType childType = type.children().get(index);
-    ReadParts part = parts.child(index);
+    NestedColumnSelection part = parts.child(index);
     return part == null
         ? Literals.toVector(new Literal(childType, null), size)
         : convert(childType, part, column, size);
@@ -111,7 +112,7 @@ final class OrcVectorConverter {
 
   private Vector convertListsOrMaps(
       DataType type,
-      ReadParts parts,
+      NestedColumnSelection parts,
       MultiValuedColumnVector column,
       boolean @Nullable [] nulls,
       int size) {

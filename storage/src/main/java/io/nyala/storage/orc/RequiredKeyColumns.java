@@ -2,11 +2,11 @@ package io.nyala.storage.orc;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.source.RowVersions;
+import io.nyala.spi.source.AcidRowVisibility;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.storage.acid.DeletedRows;
 import io.nyala.storage.acid.RowKeyLayout;
-import io.nyala.storage.acid.VisibleRows;
+import io.nyala.storage.acid.VisibleRowFilter;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.hadoop.hive.common.ValidReaderWriteIdList;
@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * deltas.
  *
  * @param columns the columns of {@link OrcLayout} to read
- * @param filter removes deleted and invisible rows, and builds ROW__ID; null if all rows are
- *     visible and ROW__ID is not requested
+ * @param visibleRowFilter removes deleted and invisible rows, and builds ROW__ID; null if all rows
+ *     are visible and ROW__ID is not requested
  */
-record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter) {
+record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRowFilter visibleRowFilter) {
   static final RequiredKeyColumns NONE = new RequiredKeyColumns(List.of(), null);
 
   /**
@@ -39,7 +39,11 @@ record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter
    *     ROW__ID
    */
   static RequiredKeyColumns of(
-      ReaderImpl file, String path, RowVersions versions, DeletedRows deletes, int rowIdPosition) {
+      ReaderImpl file,
+      String path,
+      AcidRowVisibility versions,
+      DeletedRows deletes,
+      int rowIdPosition) {
     if (!OrcLayout.hasAcidSchema(file.getSchema())) {
       return forKeylessFile(versions, deletes, rowIdPosition);
     }
@@ -62,7 +66,7 @@ record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter
    * file.
    */
   private static RequiredKeyColumns forKeylessFile(
-      RowVersions versions, DeletedRows deletes, int rowIdPosition) {
+      AcidRowVisibility versions, DeletedRows deletes, int rowIdPosition) {
     if (rowIdPosition < 0
         && !deletes.hasDeletedRows(versions.writeId(), versions.encodedBucketId())) {
       return NONE;
@@ -77,12 +81,12 @@ record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter
             versions.firstRowNumber(),
             -1);
     return new RequiredKeyColumns(
-        List.of(OrcLayout.ROW_NUMBER), new VisibleRows(keys, deletes, null, rowIdPosition));
+        List.of(OrcLayout.ROW_NUMBER), new VisibleRowFilter(keys, deletes, null, rowIdPosition));
   }
 
   private static RequiredKeyColumns forKeyedFile(
       KeyColumnStatistics statistics,
-      RowVersions versions,
+      AcidRowVisibility versions,
       DeletedRows deletes,
       int rowIdPosition) {
     List<ScanColumn> columns = new ArrayList<>();
@@ -117,7 +121,8 @@ record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter
             writeIdColumn, writeId, bucketColumn, (int) bucket, rowColumn, 0, currentWriteIdColumn);
     return new RequiredKeyColumns(
         List.copyOf(columns),
-        new VisibleRows(keys, mayHaveDeletes ? deletes : DeletedRows.NONE, visible, rowIdPosition));
+        new VisibleRowFilter(
+            keys, mayHaveDeletes ? deletes : DeletedRows.NONE, visible, rowIdPosition));
   }
 
   private static int addAndReturnIndex(List<ScanColumn> columns, ScanColumn column) {
@@ -129,7 +134,7 @@ record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter
   private record KeyColumnStatistics(ReaderImpl file) {
 
     /** Returns the column's statistics; null if they are missing, incomplete or not trusted. */
-    private @Nullable IntegerColumnStatistics of(ScanColumn column) {
+    private @Nullable IntegerColumnStatistics trustedStatisticsOf(ScanColumn column) {
       int id = file.getSchema().getChildren().get(column.ordinal()).getId();
       // Deserialize the statistics of this column only. Deserializing all columns can fail, because
       // the ORC library rejects date statistics with a Julian date such as 1500-02-29.
@@ -138,7 +143,7 @@ record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter
               && ColumnStatisticsImpl.deserialize(null, all.get(id))
                   instanceof IntegerColumnStatistics numbers
               && numbers.getNumberOfValues() == file.getNumberOfRows()
-              && new TrustedStatistics(file).areMergedStatisticsTrusted()
+              && new StatisticsTrustPolicy(file).areMergedStatisticsTrusted()
           ? numbers
           : null;
     }
@@ -148,7 +153,7 @@ record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter
      * has no usable statistics.
      */
     long constantValue(ScanColumn column) {
-      IntegerColumnStatistics numbers = of(column);
+      IntegerColumnStatistics numbers = trustedStatisticsOf(column);
       return numbers != null
               && numbers.getNumberOfValues() > 0
               && numbers.getMinimum() == numbers.getMaximum()
@@ -158,7 +163,7 @@ record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter
 
     /** Returns the greatest value; -1 if the file has no usable statistics. */
     long maximum(ScanColumn column) {
-      IntegerColumnStatistics numbers = of(column);
+      IntegerColumnStatistics numbers = trustedStatisticsOf(column);
       return numbers == null || numbers.getNumberOfValues() == 0 ? -1 : numbers.getMaximum();
     }
   }

@@ -29,8 +29,8 @@ final class SelectiveCompression implements CompressionCodec {
    * Creates the ORC library's physical writer, which writes the bytes of a file. If the file is
    * compressed, the writer's codec is wrapped in an instance of this class.
    */
-  static PhysicalFsWriter writer(FSDataOutputStream file, OrcFile.WriterOptions options)
-      throws IOException {
+  static PhysicalFsWriter createPhysicalWriter(
+      FSDataOutputStream file, OrcFile.WriterOptions options) throws IOException {
     return new PhysicalFsWriter(file, options, new WriterEncryptionVariant[0]) {
       @Override
       public StreamOptions getStreamOptions() {

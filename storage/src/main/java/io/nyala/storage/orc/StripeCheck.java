@@ -20,7 +20,7 @@ final class StripeCheck {
    *
    * @throws NyalaException CORRUPT_FILE
    */
-  static void check(OrcTail tail, String path) {
+  static void requireConsistentFooter(OrcTail tail, String path) {
     List<StripeInformation> stripes = tail.getStripes();
     long rows = 0;
     for (int i = 0; i < stripes.size(); i++) {

@@ -39,7 +39,7 @@ final class StripeFilter {
   }
 
   private final ReaderImpl file;
-  private final TrustedStatistics trustedStatistics;
+  private final StatisticsTrustPolicy trustedStatistics;
   private final SearchArgumentWithColumns matchingRowsCondition;
   private final SearchArgumentWithColumns nonMatchingRowsCondition;
 
@@ -60,7 +60,7 @@ final class StripeFilter {
    */
   StripeFilter(
       ReaderImpl file,
-      TrustedStatistics trustedStatistics,
+      StatisticsTrustPolicy trustedStatistics,
       SchemaEvolution evolution,
       SearchArgument argument,
       SearchArgument negation) {
@@ -147,7 +147,7 @@ final class StripeFilter {
         index[column] =
             OrcProto.RowIndex.newBuilder()
                 .addEntry(
-                    TrustedStatistics.toRowIndexEntry(
+                    StatisticsTrustPolicy.toRowIndexEntry(
                         columns.get(column), stripe.getNumberOfRows()))
                 .build();
       }

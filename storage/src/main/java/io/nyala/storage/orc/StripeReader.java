@@ -94,7 +94,7 @@ final class StripeReader {
   @SuppressWarnings(
       "ArrayRecordComponent") // The ORC library needs arrays. They break equals(), but nothing
   // calls equals() on this record.
-  record Index(
+  record StripeIndex(
       OrcProto.RowIndex[] rowIndexes,
       Kind[] bloomKinds,
       OrcProto.BloomFilterIndex[] bloomFilters) {}
@@ -105,9 +105,9 @@ final class StripeReader {
    * @param needsRowIndex true for each column whose row index must be read
    * @param needsBloomFilter true for each column whose Bloom filters must be read
    */
-  Index readIndex(boolean[] needsRowIndex, boolean[] needsBloomFilter) throws IOException {
-    Index index =
-        new Index(
+  StripeIndex readIndex(boolean[] needsRowIndex, boolean[] needsBloomFilter) throws IOException {
+    StripeIndex index =
+        new StripeIndex(
             new OrcProto.RowIndex[needsRowIndex.length],
             new Kind[needsRowIndex.length],
             new OrcProto.BloomFilterIndex[needsRowIndex.length]);
@@ -124,7 +124,7 @@ final class StripeReader {
                       && needsBloomFilter[column]);
       if (isNeeded) {
         neededStreams.add(location);
-        chunks.add(addChunk(ranges, location.offset(), location.stream().getLength()));
+        chunks.add(addReadRequest(ranges, location.offset(), location.stream().getLength()));
       }
     }
     read(ranges, chunks);
@@ -150,7 +150,7 @@ final class StripeReader {
     return index;
   }
 
-  private static BufferChunk addChunk(BufferChunkList ranges, long offset, long length)
+  private static BufferChunk addReadRequest(BufferChunkList ranges, long offset, long length)
       throws IOException {
     if (length > Integer.MAX_VALUE) {
       throw new IOException(
@@ -177,11 +177,11 @@ final class StripeReader {
   /**
    * A byte range to read from a stream.
    *
-   * @param raw receives the bytes after they have been read
+   * @param targetStream receives the bytes after they have been read
    * @param offset start of the range, relative to the start of the stream
    * @param chunk the same range as a read request for orc-core, with its offset in the file
    */
-  private record StreamRange(RawStream raw, long offset, BufferChunk chunk) {}
+  private record StreamRange(RawStream targetStream, long offset, BufferChunk chunk) {}
 
   /**
    * The byte ranges to read for the streams of the projected columns. Creating an instance computes
@@ -192,7 +192,7 @@ final class StripeReader {
     private final BufferChunkList readRequests = new BufferChunkList();
     private final List<StreamRange> streamRanges = new ArrayList<>();
 
-    PlannedStreams(boolean @Nullable [] groups, @Nullable Index index) throws IOException {
+    PlannedStreams(boolean @Nullable [] groups, @Nullable StripeIndex index) throws IOException {
       Map<Integer, TypeDescription> types = new java.util.HashMap<>();
       columns.stream()
           .flatMap(StoredColumn::subtreeTypes)
@@ -212,7 +212,7 @@ final class StripeReader {
               new StreamRange(
                   raw,
                   range[0],
-                  addChunk(readRequests, location.offset() + range[0], range[1] - range[0])));
+                  addReadRequest(readRequests, location.offset() + range[0], range[1] - range[0])));
         }
       }
     }
@@ -223,7 +223,7 @@ final class StripeReader {
   }
 
   /** Returns the number of bytes that {@link #readColumns} reads for the same arguments. */
-  long streamBytes(boolean @Nullable [] groups, @Nullable Index index) throws IOException {
+  long streamBytes(boolean @Nullable [] groups, @Nullable StripeIndex index) throws IOException {
     return new PlannedStreams(groups, index).bytes();
   }
 
@@ -231,7 +231,8 @@ final class StripeReader {
    * Returns the heap bytes needed to call {@link #readColumns} with these arguments and to decode
    * the result. The total consists of the stream bytes and the decompression buffers.
    */
-  long requiredHeapBytes(boolean @Nullable [] groups, @Nullable Index index) throws IOException {
+  long requiredHeapBytes(boolean @Nullable [] groups, @Nullable StripeIndex index)
+      throws IOException {
     PlannedStreams streams = new PlannedStreams(groups, index);
     return streams.bytes()
         + streams.streamsByColumn.values().stream()
@@ -249,11 +250,12 @@ final class StripeReader {
    * @param groups true for each selected row group; null if all are selected
    * @param index must have the row index of all projected columns unless {@code groups} is null
    */
-  List<StripeColumn> readColumns(boolean @Nullable [] groups, @Nullable Index index)
+  List<StripeColumn> readColumns(boolean @Nullable [] groups, @Nullable StripeIndex index)
       throws IOException {
     PlannedStreams streams = new PlannedStreams(groups, index);
     read(streams.readRequests, streams.streamRanges.stream().map(StreamRange::chunk).toList());
-    streams.streamRanges.forEach(range -> range.raw().add(range.offset(), range.chunk().getData()));
+    streams.streamRanges.forEach(
+        range -> range.targetStream().addPart(range.offset(), range.chunk().getData()));
     TimeZone zone = TimeZone.getTimeZone(footer.getWriterTimezone());
     return columns.stream()
         .map(column -> createStripeColumn(column, streams, zone, index))
@@ -261,7 +263,7 @@ final class StripeReader {
   }
 
   private StripeColumn createStripeColumn(
-      StoredColumn column, PlannedStreams streams, TimeZone zone, @Nullable Index index) {
+      StoredColumn column, PlannedStreams streams, TimeZone zone, @Nullable StripeIndex index) {
     int id = column.fileType().getId();
     if (id >= footer.getColumnsCount()) {
       throw new CorruptStreamException("the stripe footer does not list the encoding of a column");
@@ -305,7 +307,7 @@ final class StripeReader {
   private List<long[]> neededRanges(
       StreamLocation location,
       boolean @Nullable [] groups,
-      @Nullable Index index,
+      @Nullable StripeIndex index,
       TypeDescription type,
       Map<Kind, RawStream> streams) {
     long length = location.stream().getLength();

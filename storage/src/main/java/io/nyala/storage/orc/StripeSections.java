@@ -1,6 +1,6 @@
 package io.nyala.storage.orc;
 
-import io.nyala.storage.column.ColumnRows;
+import io.nyala.storage.column.ColumnRowReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +20,9 @@ final class StripeSections {
   private static final double MAX_FIRST_HALF_BYTE_SHARE = 0.75;
 
   private final StripeReader reader;
-  private final StripeReader.@Nullable Index index;
+  private final StripeReader.@Nullable StripeIndex index;
   private final StripeInformation stripeInformation;
-  private final @Nullable ColumnRows[] cachedColumns;
+  private final @Nullable ColumnRowReader[] cachedColumns;
   private final List<boolean @Nullable []> sections = new ArrayList<>();
   private int nextSectionIndex;
 
@@ -42,11 +42,11 @@ final class StripeSections {
   StripeSections(
       StripeReader reader,
       StripeInformation stripeInformation,
-      StripeReader.@Nullable Index index,
+      StripeReader.@Nullable StripeIndex index,
       boolean @Nullable [] selectedGroups,
       int groupCount,
       long budget,
-      @Nullable ColumnRows[] cachedColumns)
+      @Nullable ColumnRowReader[] cachedColumns)
       throws IOException {
     this.reader = reader;
     this.index = index;
@@ -106,7 +106,7 @@ final class StripeSections {
     return reader;
   }
 
-  StripeReader.@Nullable Index index() {
+  StripeReader.@Nullable StripeIndex index() {
     return index;
   }
 
@@ -114,7 +114,7 @@ final class StripeSections {
     return stripeInformation;
   }
 
-  @Nullable ColumnRows[] cachedColumns() {
+  @Nullable ColumnRowReader[] cachedColumns() {
     return cachedColumns;
   }
 

@@ -48,7 +48,7 @@ final class ChunkReader {
 
   ChunkReader(ParquetInput input, ColumnChunkMetaData chunk, LeafColumnFormat columnFormat) {
     this.input = input;
-    this.file = input.file();
+    this.file = input.sharedStream();
     this.fileLength = input.getLength();
     this.chunk = chunk;
     this.columnFormat = columnFormat;
@@ -147,7 +147,7 @@ final class ChunkReader {
               + size
               + " bytes decompressed");
     }
-    byte[] bytes = new byte[Math.addExact(length, DataPage.PADDING)];
+    byte[] bytes = new byte[Math.addExact(length, DataPage.PADDING_BYTES)];
     in.readFully(bytes, length);
     verifyChecksum(header, bytes, length);
     DataPage page = toDataPage(header, firstRow, bytes, length);

@@ -3,7 +3,7 @@ package io.nyala.storage.parquet;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.storage.column.PackedColumn;
 import io.nyala.storage.parquet.page.LeafColumnFormat;
-import io.nyala.storage.parquet.page.Nesting;
+import io.nyala.storage.parquet.page.NestedTypeNode;
 import java.util.List;
 import org.apache.parquet.column.ColumnDescriptor;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param nesting describes how to assemble an array, map or struct from the leaves; null if the
  *     column is not nested or is missing from the file
  */
-record FileColumn(ScanColumn column, List<Leaf> leaves, @Nullable Nesting nesting) {
+record FileColumn(ScanColumn column, List<Leaf> leaves, @Nullable NestedTypeNode nesting) {
   FileColumn {
     leaves = List.copyOf(leaves);
   }
@@ -33,7 +33,7 @@ record FileColumn(ScanColumn column, List<Leaf> leaves, @Nullable Nesting nestin
       ColumnDescriptor descriptor, LeafColumnFormat format, int minDefinitionLevelInVector) {}
 
   /** Returns the descriptor of the only leaf column; null if the column is nested or missing. */
-  @Nullable ColumnDescriptor flatDescriptor() {
+  @Nullable ColumnDescriptor descriptorIfNotNested() {
     return nesting != null || leaves.isEmpty() ? null : leaves.get(0).descriptor();
   }
 
@@ -43,9 +43,9 @@ record FileColumn(ScanColumn column, List<Leaf> leaves, @Nullable Nesting nestin
    * cached only if its type in the table equals its type in the file.
    */
   boolean isCacheable() {
-    ColumnDescriptor stored = flatDescriptor();
+    ColumnDescriptor stored = descriptorIfNotNested();
     return stored != null
-        && column.type().equals(FileTypes.of(stored.getPrimitiveType()))
+        && column.type().equals(ParquetTypeMapping.sqlTypeOf(stored.getPrimitiveType()))
         && PackedColumn.isPackable(column.type());
   }
 }

@@ -30,16 +30,16 @@ final class FooterCheck {
   private static final int MAGIC_LENGTH = 4;
 
   private final ParquetInput input;
-  private final long dataEnd;
+  private final long footerOffset;
 
   /**
    * Creates a check for one file.
    *
-   * @param dataEnd offset of the footer in the file
+   * @param footerOffset offset of the footer in the file
    */
-  FooterCheck(ParquetInput input, long dataEnd) {
+  FooterCheck(ParquetInput input, long footerOffset) {
     this.input = input;
-    this.dataEnd = dataEnd;
+    this.footerOffset = footerOffset;
   }
 
   /**
@@ -72,7 +72,10 @@ final class FooterCheck {
   private void checkPosition(int group, ColumnChunkMetaData chunk) {
     long start = chunk.getStartingPos();
     long size = chunk.getTotalSize();
-    if (start < MAGIC_LENGTH || start >= dataEnd || size < 0 || size > input.getLength() - start) {
+    if (start < MAGIC_LENGTH
+        || start >= footerOffset
+        || size < 0
+        || size > input.getLength() - start) {
       throw damagedFileError(
           describeChunk(group, chunk)
               + " is at offset "
@@ -80,7 +83,7 @@ final class FooterCheck {
               + " and has "
               + size
               + " bytes, but the data ends at offset "
-              + dataEnd
+              + footerOffset
               + " and the file ends at offset "
               + input.getLength());
     }

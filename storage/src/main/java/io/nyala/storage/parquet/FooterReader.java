@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * The following are removed:
  *
  * <ul>
- *   <li>statistics that are known to be wrong in files from this writer, see {@link WriterFaults}
+ *   <li>statistics that are known to be wrong in files from this writer, see {@link
+ *       WriterStatisticsBugs}
  *   <li>minimum and maximum values that have the wrong byte length for their type, or where the
  *       minimum exceeds the maximum
  *   <li>impossible counts of NULLs: below 0, above the number of values, or equal to the number of
@@ -49,12 +50,12 @@ final class FooterReader {
   private static final int TRAILER_BYTES = Integer.BYTES + MAGIC.length();
 
   private final FileMetaData footer;
-  private final WriterFaults writerFaults;
+  private final WriterStatisticsBugs writerBugs;
   private final List<SchemaElement> leafColumns;
 
   private FooterReader(FileMetaData footer) {
     this.footer = footer;
-    this.writerFaults = WriterFaults.of(footer.getCreated_by());
+    this.writerBugs = WriterStatisticsBugs.of(footer.getCreated_by());
     this.leafColumns = footer.getSchema().stream().filter(SchemaElement::isSetType).toList();
   }
 
@@ -81,7 +82,7 @@ final class FooterReader {
     if (end < MAGIC.length()) {
       throw new IllegalArgumentException("the file is too short to be a Parquet file");
     }
-    FSDataInputStream file = input.file();
+    FSDataInputStream file = input.sharedStream();
     byte[] tail = new byte[TRAILER_BYTES];
     file.seek(end);
     file.readFully(tail);
@@ -126,12 +127,10 @@ final class FooterReader {
     boolean wrongBounds =
         switch (column.getType()) {
           case BYTE_ARRAY, FIXED_LEN_BYTE_ARRAY ->
-              isDecimal(column)
-                  ? writerFaults.wrongDecimalBounds()
-                  : writerFaults.wrongStringBounds();
+              isDecimal(column) ? writerBugs.wrongDecimalBounds() : writerBugs.wrongStringBounds();
           default -> false;
         };
-    if (wrongBounds || writerFaults.nullCountsTooLow() || writerFaults.nullCountsTooHigh()) {
+    if (wrongBounds || writerBugs.nullCountsTooLow() || writerBugs.nullCountsTooHigh()) {
       chunk.unsetColumn_index_offset();
       chunk.unsetColumn_index_length();
     }
@@ -193,8 +192,8 @@ final class FooterReader {
     return nulls >= 0
         && nulls <= values
         && !(nulls == values && hasBounds)
-        && !(writerFaults.nullCountsTooLow() && nulls < values)
-        && !(writerFaults.nullCountsTooHigh() && nulls > 0);
+        && !(writerBugs.nullCountsTooLow() && nulls < values)
+        && !(writerBugs.nullCountsTooHigh() && nulls > 0);
   }
 
   /**
@@ -208,7 +207,7 @@ final class FooterReader {
     for (int group = 0; group < converted.getBlocks().size(); group++) {
       var chunks = converted.getBlocks().get(group).getColumns();
       for (int i = 0; i < chunks.size(); i++) {
-        if (!PageIndexes.hasOrderedBounds(chunks.get(i))) {
+        if (!ValidatedPageIndexes.hasOrderedBounds(chunks.get(i))) {
           removeBounds(
               footer.getRow_groups().get(group).getColumns().get(i).getMeta_data().getStatistics());
           found = true;

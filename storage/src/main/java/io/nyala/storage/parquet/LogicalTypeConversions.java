@@ -9,7 +9,7 @@ import io.nyala.spi.vector.Decimal128Vector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
-import io.nyala.storage.calendar.LegacyLocalTime;
+import io.nyala.storage.calendar.LegacyTimeConverter;
 import io.nyala.storage.parquet.page.CorruptPageException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the physical values of a Parquet column, such as INT32 numbers or byte arrays, to the
- * SQL type that {@link FileTypes} assigns to the column. Handles all representations of decimals
- * and timestamps, unsigned numbers, and dates of the Julian calendar.
+ * SQL type that {@link ParquetTypeMapping} assigns to the column. Handles all representations of
+ * decimals and timestamps, unsigned numbers, and dates of the Julian calendar.
  */
 final class LogicalTypeConversions {
   private static final VarHandle BIG_ENDIAN_LONGS =
@@ -50,7 +50,7 @@ final class LogicalTypeConversions {
    * Returns the conversion from the column's physical values to the SQL type {@code fileType}, or
    * null if no conversion is needed.
    */
-  static @Nullable UnaryOperator<FlatVector> find(
+  static @Nullable UnaryOperator<FlatVector> findConversion(
       PrimitiveType column, DataType fileType, WriterTimeRules timeRules) {
     boolean bytes =
         column.getPrimitiveTypeName() == PrimitiveTypeName.BINARY
@@ -77,8 +77,8 @@ final class LogicalTypeConversions {
       // Columns without the flag are never in the legacy calendar: Spark clears the flag for
       // TIMESTAMP_NTZ, and always writes that type in the Gregorian calendar (see Spark's
       // ParquetWriteSupport).
-      LegacyLocalTime zoneConverter = new LegacyLocalTime(timeRules.zone());
-      return timeRules.legacyInt64Timestamps() && timestamp.isAdjustedToUTC()
+      LegacyTimeConverter zoneConverter = new LegacyTimeConverter(timeRules.zone());
+      return timeRules.hasLegacyInt64Timestamps() && timestamp.isAdjustedToUTC()
           ? vector ->
               correctLegacyInstants(
                   toTimestamps((LongVector) vector, timestamp.getUnit()), zoneConverter)
@@ -91,10 +91,10 @@ final class LogicalTypeConversions {
     if (column.getLogicalTypeAnnotation() instanceof Float16LogicalTypeAnnotation) {
       return vector -> Float16Values.decode((BytesVector) vector);
     }
-    if (fileType.kind() == TypeKind.DATE && timeRules.julianDates()) {
+    if (fileType.kind() == TypeKind.DATE && timeRules.hasJulianDates()) {
       return vector -> toGregorianDates((LongVector) vector);
     }
-    return FileTypes.isUnsigned(column) && fileType.kind() == TypeKind.BIGINT
+    return ParquetTypeMapping.isUnsigned(column) && fileType.kind() == TypeKind.BIGINT
         ? vector -> convertUnsigned((LongVector) vector, column.getPrimitiveTypeName())
         : null;
   }
@@ -166,7 +166,7 @@ final class LogicalTypeConversions {
 
   private static UnaryOperator<FlatVector> int96Conversion(WriterTimeRules timeRules) {
     TimeZoneConverter zoneConverter = new TimeZoneConverter(timeRules.zone());
-    LegacyLocalTime legacyZoneConverter = new LegacyLocalTime(timeRules.zone());
+    LegacyTimeConverter legacyZoneConverter = new LegacyTimeConverter(timeRules.zone());
     return switch (timeRules.int96Convention()) {
       case INSTANT -> vector -> decodeInt96((BytesVector) vector, false);
       case JULIAN_DAY ->
@@ -221,12 +221,12 @@ final class LogicalTypeConversions {
   private static FlatVector toLegacyLocalTimes(
       TimestampVector instants,
       TimeZoneConverter zoneConverter,
-      LegacyLocalTime legacyZoneConverter) {
+      LegacyTimeConverter legacyZoneConverter) {
     long[] seconds = instants.seconds();
     for (int i = 0; i < instants.size(); i++) {
       if (!instants.isNull(i)) {
         seconds[i] =
-            LegacyLocalTime.mayDiffer(seconds[i])
+            LegacyTimeConverter.mayDifferFromJavaTime(seconds[i])
                 ? legacyZoneConverter.toLocalSeconds(seconds[i])
                 : zoneConverter.toLocal(seconds[i]);
       }
@@ -240,7 +240,7 @@ final class LogicalTypeConversions {
    * the local time that the writer meant.
    */
   private static FlatVector correctLegacyInstants(
-      TimestampVector instants, LegacyLocalTime zoneConverter) {
+      TimestampVector instants, LegacyTimeConverter zoneConverter) {
     long[] seconds = instants.seconds();
     for (int i = 0; i < instants.size(); i++) {
       if (!instants.isNull(i)) {

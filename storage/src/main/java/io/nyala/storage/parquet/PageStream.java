@@ -41,7 +41,7 @@ final class PageStream extends InputStream {
     return bytesRead;
   }
 
-  private boolean fill() throws IOException {
+  private boolean refillBuffer() throws IOException {
     long remainingBytes = (nextFileOffset < rangeEnd ? rangeEnd : fileLength) - nextFileOffset;
     if (remainingBytes <= 0) {
       return false;
@@ -59,7 +59,7 @@ final class PageStream extends InputStream {
 
   @Override
   public int read() throws IOException {
-    return bufferPosition < bufferLimit || fill() ? buffer[bufferPosition++] & 0xff : -1;
+    return bufferPosition < bufferLimit || refillBuffer() ? buffer[bufferPosition++] & 0xff : -1;
   }
 
   @Override
@@ -67,7 +67,7 @@ final class PageStream extends InputStream {
     if (count == 0) {
       return 0;
     }
-    if (bufferPosition == bufferLimit && !fill()) {
+    if (bufferPosition == bufferLimit && !refillBuffer()) {
       return -1;
     }
     int copiedBytes = Math.min(count, bufferLimit - bufferPosition);

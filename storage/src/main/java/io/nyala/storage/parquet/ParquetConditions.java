@@ -6,7 +6,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.storage.pushdown.PushedConditions;
+import io.nyala.storage.pushdown.PushedConditionTranslator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *       different values
  * </ul>
  */
-final class ParquetConditions extends PushedConditions<FilterPredicate> {
+final class ParquetConditions extends PushedConditionTranslator<FilterPredicate> {
   private final Map<Integer, FileColumn> storedColumnsByOutputIndex = new HashMap<>();
 
   /** The time zone and the calendar in which the file's writer stored dates and timestamps. */
@@ -76,7 +76,7 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
    * condition. For other conditions, the minimum and maximum in the footer skip just as many row
    * groups, and need no further reads.
    */
-  static @Nullable FilterPredicate ofEqualities(
+  static @Nullable FilterPredicate ofEqualityConditions(
       ScanSpec scan, List<FileColumn> stored, WriterTimeRules times) {
     return new ParquetConditions(scan.outputColumns(), stored, times, true).translate(scan);
   }
@@ -98,7 +98,7 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
    */
   private @Nullable PrimitiveType fileType(int column) {
     FileColumn stored = storedColumnsByOutputIndex.get(column);
-    ColumnDescriptor descriptor = stored == null ? null : stored.flatDescriptor();
+    ColumnDescriptor descriptor = stored == null ? null : stored.descriptorIfNotNested();
     return descriptor == null || descriptor.getPath()[0].indexOf('.') >= 0
         ? null
         : descriptor.getPrimitiveType();
@@ -109,7 +109,7 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
   }
 
   @Override
-  protected @Nullable FilterPredicate isNull(int column, boolean negated) {
+  protected @Nullable FilterPredicate nullCondition(int column, boolean negated) {
     PrimitiveType type = fileType(column);
     if (type == null
         || equalityOnly
@@ -137,13 +137,14 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
    * table's type.
    */
   private static boolean convertsWithoutNewNulls(PrimitiveType type, DataType targetType) {
-    DataType stored = FileTypes.of(type, targetType);
-    return !FileTypes.isUnsigned(type)
+    DataType stored = ParquetTypeMapping.sqlTypeOf(type, targetType);
+    return !ParquetTypeMapping.isUnsigned(type)
         && (stored.equals(targetType) || stored.isCharacter() && targetType.isCharacter());
   }
 
   @Override
-  protected @Nullable FilterPredicate compare(Comparison comparison, int column, Object literal) {
+  protected @Nullable FilterPredicate comparisonCondition(
+      Comparison comparison, int column, Object literal) {
     PrimitiveType type = fileType(column);
     if (type == null || equalityOnly && comparison != Comparison.EQUAL) {
       return null;
@@ -156,12 +157,12 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
       return null;
     }
     PhysicalLiteral value = PhysicalLiteral.of(type, targetType, literal, timeRules);
-    if (value == null || !value.exact() && comparison == Comparison.EQUAL) {
+    if (value == null || !value.isExact() && comparison == Comparison.EQUAL) {
       return null;
     }
     Comparison safeComparison =
-        value.exact() ? comparison : comparisonForRoundedDownLiteral(comparison);
-    return predicateForColumn(type, value.value(), new Compare(safeComparison));
+        value.isExact() ? comparison : comparisonForRoundedDownLiteral(comparison);
+    return predicateForColumn(type, value.value(), new ComparisonCondition(safeComparison));
   }
 
   /**
@@ -177,7 +178,8 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
   }
 
   @Override
-  protected @Nullable FilterPredicate in(int column, List<Object> literals, boolean negated) {
+  protected @Nullable FilterPredicate inCondition(
+      int column, List<Object> literals, boolean negated) {
     PrimitiveType type = fileType(column);
     DataType targetType = type == null ? DataType.VOID : tableType(column);
     if (type == null || negated && (equalityOnly || targetType.physical() == PhysicalKind.DOUBLE)) {
@@ -186,12 +188,12 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
     List<Comparable<?>> values = new ArrayList<>();
     for (Object literal : literals) {
       PhysicalLiteral value = PhysicalLiteral.of(type, targetType, literal, timeRules);
-      if (value == null || !value.exact()) {
+      if (value == null || !value.isExact()) {
         return null;
       }
       values.add(value.value());
     }
-    return predicateForColumn(type, values.get(0), new Membership(values, negated));
+    return predicateForColumn(type, values.get(0), new InCondition(values, negated));
   }
 
   /**
@@ -203,7 +205,7 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
         C column, T value, Function<Object, T> cast);
   }
 
-  private record Compare(Comparison comparison) implements ColumnCondition {
+  private record ComparisonCondition(Comparison comparison) implements ColumnCondition {
     @Override
     public <T extends Comparable<T>, C extends Column<T> & SupportsLtGt>
         FilterPredicate toPredicate(C column, T value, Function<Object, T> cast) {
@@ -217,7 +219,7 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
     }
   }
 
-  private record Membership(List<Comparable<?>> values, boolean negated)
+  private record InCondition(List<Comparable<?>> values, boolean negated)
       implements ColumnCondition {
     @Override
     public <T extends Comparable<T>, C extends Column<T> & SupportsLtGt>

@@ -36,12 +36,13 @@ final class ParquetConversions {
         && decimal.getScale() > DataType.MAX_DECIMAL_PRECISION) {
       return null;
     }
-    DataType fileType = FileTypes.of(column, tableType);
+    DataType fileType = ParquetTypeMapping.sqlTypeOf(column, tableType);
     UnaryOperator<FlatVector> toTableType = findConversion(fileType, tableType);
     if (toTableType == null) {
       return null;
     }
-    UnaryOperator<FlatVector> toFileType = LogicalTypeConversions.find(column, fileType, timeRules);
+    UnaryOperator<FlatVector> toFileType =
+        LogicalTypeConversions.findConversion(column, fileType, timeRules);
     if (toFileType == null) {
       return toTableType;
     }
@@ -85,7 +86,8 @@ final class ParquetConversions {
     }
     // Treat FLOAT as DOUBLE, so that a conversion to DECIMAL uses the exact value instead of the
     // shortest decimal string of the FLOAT.
-    return cast(fileType.kind() == TypeKind.FLOAT ? DataType.DOUBLE : fileType, tableType);
+    return castConversion(
+        fileType.kind() == TypeKind.FLOAT ? DataType.DOUBLE : fileType, tableType);
   }
 
   private static @Nullable UnaryOperator<FlatVector> findStringOrBinaryConversion(
@@ -94,7 +96,7 @@ final class ParquetConversions {
     if (fileType.kind() == TypeKind.BOOLEAN) {
       text = vector -> booleansToStrings((LongVector) vector);
     } else if (fileType.physical() != PhysicalKind.BYTES) {
-      text = cast(fileType, DataType.STRING);
+      text = castConversion(fileType, DataType.STRING);
       if (fileType instanceof DecimalType decimal && decimal.scale() > 0) {
         UnaryOperator<FlatVector> digits = text;
         text = vector -> stripTrailingZeros((BytesVector) digits.apply(vector));
@@ -114,7 +116,7 @@ final class ParquetConversions {
   }
 
   /** Returns a conversion that works like CAST. */
-  private static UnaryOperator<FlatVector> cast(DataType from, DataType to) {
+  private static UnaryOperator<FlatVector> castConversion(DataType from, DataType to) {
     Interpreter interpreter =
         new Interpreter(
             new Expression.Cast(new Expression.ColumnReference(0, from), to),

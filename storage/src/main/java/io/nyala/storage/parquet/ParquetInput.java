@@ -11,18 +11,18 @@ import org.apache.parquet.io.SeekableInputStream;
  * input stream for the file, but never use the stream at the same time.
  */
 final class ParquetInput implements InputFile {
-  private final FSDataInputStream file;
+  private final FSDataInputStream sharedStream;
   private final String path;
   private final long length;
 
-  ParquetInput(FSDataInputStream file, String path, long length) {
-    this.file = file;
+  ParquetInput(FSDataInputStream sharedStream, String path, long length) {
+    this.sharedStream = sharedStream;
     this.path = path;
     this.length = length;
   }
 
-  FSDataInputStream file() {
-    return file;
+  FSDataInputStream sharedStream() {
+    return sharedStream;
   }
 
   @Override
@@ -36,7 +36,7 @@ final class ParquetInput implements InputFile {
    */
   @Override
   public SeekableInputStream newStream() throws IOException {
-    return HadoopStreams.wrap(file);
+    return HadoopStreams.wrap(sharedStream);
   }
 
   /** Returns the file's path, which appears in the Parquet library's error messages. */

@@ -9,7 +9,7 @@ import io.nyala.spi.source.Split;
 import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.column.ColumnRows;
+import io.nyala.storage.column.ColumnRowReader;
 import io.nyala.storage.column.PackedColumn;
 import io.nyala.storage.format.FileReader;
 import io.nyala.storage.format.RowNumbers;
@@ -71,7 +71,7 @@ final class ParquetReader implements FileReader {
     this.rowGroupsInSplit = rowGroupsInSplit;
     this.groupsSkipped = (long) rowGroupsInSplit - selectedGroups.count();
     this.batchSize = batchSize;
-    this.memory = memory.child("parquet-pages");
+    this.memory = memory.createChild("parquet-pages");
   }
 
   /**
@@ -80,9 +80,9 @@ final class ParquetReader implements FileReader {
    */
   private static final class SectionCursor {
     private final List<RowRanges.Range> ranges;
-    private final @Nullable ColumnRows[] decoders;
+    private final @Nullable ColumnRowReader[] decoders;
     private final long reservedBytes;
-    private final int batchRows;
+    private final int maxRowsPerBatch;
     private final boolean endsBatchesAtCachePageBoundaries;
     private int rangeIndex;
     private long row;
@@ -97,8 +97,10 @@ final class ParquetReader implements FileReader {
      *     must end within a cache page
      */
     SectionCursor(
-        RowGroupReader.Section section, int batchRows, boolean endsBatchesAtCachePageBoundaries) {
-      this.batchRows = batchRows;
+        RowGroupReader.Section section,
+        int maxRowsPerBatch,
+        boolean endsBatchesAtCachePageBoundaries) {
+      this.maxRowsPerBatch = maxRowsPerBatch;
       this.endsBatchesAtCachePageBoundaries = endsBatchesAtCachePageBoundaries;
       this.ranges = section.rows().getRanges();
       this.decoders = section.decoders();
@@ -110,7 +112,7 @@ final class ParquetReader implements FileReader {
      * Returns the number of consecutive selected rows that begin at the current row, but at most
      * {@code limit}. Returns 0 at the end of the section.
      */
-    int availableRows(int limit) {
+    int consecutiveSelectedRows(int limit) {
       int maxRows =
           endsBatchesAtCachePageBoundaries
               ? Math.min(limit, PackedColumn.rowsLeftInPage(row))
@@ -138,7 +140,7 @@ final class ParquetReader implements FileReader {
           // The consumer has finished with the previous section, so its memory is released.
           memory.setReservedBytes(current.reservedBytes);
         }
-        int count = current.availableRows(current.batchRows);
+        int count = current.consecutiveSelectedRows(current.maxRowsPerBatch);
         if (count > 0) {
           VectorBatch batch = createBatch(current, current.row, count);
           current.advance(count);
@@ -171,26 +173,27 @@ final class ParquetReader implements FileReader {
       groupReader = reader;
       groupsSkipped += reader.hasNext() ? 0 : 1;
     }
-    sectionCursor = new SectionCursor(reader.next(), reader.batchRows(batchSize), cache != null);
+    sectionCursor =
+        new SectionCursor(reader.next(), reader.chooseRowsPerBatch(batchSize), cache != null);
     return true;
   }
 
   @Override
   public boolean isNextBatchBuffered() {
     SectionCursor current = sectionCursor;
-    return current != null && current.hasReturnedBatch && current.availableRows(1) > 0;
+    return current != null && current.hasReturnedBatch && current.consecutiveSelectedRows(1) > 0;
   }
 
   private VectorBatch createBatch(SectionCursor from, long row, int count) {
     Vector[] vectors = new Vector[columns.size() + (includesRowNumbers ? 1 : 0)];
     if (includesRowNumbers) {
       vectors[columns.size()] =
-          RowNumbers.startingAt(
+          RowNumbers.createVectorStartingAt(
               selectedGroups.get(nextGroupIndex - 1).getRowIndexOffset() + row, count);
     }
     for (int i = 0; i < columns.size(); i++) {
       FileColumn column = columns.get(i);
-      ColumnRows decoder = from.decoders[i];
+      ColumnRowReader decoder = from.decoders[i];
       vectors[i] =
           decoder == null
               ? Literals.toVector(new Literal(column.column().type(), null), count)

@@ -87,11 +87,12 @@ public final class ParquetReaders {
   }
 
   /** Returns the columns of the schema that is stored in the file. */
-  public static List<FileField> fields(FileSystem fileSystem, Split split) throws IOException {
+  public static List<FileField> readFileFields(FileSystem fileSystem, Split split)
+      throws IOException {
     try (FSDataInputStream stream = fileSystem.open(new Path(split.path()))) {
       ParquetInput input = new ParquetInput(stream, split.path(), split.fileLength());
       CachedFileSystem cache = fileSystem instanceof CachedFileSystem cached ? cached : null;
-      return FileColumns.describeFields(
+      return ParquetColumnResolver.describeFields(
           getOrReadFooter(input, cache, split).getFileMetaData().getSchema(), 0);
     } catch (ParquetCryptoRuntimeException e) {
       throw encryptedFileError(split);
@@ -102,7 +103,7 @@ public final class ParquetReaders {
    * Returns whether the file may have dates or timestamps whose meaning depends on the writer's
    * calendar or time zone.
    */
-  public static boolean hasWriterDependentTimes(FileSystem fileSystem, Split split)
+  public static boolean mayDependOnWriterZoneOrCalendar(FileSystem fileSystem, Split split)
       throws IOException {
     try (FSDataInputStream stream = fileSystem.open(new Path(split.path()))) {
       ParquetMetadata footer =
@@ -131,7 +132,7 @@ public final class ParquetReaders {
 
   private static ParquetReadOptions.Builder newReadOptionsBuilder() {
     return ParquetReadOptions.builder(new PlainParquetConfiguration())
-        .withCodecFactory(new Codecs())
+        .withCodecFactory(new ParquetCodecs())
         .withUseHadoopVectoredIo(false);
   }
 
@@ -145,12 +146,14 @@ public final class ParquetReaders {
       throws IOException {
     ParquetMetadata footer = restrictToSplit(getOrReadFooter(input, cache, split), split);
     FileMetaData metadata = footer.getFileMetaData();
-    ScanSpec scan = scanForFile.choose(() -> FileColumns.describeFields(metadata.getSchema(), 0));
+    ScanSpec scan =
+        scanForFile.choose(() -> ParquetColumnResolver.describeFields(metadata.getSchema(), 0));
     WriterTimeRules timeRules =
-        split.isAlwaysGregorian()
+        split.usesProlepticGregorianCalendar()
             ? WriterTimeRules.of(metadata).withGregorianCalendar()
             : WriterTimeRules.of(metadata);
-    List<FileColumn> columns = FileColumns.of(footer, scan, timeRules, split.path());
+    List<FileColumn> columns =
+        ParquetColumnResolver.resolveColumns(footer, scan, timeRules, split.path());
     ParquetReadOptions.Builder options = newReadOptionsBuilder();
     FilterPredicate conditions = ParquetConditions.of(scan, columns, timeRules);
     FilterCompat.Filter filter =
@@ -165,7 +168,7 @@ public final class ParquetReaders {
             input,
             footer,
             options.build(),
-            ParquetConditions.ofEqualities(scan, columns, timeRules));
+            ParquetConditions.ofEqualityConditions(scan, columns, timeRules));
     file.setRequestedSchema(
         columns.stream()
             .flatMap(column -> column.leaves().stream())
@@ -292,7 +295,7 @@ public final class ParquetReaders {
         "File "
             + split.path()
             + " has no readable Parquet footer: "
-            + HdfsAccess.firstLine(problem),
+            + HdfsAccess.firstLineOfMessage(problem),
         problem);
   }
 

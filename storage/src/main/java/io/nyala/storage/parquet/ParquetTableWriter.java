@@ -56,7 +56,7 @@ public final class ParquetTableWriter implements FileWriter {
   private final Path path;
   private final FSDataOutputStream stream;
   private final ParquetFileWriter fileWriter;
-  private final ParquetSettings settings;
+  private final ParquetWriteSettings settings;
   private final MessageType schema;
   private final ParquetColumnWriter[] columnWriters;
   private @Nullable PendingRowGroup pendingGroup;
@@ -66,7 +66,7 @@ public final class ParquetTableWriter implements FileWriter {
       Path path,
       FSDataOutputStream stream,
       ParquetFileWriter file,
-      ParquetSettings settings,
+      ParquetWriteSettings settings,
       MessageType schema,
       ParquetColumnWriter[] columns) {
     this.path = path;
@@ -100,7 +100,7 @@ public final class ParquetTableWriter implements FileWriter {
     }
     return create(
         fileSystem,
-        ParquetSettings.of(config, write),
+        ParquetWriteSettings.of(config, write),
         write,
         path,
         ParquetSchemas.tableSchema(write.columns()));
@@ -115,12 +115,12 @@ public final class ParquetTableWriter implements FileWriter {
   public static ParquetTableWriter createForIceberg(
       FileSystem fileSystem, StorageConfig config, WriteSpec write, Path path, MessageType schema)
       throws IOException {
-    return create(fileSystem, ParquetSettings.of(config, write), write, path, schema);
+    return create(fileSystem, ParquetWriteSettings.of(config, write), write, path, schema);
   }
 
   private static ParquetTableWriter create(
       FileSystem fileSystem,
-      ParquetSettings settings,
+      ParquetWriteSettings settings,
       WriteSpec write,
       Path path,
       MessageType schema)
@@ -176,10 +176,10 @@ public final class ParquetTableWriter implements FileWriter {
     private final ColumnWriteStore store;
     private long rowCount;
 
-    PendingRowGroup(ParquetSettings settings, MessageType schema) {
+    PendingRowGroup(ParquetWriteSettings settings, MessageType schema) {
       this.pages =
           new ColumnChunkPageWriteStore(
-              new Codecs().getCompressor(settings.codec()),
+              new ParquetCodecs().getCompressor(settings.codec()),
               schema,
               settings.writerProperties().getAllocator(),
               settings.writerProperties().getColumnIndexTruncateLength(),

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * A literal from a query's filter, converted to the physical type of a Parquet column. The literal
  * can then be compared with the column's statistics.
  *
- * @param exact false if the column cannot represent the literal exactly; {@code value} is then the
- *     literal rounded down
+ * @param isExact false if the column cannot represent the literal exactly; {@code value} is then
+ *     the literal rounded down
  */
-record PhysicalLiteral(Comparable<?> value, boolean exact) {
+record PhysicalLiteral(Comparable<?> value, boolean isExact) {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   /**
@@ -30,8 +30,8 @@ record PhysicalLiteral(Comparable<?> value, boolean exact) {
    */
   static @Nullable PhysicalLiteral of(
       PrimitiveType column, DataType tableType, Object literal, WriterTimeRules timeRules) {
-    DataType fileType = FileTypes.of(column, tableType);
-    if (FileTypes.isUnsigned(column) || FileTypes.isAlwaysNull(column)) {
+    DataType fileType = ParquetTypeMapping.sqlTypeOf(column, tableType);
+    if (ParquetTypeMapping.isUnsigned(column) || ParquetTypeMapping.isAlwaysNull(column)) {
       return null;
     }
     if (fileType.isInteger() && tableType.isInteger()) {
@@ -44,13 +44,13 @@ record PhysicalLiteral(Comparable<?> value, boolean exact) {
     return switch (fileType.kind()) {
       case DATE ->
           tableType.kind() == TypeKind.DATE
-                  && !timeRules.julianDates()
+                  && !timeRules.hasJulianDates()
                   && literal instanceof Long days
               ? ofInteger(column, days, true)
               : null;
       case TIMESTAMP ->
           tableType.kind() == TypeKind.TIMESTAMP
-                  && !timeRules.legacyInt64Timestamps()
+                  && !timeRules.hasLegacyInt64Timestamps()
                   && column.getLogicalTypeAnnotation()
                       instanceof TimestampLogicalTypeAnnotation timestamp
                   && literal instanceof TimestampValue value

@@ -2,7 +2,7 @@ package io.nyala.storage.parquet;
 
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.type.PhysicalKind;
-import io.nyala.storage.column.ColumnRows;
+import io.nyala.storage.column.ColumnRowReader;
 import io.nyala.storage.column.PackedColumn;
 import io.nyala.storage.format.FileReader;
 import io.nyala.storage.hdfs.CachedFileSystem;
@@ -10,7 +10,7 @@ import io.nyala.storage.parquet.FileColumn.Leaf;
 import io.nyala.storage.parquet.page.CorruptPageException;
 import io.nyala.storage.parquet.page.LeafDecoder;
 import io.nyala.storage.parquet.page.NestedDecoder;
-import io.nyala.storage.parquet.page.Nesting;
+import io.nyala.storage.parquet.page.NestedTypeNode;
 import io.nyala.storage.parquet.page.ParquetColumnDecoder;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -55,20 +55,20 @@ final class RowGroupReader {
   /**
    * One entry for each column of the scan: the cached values, or null if the column is not cached.
    */
-  private final @Nullable ColumnRows[] cachedColumns;
+  private final @Nullable ColumnRowReader[] cachedColumns;
 
   /**
    * One entry for each column of the scan: the decoder of a nested column, which all sections
    * share. An entry is null if the column is not nested or has not been read yet.
    */
-  private final @Nullable ColumnRows[] nestedColumns;
+  private final @Nullable ColumnRowReader[] nestedColumns;
 
   private boolean areNestedColumnsRead;
   private long nestedColumnHeapBytes;
   private long sectionHeapBytes; // heap bytes of the section that is being read
   private long bytesRead;
 
-  private @Nullable PageIndexes pageIndexes;
+  private @Nullable ValidatedPageIndexes pageIndexes;
 
   /**
    * Creates a reader for one row group.
@@ -88,13 +88,13 @@ final class RowGroupReader {
     this.rowGroup = groups.get(groupIndex);
     this.columns = columns;
     this.memory = memory;
-    this.nestedColumns = new ColumnRows[columns.size()];
+    this.nestedColumns = new ColumnRowReader[columns.size()];
     this.cache = cache;
-    this.cachedColumns = new ColumnRows[columns.size()];
+    this.cachedColumns = new ColumnRowReader[columns.size()];
     rowGroup.getColumns().forEach(chunk -> chunks.put(chunk.getPath(), chunk));
     findCachedColumns();
     // If all columns are cached, filtering their rows is cheaper than reading the page index.
-    RowRanges rows = areAllColumnsCached() ? allRows() : matchingRows();
+    RowRanges rows = areAllColumnsCached() ? allRows() : rowsOfMatchingPages();
     if (rows.rowCount() > 0) {
       divideIntoSections(rows, FileReader.maxBytesPerRead(memory));
     }
@@ -108,7 +108,7 @@ final class RowGroupReader {
    */
   @SuppressWarnings(
       "ArrayRecordComponent") // Arrays break equals(), but nothing calls equals() on this record.
-  record Section(RowRanges rows, @Nullable ColumnRows[] decoders, long bytes) {}
+  record Section(RowRanges rows, @Nullable ColumnRowReader[] decoders, long bytes) {}
 
   private void findCachedColumns() {
     for (int i = 0; cache != null && i < cachedColumns.length; i++) {
@@ -118,7 +118,7 @@ final class RowGroupReader {
               ? cache.decodedColumn(
                   rowGroup.getStartingPos(), leafColumnIndex(columnChunk(column.leaves().get(0))))
               : null;
-      cachedColumns[i] = found == null ? null : new ColumnRows.Cached(found);
+      cachedColumns[i] = found == null ? null : new ColumnRowReader.Cached(found);
     }
   }
 
@@ -140,7 +140,7 @@ final class RowGroupReader {
    * Returns the rows of those pages that may have matching values; all rows if the file has no page
    * index.
    */
-  private RowRanges matchingRows() {
+  private RowRanges rowsOfMatchingPages() {
     if (rowGroup.getRowCount() == 0) {
       return RowRanges.EMPTY;
     }
@@ -150,8 +150,8 @@ final class RowGroupReader {
         : allRows();
   }
 
-  private PageIndexes pageIndexes() {
-    PageIndexes loadedIndexes = pageIndexes;
+  private ValidatedPageIndexes pageIndexes() {
+    ValidatedPageIndexes loadedIndexes = pageIndexes;
     if (loadedIndexes == null) {
       loadedIndexes = selectedGroups.readPageIndexes(groupIndex);
       pageIndexes = loadedIndexes;
@@ -166,7 +166,7 @@ final class RowGroupReader {
 
   /** Returns whether a column is flat (not nested), exists in the file, and is not cached. */
   private boolean isUncachedFlatColumn(int column) {
-    return columns.get(column).flatDescriptor() != null && cachedColumns[column] == null;
+    return columns.get(column).descriptorIfNotNested() != null && cachedColumns[column] == null;
   }
 
   /**
@@ -270,7 +270,7 @@ final class RowGroupReader {
     if (!areNestedColumnsRead) {
       readAllNestedColumns();
     }
-    @Nullable ColumnRows[] decoders = nestedColumns.clone();
+    @Nullable ColumnRowReader[] decoders = nestedColumns.clone();
     for (int i = 0; i < decoders.length; i++) {
       if (cachedColumns[i] != null) {
         decoders[i] = cachedColumns[i];
@@ -293,7 +293,7 @@ final class RowGroupReader {
 
   private void readAllNestedColumns() throws IOException {
     for (int i = 0; i < nestedColumns.length; i++) {
-      Nesting nesting = columns.get(i).nesting();
+      NestedTypeNode nesting = columns.get(i).nesting();
       nestedColumns[i] =
           nesting == null ? null : readNestedColumn(nesting, columns.get(i).leaves());
     }
@@ -301,7 +301,7 @@ final class RowGroupReader {
     areNestedColumnsRead = true;
   }
 
-  private ColumnRows readFlatColumn(FileColumn column, RowRanges rows) throws IOException {
+  private ColumnRowReader readFlatColumn(FileColumn column, RowRanges rows) throws IOException {
     Leaf leaf = column.leaves().get(0);
     ColumnChunkMetaData chunk = columnChunk(leaf);
     ChunkReader chunkReader = new ChunkReader(selectedGroups.input(), chunk, leaf.format());
@@ -312,14 +312,14 @@ final class RowGroupReader {
           pageIndexes().getOffsetIndex(chunk.getPath()), rows, rowGroup.getRowCount());
     }
     addByteCounts(chunkReader);
-    ColumnRows decoder =
+    ColumnRowReader decoder =
         new ParquetColumnDecoder(
             leaf.format(),
-            Codecs.decompressor(chunk.getCodec()),
+            ParquetCodecs.decompressor(chunk.getCodec()),
             chunkReader.pages(),
             chunkReader.dictionary());
     return cache != null && isWholeRowGroup(rows) && column.isCacheable()
-        ? new ColumnRows.CachingColumn(
+        ? new ColumnRowReader.CachingColumn(
             decoder,
             cache.cacheSlot(rowGroup.getStartingPos(), leafColumnIndex(chunk)),
             rowGroup.getRowCount(),
@@ -341,7 +341,8 @@ final class RowGroupReader {
    * Reads a nested column. Its leaf columns are read completely, because row boundaries can only be
    * found by decoding their repetition levels.
    */
-  private ColumnRows readNestedColumn(Nesting nesting, List<Leaf> leaves) throws IOException {
+  private ColumnRowReader readNestedColumn(NestedTypeNode nesting, List<Leaf> leaves)
+      throws IOException {
     List<LeafDecoder> decoders = new ArrayList<>(leaves.size());
     for (Leaf leaf : leaves) {
       ColumnChunkMetaData chunk = columnChunk(leaf);
@@ -352,7 +353,7 @@ final class RowGroupReader {
           new LeafDecoder(
               leaf.format(),
               leaf.minDefinitionLevelInVector(),
-              Codecs.decompressor(chunk.getCodec()),
+              ParquetCodecs.decompressor(chunk.getCodec()),
               chunkReader.pages(),
               chunkReader.dictionary()));
     }
@@ -368,7 +369,7 @@ final class RowGroupReader {
    * Returns how many rows a batch should have, based on the uncompressed size of the scan's
    * columns. See {@link MemoryContext#rowsPerBatch}.
    */
-  int batchRows(int maxRows) {
+  int chooseRowsPerBatch(int maxRows) {
     long bytes =
         columns.stream()
             .flatMap(column -> column.leaves().stream())

@@ -23,7 +23,7 @@ record SelectedRowGroups(
   }
 
   /** Reads the page indexes of the projected columns of a row group. */
-  PageIndexes readPageIndexes(int group) {
-    return new PageIndexes(fileReader.getColumnIndexStore(group), get(group));
+  ValidatedPageIndexes readPageIndexes(int group) {
+    return new ValidatedPageIndexes(fileReader.getColumnIndexStore(group), get(group));
   }
 }

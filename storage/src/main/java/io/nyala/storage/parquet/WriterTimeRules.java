@@ -1,6 +1,6 @@
 package io.nyala.storage.parquet;
 
-import io.nyala.storage.calendar.CalendarChange;
+import io.nyala.storage.calendar.CalendarCutoffs;
 import io.nyala.storage.calendar.SparkTimeMetadata;
 import io.nyala.storage.parquet.page.CorruptPageException;
 import java.time.DateTimeException;
@@ -29,16 +29,16 @@ import org.apache.parquet.schema.PrimitiveType;
  *
  * @param zone time zone of the writer
  * @param int96Convention how INT96 timestamps were written
- * @param julianDates whether dates before 1582 are in the Julian calendar
- * @param legacyInt64Timestamps whether the 64-bit timestamps that represent instants (Parquet's
+ * @param hasJulianDates whether dates before 1582 are in the Julian calendar
+ * @param hasLegacyInt64Timestamps whether the 64-bit timestamps that represent instants (Parquet's
  *     {@code isAdjustedToUTC}) were written with the legacy calendar and time zone rules; see
- *     {@link io.nyala.storage.calendar.LegacyLocalTime}
+ *     {@link io.nyala.storage.calendar.LegacyTimeConverter}
  */
 record WriterTimeRules(
     ZoneId zone,
     Int96Convention int96Convention,
-    boolean julianDates,
-    boolean legacyInt64Timestamps) {
+    boolean hasJulianDates,
+    boolean hasLegacyInt64Timestamps) {
   static final String WRITER_ZONE_KEY = "writer.time.zone";
   static final String WRITER_PROLEPTIC_KEY = "writer.date.proleptic";
   static final String WRITER_LEGACY_ZONE_CONVERSION_KEY = "writer.zone.conversion.legacy";
@@ -55,14 +55,14 @@ record WriterTimeRules(
     /**
      * Instants that old Hive versions wrote. The reader converts them to local times in the
      * writer's zone, with the legacy calendar and zone rules of {@link
-     * io.nyala.storage.calendar.LegacyLocalTime}.
+     * io.nyala.storage.calendar.LegacyTimeConverter}.
      */
     LEGACY_LOCAL,
     /**
      * Instants that old Spark versions wrote with the legacy rules, which are the calendar and zone
-     * rules of {@code java.util.Date} (see {@link io.nyala.storage.calendar.LegacyLocalTime}). The
-     * reader first converts each instant to a local time in the writer's zone by the legacy rules.
-     * It then converts that local time back to an instant by the rules of {@code java.time}.
+     * rules of {@code java.util.Date} (see {@link io.nyala.storage.calendar.LegacyTimeConverter}).
+     * The reader first converts each instant to a local time in the writer's zone by the legacy
+     * rules. It then converts that local time back to an instant by the rules of {@code java.time}.
      */
     LEGACY_INSTANT
   }
@@ -84,13 +84,13 @@ record WriterTimeRules(
           && !zone.equals(ZoneOffset.UTC);
     }
     if (type.getLogicalTypeAnnotation() instanceof DateLogicalTypeAnnotation) {
-      return julianDates && mayHaveValueBelow(chunk, CalendarChange.FIRST_GREGORIAN_DAY);
+      return hasJulianDates && mayHaveValueBelow(chunk, CalendarCutoffs.FIRST_GREGORIAN_DAY);
     }
-    return legacyInt64Timestamps
+    return hasLegacyInt64Timestamps
         && type.getLogicalTypeAnnotation() instanceof TimestampLogicalTypeAnnotation time
         && mayHaveValueBelow(
             chunk,
-            CalendarChange.FIRST_SECOND_WITH_AGREED_ZONE_RULES
+            CalendarCutoffs.FIRST_SECOND_WITH_AGREED_ZONE_RULES
                 * (time.getUnit() == TimeUnit.MILLIS ? 1_000L : 1_000_000L));
   }
 
@@ -111,9 +111,11 @@ record WriterTimeRules(
       if (spark.isPresent()) {
         return new WriterTimeRules(
             spark.get().zone(),
-            spark.get().julianInt96() ? Int96Convention.LEGACY_INSTANT : Int96Convention.INSTANT,
-            spark.get().julianDates(),
-            spark.get().julianDates());
+            spark.get().hasJulianInt96Timestamps()
+                ? Int96Convention.LEGACY_INSTANT
+                : Int96Convention.INSTANT,
+            spark.get().hasJulianDates(),
+            spark.get().hasJulianDates());
       }
       String creator = file.getCreatedBy();
       if (creator == null || !creator.startsWith("parquet-mr")) {

@@ -3,7 +3,7 @@
  * selects the rows that may match, and encodes written files. This package reads the pages, and
  * {@link io.nyala.storage.parquet.page} decodes them. Read {@link
  * io.nyala.storage.parquet.ParquetReaders} first, then {@link
- * io.nyala.storage.parquet.FileColumns}.
+ * io.nyala.storage.parquet.ParquetColumnResolver}.
  */
 @NullMarked
 package io.nyala.storage.parquet;

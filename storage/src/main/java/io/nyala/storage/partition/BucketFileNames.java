@@ -19,7 +19,7 @@ public final class BucketFileNames {
    * table has the parameter if its bucketing was altered after files had been written. A partition
    * has the parameter if its bucketing differs from the table's.
    */
-  public static final String BUCKETS_ALTERED = "nyala.buckets.altered";
+  public static final String BUCKETS_ALTERED_PARAMETER = "nyala.buckets.altered";
 
   /**
    * Matches Hive's file names {@code 000003_0} and {@code 000003_0_copy_1}, optionally followed by
@@ -46,20 +46,20 @@ public final class BucketFileNames {
   public static boolean hasReliableBucketing(TableSnapshot table) {
     return table.buckets().isPresent()
         && table.buckets().get().version() == 2
-        && !table.parameters().containsKey(BUCKETS_ALTERED)
+        && !table.parameters().containsKey(BUCKETS_ALTERED_PARAMETER)
         && !table.parameters().containsKey("spark.sql.sources.provider");
   }
 
   /**
    * Returns whether the bucket numbers in a partition's file names are reliable. Every file name
    * must contain a valid bucket number, and the partition must not have the parameter {@link
-   * #BUCKETS_ALTERED}.
+   * #BUCKETS_ALTERED_PARAMETER}.
    *
    * @param table a table for which {@link #hasReliableBucketing} is true
    */
   public static boolean hasReliableBucketNumbers(
       TableSnapshot table, PartitionSnapshot partition, List<DataFile> files) {
-    if (partition.parameters().containsKey(BUCKETS_ALTERED)) {
+    if (partition.parameters().containsKey(BUCKETS_ALTERED_PARAMETER)) {
       return false;
     }
     BucketSpec buckets = table.buckets().orElseThrow();

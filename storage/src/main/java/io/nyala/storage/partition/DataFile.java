@@ -14,8 +14,8 @@ import org.apache.hadoop.fs.LocatedFileStatus;
  *
  * @param fileId the inode id in HDFS, or a substitute in other file systems; see {@link
  *     FileIdentity#id}
- * @param modificationTime in epoch milliseconds; {@link Split#GROWING} if other processes may still
- *     append to the file
+ * @param modificationTime in epoch milliseconds; {@link Split#GROWING_FILE_MODIFICATION_TIME} if
+ *     other processes may still append to the file
  */
 public record DataFile(
     String path,
@@ -60,7 +60,7 @@ public record DataFile(
    * Returns whether a file name is hidden. As in Hive, a file whose name starts with an underscore
    * or a dot holds no table data.
    */
-  public static boolean isHidden(String name) {
+  public static boolean isHiddenName(String name) {
     return name.startsWith("_") || name.startsWith(".");
   }
 
@@ -77,7 +77,8 @@ public record DataFile(
    * the file.
    */
   public DataFile asGrowing(long validLength) {
-    return new DataFile(path, fileId, validLength, Split.GROWING, blockSize, blocks);
+    return new DataFile(
+        path, fileId, validLength, Split.GROWING_FILE_MODIFICATION_TIME, blockSize, blocks);
   }
 
   /**

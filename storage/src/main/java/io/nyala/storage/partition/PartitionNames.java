@@ -69,7 +69,7 @@ public final class PartitionNames {
    * Returns the partition name for parallel lists of keys and unescaped values. A null value stands
    * for the default partition.
    */
-  public static String name(List<String> keys, List<? extends @Nullable String> values) {
+  public static String buildName(List<String> keys, List<? extends @Nullable String> values) {
     StringBuilder name = new StringBuilder();
     for (int i = 0; i < keys.size(); i++) {
       if (i > 0) {
@@ -86,7 +86,7 @@ public final class PartitionNames {
    *
    * @throws NyalaException INVALID_PARTITION if a part between slashes has no equals sign
    */
-  public static List<String> values(String name) {
+  public static List<String> parseValues(String name) {
     List<String> values = new ArrayList<>();
     if (name.isEmpty()) {
       return values;

@@ -32,7 +32,7 @@ final class BinaryCellReader {
    * This is the largest accepted absolute value of the higher part. The limit corresponds to about
    * 500,000 years.
    */
-  private static final long MAX_HIGH_SECONDS = 1 << 13;
+  private static final long MAX_HIGH_PART_OF_SECONDS = 1 << 13;
 
   private static final int MAX_DECIMAL_BYTES = 17;
   private static final int MAX_SCALE = 38;
@@ -160,7 +160,7 @@ final class BinaryCellReader {
       reversed = ~reversed;
       long upper = in.readVLong();
       require(
-          upper >= -MAX_HIGH_SECONDS && upper <= MAX_HIGH_SECONDS,
+          upper >= -MAX_HIGH_PART_OF_SECONDS && upper <= MAX_HIGH_PART_OF_SECONDS,
           "the seconds of a timestamp are out of range");
       timestamp.seconds |= upper << 31;
     }

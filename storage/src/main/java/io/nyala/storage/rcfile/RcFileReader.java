@@ -57,8 +57,8 @@ public final class RcFileReader implements FileReader {
    */
   private final int[] projectedIndexOfColumn;
 
-  private final int[] compressedBytes;
-  private final int[] uncompressedBytes;
+  private final int[] compressedSizeByColumn;
+  private final int[] uncompressedSizeByColumn;
   private final ByteOutputBuffer rowGroupHeader = new ByteOutputBuffer();
   private final ByteOutputBuffer[] columnBuffers;
   private final CellLengths[] cellLengths;
@@ -86,14 +86,14 @@ public final class RcFileReader implements FileReader {
         projectedIndexOfColumn[column.ordinal()] = projectedIndex;
       }
     }
-    this.compressedBytes = new int[projectedIndexOfColumn.length];
-    this.uncompressedBytes = new int[projectedIndexOfColumn.length];
+    this.compressedSizeByColumn = new int[projectedIndexOfColumn.length];
+    this.uncompressedSizeByColumn = new int[projectedIndexOfColumn.length];
     this.columnBuffers = new ByteOutputBuffer[projectedColumns.size()];
     this.cellLengths = new CellLengths[projectedColumns.size()];
     this.consumedBytesByProjectedColumn = new int[projectedColumns.size()];
     Arrays.setAll(columnBuffers, projectedIndex -> new ByteOutputBuffer());
     Arrays.setAll(cellLengths, projectedIndex -> new CellLengths());
-    this.memory = memory.child("row group");
+    this.memory = memory.createChild("row group");
   }
 
   /**
@@ -159,13 +159,13 @@ public final class RcFileReader implements FileReader {
   private void readRowGroup() throws IOException {
     int groupLength = in.readInt();
     int headerLength = in.readInt();
-    in.readData(in.readInt(), rowGroupHeader, headerLength);
+    in.readAndDecompress(in.readInt(), rowGroupHeader, headerLength);
     if (rowGroupHeader.size() != headerLength) {
       throw new DamagedRecordException(
           "the length of the row group's header differs from the declared length");
     }
     int rows = readRowGroupHeader();
-    long totalStoredBytes = Arrays.stream(compressedBytes).asLongStream().sum();
+    long totalStoredBytes = Arrays.stream(compressedSizeByColumn).asLongStream().sum();
     if (totalStoredBytes != (long) groupLength - headerLength) {
       throw new DamagedRecordException(
           "the total length of the row group's columns differs from the declared length");
@@ -173,11 +173,11 @@ public final class RcFileReader implements FileReader {
     in.requireRemaining(totalStoredBytes);
     long projectedBytes = 0;
     for (int column = 0; column < projectedIndexOfColumn.length; column++) {
-      if (projectedIndexOfColumn[column] >= 0 && uncompressedBytes[column] > 0) {
+      if (projectedIndexOfColumn[column] >= 0 && uncompressedSizeByColumn[column] > 0) {
         readColumn(column);
-        projectedBytes += uncompressedBytes[column];
+        projectedBytes += uncompressedSizeByColumn[column];
       } else {
-        in.skip(compressedBytes[column]);
+        in.skip(compressedSizeByColumn[column]);
       }
     }
     Arrays.fill(consumedBytesByProjectedColumn, 0);
@@ -192,8 +192,8 @@ public final class RcFileReader implements FileReader {
     cursor.reset(rowGroupHeader.array(), 0, rowGroupHeader.size());
     int rows = cursor.readCount();
     for (int column = 0; column < projectedIndexOfColumn.length; column++) {
-      compressedBytes[column] = cursor.readCount();
-      uncompressedBytes[column] = cursor.readCount();
+      compressedSizeByColumn[column] = cursor.readCount();
+      uncompressedSizeByColumn[column] = cursor.readCount();
       int start = cursor.skip(cursor.readCount());
       // The lengths of the first column are always decoded, to validate the row count even if no
       // column is projected.
@@ -203,7 +203,11 @@ public final class RcFileReader implements FileReader {
                 ? cellLengths[projectedIndexOfColumn[column]]
                 : new CellLengths();
         cells.beginRowGroup(
-            rowGroupHeader.array(), start, cursor.position(), rows, uncompressedBytes[column]);
+            rowGroupHeader.array(),
+            start,
+            cursor.position(),
+            rows,
+            uncompressedSizeByColumn[column]);
       }
     }
     if (cursor.remaining() > 0) {
@@ -215,12 +219,13 @@ public final class RcFileReader implements FileReader {
 
   private void readColumn(int column) throws IOException {
     ByteOutputBuffer target = columnBuffers[projectedIndexOfColumn[column]];
-    in.requireWithinSizeLimit(uncompressedBytes[column]);
+    in.requireWithinSizeLimit(uncompressedSizeByColumn[column]);
     memory.setReservedBytes(
-        columnBufferBytes() + Math.max(0, uncompressedBytes[column] - target.array().length));
-    in.readData(compressedBytes[column], target, uncompressedBytes[column]);
+        columnBufferBytes()
+            + Math.max(0, uncompressedSizeByColumn[column] - target.array().length));
+    in.readAndDecompress(compressedSizeByColumn[column], target, uncompressedSizeByColumn[column]);
     memory.setReservedBytes(columnBufferBytes());
-    if (target.size() != uncompressedBytes[column]) {
+    if (target.size() != uncompressedSizeByColumn[column]) {
       throw new DamagedRecordException("the length of a column differs from the declared length");
     }
   }

@@ -106,7 +106,7 @@ public final class RcFileWriter implements FileWriter {
       if (length == lastLength) {
         lengthRepeatCount++;
       } else {
-        endRun();
+        endRunOfEqualLengths();
         lengths.writeVLong(length);
         lastLength = length;
       }
@@ -114,7 +114,7 @@ public final class RcFileWriter implements FileWriter {
     }
 
     /** Ends the current run of equal lengths, and writes its repeat count. */
-    void endRun() {
+    void endRunOfEqualLengths() {
       if (lengthRepeatCount > 0) {
         lengths.writeVLong(~lengthRepeatCount);
       }
@@ -146,7 +146,7 @@ public final class RcFileWriter implements FileWriter {
       writeRowGroup();
     }
     out.flush();
-    out.pending().release();
+    out.pendingBytes().release();
     rowGroupHeader.release();
     compressedColumns.release();
   }
@@ -156,7 +156,7 @@ public final class RcFileWriter implements FileWriter {
     for (BufferedCells column : columnBuffers) {
       int start = compressedColumns.size();
       out.appendCompressed(column.values, compressedColumns);
-      column.endRun();
+      column.endRunOfEqualLengths();
       rowGroupHeader.writeVLong(compressedColumns.size() - start);
       rowGroupHeader.writeVLong(column.values.size());
       rowGroupHeader.writeVLong(column.lengths.size());
@@ -165,7 +165,7 @@ public final class RcFileWriter implements FileWriter {
       column.lengths.release();
     }
     out.writeMarker();
-    ByteOutputBuffer pending = out.pending();
+    ByteOutputBuffer pending = out.pendingBytes();
     pending.writeBigEndian((long) rowGroupHeader.size() + compressedColumns.size(), Integer.BYTES);
     pending.writeBigEndian(rowGroupHeader.size(), Integer.BYTES);
     pending.writeBigEndian(0, Integer.BYTES);
@@ -196,7 +196,7 @@ public final class RcFileWriter implements FileWriter {
   @Override
   public long finish() throws IOException {
     flush();
-    out.release();
+    out.releaseCodec();
     long length = file.getPos();
     file.hsync();
     file.close();
@@ -205,7 +205,7 @@ public final class RcFileWriter implements FileWriter {
 
   @Override
   public void abandon() {
-    out.release();
+    out.releaseCodec();
     try {
       file.close();
     } catch (IOException e) {

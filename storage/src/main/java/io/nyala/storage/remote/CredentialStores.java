@@ -43,7 +43,7 @@ public final class CredentialStores {
    *     jceks://hdfs@cluster/dir/file.jceks}
    * @throws NyalaException DDL_FAILED for any other URL
    */
-  public String location(String storeUrl) {
+  public String storeFileLocation(String storeUrl) {
     Matcher url = STORE_URL.matcher(storeUrl);
     if (!url.matches()) {
       throw new NyalaException(
@@ -56,18 +56,18 @@ public final class CredentialStores {
 
   /**
    * Reads a password. The caller must have checked the privilege READ on the store's {@link
-   * #location}. Blocks on HDFS.
+   * #storeFileLocation}. Blocks on HDFS.
    *
    * @param owner the owner of the Kafka or JDBC table that needs the password. Under impersonation,
    *     the file is read as this user
    * @throws NyalaException REMOTE_SERVER_ERROR if the store cannot be read or lacks the alias
    */
-  public String password(String storeUrl, String alias, String owner) {
-    String location = location(storeUrl);
+  public String readPassword(String storeUrl, String alias, String owner) {
+    String location = storeFileLocation(storeUrl);
     if (owner.isEmpty()) {
       throw unreadablePasswordError(location, alias, "the table has no owner");
     }
-    try (InputStream in = hdfs.as(hdfs.effectiveUser(owner)).open(location)) {
+    try (InputStream in = hdfs.asUser(hdfs.effectiveUser(owner)).open(location)) {
       char[] storePassword = storePassword();
       KeyStore store = KeyStore.getInstance("jceks");
       store.load(new ByteArrayInputStream(in.readNBytes(MAX_STORE_BYTES)), storePassword);
@@ -77,7 +77,7 @@ public final class CredentialStores {
       }
       return new String(key.getEncoded(), StandardCharsets.UTF_8);
     } catch (IOException | GeneralSecurityException e) {
-      throw unreadablePasswordError(location, alias, HdfsAccess.firstLine(e));
+      throw unreadablePasswordError(location, alias, HdfsAccess.firstLineOfMessage(e));
     }
   }
 

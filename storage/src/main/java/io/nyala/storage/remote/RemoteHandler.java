@@ -1,7 +1,7 @@
 package io.nyala.storage.remote;
 
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.source.RemoteWork;
 import io.nyala.spi.source.ScanSpec;
@@ -19,18 +19,19 @@ import java.util.Map;
  * the coordinator, the caller also checks the privileges on the URLs. Only then does the caller
  * pass the table to the other methods, which may block on the network.
  *
- * <p>Nyala's CREATE TABLE and ALTER TABLE validate a table with {@link #define}. A table that was
- * created by Hive, or directly in the metastore, has skipped that validation. Every method must
- * therefore refuse unsafe properties itself. Errors are NyalaExceptions that contain no secret.
+ * <p>Nyala's CREATE TABLE and ALTER TABLE validate a table with {@link #validateAndComplete}. A
+ * table that was created by Hive, or directly in the metastore, has skipped that validation. Every
+ * method must therefore refuse unsafe properties itself. Errors are NyalaExceptions that contain no
+ * secret.
  */
 public interface RemoteHandler extends AutoCloseable {
-  RemoteKind kind();
+  RemoteTableKind kind();
 
   /**
    * Returns the class names of the input format, output format and SerDe that Hive stores in the
    * metastore for this kind of table.
    */
-  StorageFormat format();
+  StorageFormat metastoreFormat();
 
   /**
    * Returns the servers, URLs and credential stores that the table's properties name. Does no I/O.
@@ -48,7 +49,7 @@ public interface RemoteHandler extends AutoCloseable {
    * @return the definition for CREATE TABLE to store, with default properties and derived columns.
    *     The result must name the same {@link #resources} as {@code table}
    */
-  RemoteTable define(RemoteTable table);
+  RemoteTable validateAndComplete(RemoteTable table);
 
   /**
    * Divides a scan into parts. Called for each run of a query. The parts together must contain all

@@ -95,7 +95,7 @@ final class RemoteSink implements BatchSink {
     } catch (IOException e) {
       throw new NyalaException(
           ErrorCode.REMOTE_SERVER_ERROR,
-          "Cannot write to table " + table + ": " + HdfsAccess.firstLine(e),
+          "Cannot write to table " + table + ": " + HdfsAccess.firstLineOfMessage(e),
           e);
     }
   }

@@ -42,14 +42,14 @@ public final class RemoteSinkFactory implements BatchSinkFactory {
     // signature,
     // so this method only checks that a decision exists and allows this write.
     String location = WriteSpec.remoteLocation(work.table().name());
-    if (write.decision().filter(decision -> decision.allowsWriting(location)).isEmpty()) {
+    if (write.decision().filter(decision -> decision.allowsWritingTo(location)).isEmpty()) {
       throw new NyalaException(
           ErrorCode.INVALID_DECISION,
           "Cannot write to table "
               + write.table()
               + ": the coordinator has not signed an authorization for it. Run the query again");
     }
-    RemoteHandler handler = remoteTables.handler(work.table());
+    RemoteHandler handler = remoteTables.handlerFor(work.table());
     return new RemoteSink(
         () -> handler.openWriter(work, taskAttempt, context), write.table(), executor);
   }

@@ -1,7 +1,7 @@
 package io.nyala.storage.remote;
 
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
@@ -33,7 +33,7 @@ public final class RemoteTables implements AutoCloseable {
    * The assumed row count of a table without statistics. It is high enough that the planner does
    * not broadcast the table in a join.
    */
-  private static final long DEFAULT_ROWS = 10_000_000;
+  private static final long ASSUMED_ROW_COUNT = 10_000_000;
 
   private static final long ASSUMED_ROW_BYTES = 100;
 
@@ -76,8 +76,10 @@ public final class RemoteTables implements AutoCloseable {
    *
    * @throws NyalaException ACCESS_DENIED if the table names a server that is not allowed
    */
-  public RemoteHandler handler(RemoteTable table) {
-    resources(table).servers().forEach(server -> requireAllowed(server, "Table " + table.name()));
+  public RemoteHandler handlerFor(RemoteTable table) {
+    resources(table)
+        .servers()
+        .forEach(server -> requireServerAllowed(server, "Table " + table.name()));
     return findHandler(table.kind());
   }
 
@@ -88,7 +90,7 @@ public final class RemoteTables implements AutoCloseable {
    * @param subject names the object that refers to the server, such as "Table db.t"
    * @throws NyalaException ACCESS_DENIED
    */
-  public void requireAllowed(String server, String subject) {
+  public void requireServerAllowed(String server, String subject) {
     if (!allowedServers.contains(server)) {
       throw new NyalaException(
           ErrorCode.ACCESS_DENIED,
@@ -101,7 +103,7 @@ public final class RemoteTables implements AutoCloseable {
     }
   }
 
-  private RemoteHandler findHandler(RemoteKind kind) {
+  private RemoteHandler findHandler(RemoteTableKind kind) {
     return handlers.stream()
         .filter(handler -> handler.kind() == kind)
         .findFirst()
@@ -114,7 +116,7 @@ public final class RemoteTables implements AutoCloseable {
   /** Plans the splits of a scan. See {@link RemoteHandler#planScan}. */
   public List<Split> planSplits(RemoteTable table, ScanSpec scan, Map<String, String> queryState) {
     List<Split> splits = new ArrayList<>();
-    for (RemotePart part : handler(table).planScan(table, scan, queryState)) {
+    for (RemotePart part : handlerFor(table).planScan(table, scan, queryState)) {
       splits.add(
           Split.ofRemote(
               splits.size(),
@@ -129,9 +131,9 @@ public final class RemoteTables implements AutoCloseable {
    * Estimates the size of a remote table without asking its server. Uses the parameter {@code
    * numRows} if it is positive.
    */
-  public static TableStatistics estimate(TableSnapshot table) {
+  public static TableStatistics estimateStatistics(TableSnapshot table) {
     String stored = table.parameters().getOrDefault("numRows", "");
-    long rows = stored.matches("[1-9][0-9]{0,14}") ? Long.parseLong(stored) : DEFAULT_ROWS;
+    long rows = stored.matches("[1-9][0-9]{0,14}") ? Long.parseLong(stored) : ASSUMED_ROW_COUNT;
     return new TableStatistics(
         OptionalLong.of(rows), OptionalLong.of(rows * ASSUMED_ROW_BYTES), Map.of());
   }
@@ -140,7 +142,7 @@ public final class RemoteTables implements AutoCloseable {
    * Returns whether a URL from an access policy names data on a remote server, such as a Kafka
    * topic. Returns false for the URL of a file. See {@link RemoteResources#dataUrls}.
    */
-  public static boolean isDataUrl(String url) {
+  public static boolean isRemoteDataUrl(String url) {
     return Stream.of("kafka://", "connector://", "jdbc:", "http://", "https://")
         .anyMatch(url::startsWith);
   }

@@ -95,7 +95,7 @@ public final class SequenceRecordWriter {
       out.writeMarker();
       bytesSinceMarker = 0;
     }
-    ByteOutputBuffer pending = out.pending();
+    ByteOutputBuffer pending = out.pendingBytes();
     int start = pending.size();
     pending.writeBigEndian(0, Integer.BYTES);
     pending.writeBigEndian(EMPTY_KEY_BYTES, Integer.BYTES);
@@ -108,7 +108,7 @@ public final class SequenceRecordWriter {
 
   private void writeBlock() throws IOException {
     out.writeMarker();
-    out.pending().writeVLong(recordsInBlock);
+    out.pendingBytes().writeVLong(recordsInBlock);
     for (int i = 0; i < recordsInBlock; i++) {
       keys.writeVLong(EMPTY_KEY_BYTES);
     }
@@ -126,8 +126,8 @@ public final class SequenceRecordWriter {
   private void writeCompressedSection(ByteOutputBuffer part) throws IOException {
     compressedSection.reset();
     out.appendCompressed(part, compressedSection);
-    out.pending().writeVLong(compressedSection.size());
-    out.pending().write(compressedSection);
+    out.pendingBytes().writeVLong(compressedSection.size());
+    out.pendingBytes().write(compressedSection);
     part.reset();
   }
 
@@ -137,7 +137,7 @@ public final class SequenceRecordWriter {
       writeBlock();
     }
     out.flush();
-    List.of(valueLengths, values, keys, compressedSection, out.pending())
+    List.of(valueLengths, values, keys, compressedSection, out.pendingBytes())
         .forEach(ByteOutputBuffer::release);
   }
 
@@ -147,11 +147,11 @@ public final class SequenceRecordWriter {
         + values.array().length
         + keys.array().length
         + compressedSection.array().length
-        + out.pending().array().length;
+        + out.pendingBytes().array().length;
   }
 
   /** Frees the native memory of the codec. Nothing can be written afterwards. */
-  public void release() {
-    out.release();
+  public void releaseCodec() {
+    out.releaseCodec();
   }
 }

@@ -79,7 +79,7 @@ public final class SequenceValueReader {
     int keyLength = in.readInt();
     in.requireRemaining(length);
     in.skip(keyLength);
-    in.readData(length - keyLength, valueBytes, Integer.MAX_VALUE);
+    in.readAndDecompress(length - keyLength, valueBytes, Integer.MAX_VALUE);
     value.reset(valueBytes.array(), 0, valueBytes.size());
     return true;
   }
@@ -95,8 +95,8 @@ public final class SequenceValueReader {
       valuesLeftInBlock = in.readCount();
       in.skip(in.readCount()); // the lengths of the keys
       in.skip(in.readCount()); // the keys
-      in.readData(in.readCount(), lengthBytes, Integer.MAX_VALUE);
-      in.readData(in.readCount(), valueBytes, Integer.MAX_VALUE);
+      in.readAndDecompress(in.readCount(), lengthBytes, Integer.MAX_VALUE);
+      in.readAndDecompress(in.readCount(), valueBytes, Integer.MAX_VALUE);
       blockValueLengths.reset(lengthBytes.array(), 0, lengthBytes.size());
       blockValues.reset(valueBytes.array(), 0, valueBytes.size());
     }

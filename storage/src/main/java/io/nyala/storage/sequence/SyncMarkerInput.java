@@ -197,7 +197,7 @@ public final class SyncMarkerInput implements Closeable {
 
   /** Reads a variable-length number that must not be negative, such as a length or a count. */
   int readCount() throws IOException {
-    int length = WritableCursor.vLongLength(buffer[consume(1)]);
+    int length = WritableCursor.vLongSizeFromFirstByte(buffer[consume(1)]);
     bufferPosition--;
     int start = consume(length);
     numberDecoder.reset(buffer, start, bufferPosition);
@@ -210,7 +210,7 @@ public final class SyncMarkerInput implements Closeable {
    *
    * @param limit maximum decompressed size in bytes
    */
-  public void readData(int length, ByteOutputBuffer target, int limit) throws IOException {
+  public void readAndDecompress(int length, ByteOutputBuffer target, int limit) throws IOException {
     if (decompressor == null) {
       read(length, target);
     } else {

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the header and the sync markers of a sequence file or RC file, and compresses its data.
- * Callers append their records to {@link #pending}. Not thread-safe.
+ * Callers append their records to {@link #pendingBytes}. Not thread-safe.
  */
 public final class SyncMarkerOutput {
   private final FSDataOutputStream file;
-  private final ByteOutputBuffer pending = new ByteOutputBuffer();
+  private final ByteOutputBuffer pendingBytes = new ByteOutputBuffer();
   private final UUID markerId = UUID.randomUUID();
   private final @Nullable RecordCompressor compressor;
 
@@ -25,17 +25,17 @@ public final class SyncMarkerOutput {
     this.file = file;
     this.compressor = header.codec().map(RecordCompressor::new).orElse(null);
     byte[] magic = (header.isRcFile() ? "RCF\1" : "SEQ\6").getBytes(StandardCharsets.US_ASCII);
-    pending.write(magic, 0, magic.length);
+    pendingBytes.write(magic, 0, magic.length);
     if (header.isRcFile()) {
-      pending.write(compressor == null ? 0 : 1);
+      pendingBytes.write(compressor == null ? 0 : 1);
     } else {
       writeText(header.keyClass());
       writeText(header.valueClass());
-      pending.write(compressor == null ? 0 : 1);
-      pending.write(header.isBlockCompressed() ? 1 : 0);
+      pendingBytes.write(compressor == null ? 0 : 1);
+      pendingBytes.write(header.isBlockCompressed() ? 1 : 0);
     }
     header.codec().ifPresent(codec -> writeText(codec.className()));
-    pending.writeBigEndian(header.metadata().size(), Integer.BYTES);
+    pendingBytes.writeBigEndian(header.metadata().size(), Integer.BYTES);
     header
         .metadata()
         .forEach(
@@ -48,25 +48,25 @@ public final class SyncMarkerOutput {
 
   private void writeText(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    pending.writeVLong(bytes.length);
-    pending.write(bytes, 0, bytes.length);
+    pendingBytes.writeVLong(bytes.length);
+    pendingBytes.write(bytes, 0, bytes.length);
   }
 
   private void writeMarkerId() {
-    pending.writeBigEndian(
+    pendingBytes.writeBigEndian(
         markerId.getMostSignificantBits(), markerId.getLeastSignificantBits(), 16);
   }
 
   /**
    * Returns the buffer of bytes that are not written yet. {@link #flush} writes them to the file.
    */
-  public ByteOutputBuffer pending() {
-    return pending;
+  public ByteOutputBuffer pendingBytes() {
+    return pendingBytes;
   }
 
   /** Appends a sync marker, at which a split can begin. */
   public void writeMarker() {
-    pending.writeBigEndian(-1, Integer.BYTES);
+    pendingBytes.writeBigEndian(-1, Integer.BYTES);
     writeMarkerId();
   }
 
@@ -80,12 +80,12 @@ public final class SyncMarkerOutput {
   }
 
   public void flush() throws IOException {
-    file.write(pending.array(), 0, pending.size());
-    pending.reset();
+    file.write(pendingBytes.array(), 0, pendingBytes.size());
+    pendingBytes.reset();
   }
 
   /** Frees the native memory of the codec. Nothing can be compressed afterwards. */
-  public void release() {
+  public void releaseCodec() {
     if (compressor != null) {
       compressor.close();
     }

@@ -54,7 +54,7 @@ public final class WritableCursor {
    * a positive value. A first byte from -121 to -128 is followed by 1 to 8 bytes of a negative
    * value.
    */
-  static int vLongLength(byte first) {
+  static int vLongSizeFromFirstByte(byte first) {
     return first >= -112 ? 1 : first < -120 ? -119 - first : -111 - first;
   }
 
@@ -65,7 +65,7 @@ public final class WritableCursor {
       return first;
     }
     long value = 0;
-    for (int i = skip(vLongLength(first) - 1); i < position; i++) {
+    for (int i = skip(vLongSizeFromFirstByte(first) - 1); i < position; i++) {
       value = value << 8 | data[i] & 0xff;
     }
     return first < -120 ? ~value : value;

@@ -6,7 +6,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.AcidWrite;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.vector.LongVector;
-import io.nyala.storage.acid.WriteNames;
+import io.nyala.storage.acid.AcidFileNames;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.orc.AcidEventEncoder;
@@ -32,7 +32,7 @@ import org.apache.hadoop.fs.Path;
  * </ol>
  */
 final class AcidFileLayout implements FileLayout {
-  private static final int MAX_BUCKETS = WriteNames.MAX_BUCKET_OR_STATEMENT_NUMBER + 1;
+  private static final int MAX_BUCKETS = AcidFileNames.MAX_BUCKET_OR_STATEMENT_NUMBER + 1;
   private static final int FIRST_UPDATE_SLOT = MAX_BUCKETS;
   private static final int FIRST_INSERT_SLOT = 2 * MAX_BUCKETS;
 
@@ -85,24 +85,24 @@ final class AcidFileLayout implements FileLayout {
   @Override
   public List<int[]> assignSlots(ColumnView[] columns, int[] partitionOf, int size) {
     int[] insertEventSlots = buckets.bucketsOf(columns, size, acidWrite.taskIndex());
-    if (!acidWrite.changesRows()) {
+    if (!acidWrite.isUpdateDeleteOrMerge()) {
       return List.of(insertEventSlots);
     }
     int[] deleteEventSlots = new int[size];
     int firstKeyColumn = firstChangeColumn + AcidWrite.FIRST_ROW_ID_COLUMN;
     for (int row = 0; row < size; row++) {
-      long operation = longValue(columns[firstChangeColumn], row);
-      if (operation == AcidWrite.INSERT) {
+      long operation = longAt(columns[firstChangeColumn], row);
+      if (operation == AcidWrite.OPERATION_INSERT) {
         deleteEventSlots[row] = NO_SLOT;
         insertEventSlots[row] += FIRST_INSERT_SLOT;
         continue;
       }
       requireAscendingKeys(
           partitionOf[row],
-          longValue(columns[firstKeyColumn], row),
-          longValue(columns[firstKeyColumn + 1], row),
-          longValue(columns[firstKeyColumn + 2], row));
-      int bucket = (int) longValue(columns[firstChangeColumn + AcidWrite.BUCKET_COLUMN], row);
+          longAt(columns[firstKeyColumn], row),
+          longAt(columns[firstKeyColumn + 1], row),
+          longAt(columns[firstKeyColumn + 2], row));
+      int bucket = (int) longAt(columns[firstChangeColumn + AcidWrite.BUCKET_COLUMN], row);
       if (bucket < 0 || bucket >= MAX_BUCKETS) {
         throw new NyalaException(
             ErrorCode.CORRUPT_FILE,
@@ -112,13 +112,14 @@ final class AcidFileLayout implements FileLayout {
                 + bucket
                 + " in its ROW__ID");
       }
-      deleteEventSlots[row] = operation == AcidWrite.KEEP ? NO_SLOT : bucket;
-      insertEventSlots[row] = operation == AcidWrite.UPDATE ? FIRST_UPDATE_SLOT + bucket : NO_SLOT;
+      deleteEventSlots[row] = operation == AcidWrite.OPERATION_KEEP ? NO_SLOT : bucket;
+      insertEventSlots[row] =
+          operation == AcidWrite.OPERATION_UPDATE ? FIRST_UPDATE_SLOT + bucket : NO_SLOT;
     }
     return List.of(deleteEventSlots, insertEventSlots);
   }
 
-  private static long longValue(ColumnView column, int row) {
+  private static long longAt(ColumnView column, int row) {
     return ((LongVector) column.values()).values()[column.position(row)];
   }
 
@@ -131,7 +132,7 @@ final class AcidFileLayout implements FileLayout {
     order = order != 0 ? order : Long.compare(bucketId, lastBucketId);
     order = order != 0 ? order : Long.compare(rowId, lastRowId);
     if (partition == lastPartition && order == 0) {
-      throw HiveErrors.mergeCardinality(writeSpec.table().toString());
+      throw HiveErrors.mergeCardinalityError(writeSpec.table().toString());
     }
     if (partition == lastPartition && order < 0) {
       throw new IllegalStateException(
@@ -145,7 +146,7 @@ final class AcidFileLayout implements FileLayout {
   }
 
   private boolean isDeleteSlot(int slot) {
-    return acidWrite.changesRows() && slot < FIRST_UPDATE_SLOT;
+    return acidWrite.isUpdateDeleteOrMerge() && slot < FIRST_UPDATE_SLOT;
   }
 
   private int statementId(int slot) {
@@ -161,11 +162,11 @@ final class AcidFileLayout implements FileLayout {
   public String nextFileName(int slot) {
     String directory =
         writeSpec.overwrite()
-            ? WriteNames.base(acidWrite.writeId())
+            ? AcidFileNames.baseDirectoryName(acidWrite.writeId())
             : isDeleteSlot(slot)
-                ? WriteNames.deleteDelta(acidWrite.writeId(), statementId(slot))
-                : WriteNames.delta(acidWrite.writeId(), statementId(slot));
-    return directory + "/" + WriteNames.bucketFile(slot % MAX_BUCKETS);
+                ? AcidFileNames.deleteDeltaDirectoryName(acidWrite.writeId(), statementId(slot))
+                : AcidFileNames.deltaDirectoryName(acidWrite.writeId(), statementId(slot));
+    return directory + "/" + AcidFileNames.bucketFileName(slot % MAX_BUCKETS);
   }
 
   @Override
@@ -174,15 +175,16 @@ final class AcidFileLayout implements FileLayout {
   }
 
   @Override
-  public FileWriter open(int slot, DynamicPartitions.Partition partition, Path file)
+  public FileWriter openWriter(int slot, DynamicPartitions.Partition partition, Path file)
       throws IOException {
     return writerFactory.open(
         file,
         isDeleteSlot(slot)
-            ? AcidEventEncoder.deletes(
+            ? AcidEventEncoder.forDeletes(
                 acidWrite.writeId(), firstChangeColumn + AcidWrite.FIRST_ROW_ID_COLUMN)
-            : AcidEventEncoder.inserts(
-                acidWrite.writeId(), WriteNames.bucketId(slot % MAX_BUCKETS, statementId(slot))));
+            : AcidEventEncoder.forInserts(
+                acidWrite.writeId(),
+                AcidFileNames.encodeBucketField(slot % MAX_BUCKETS, statementId(slot))));
   }
 
   @Override

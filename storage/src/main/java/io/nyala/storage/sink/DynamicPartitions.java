@@ -53,7 +53,7 @@ final class DynamicPartitions {
           new Partition(
               0,
               staticPartition,
-              PartitionNames.values(staticPartition),
+              PartitionNames.parseValues(staticPartition),
               List.of(),
               new Object[0]));
     }
@@ -123,7 +123,8 @@ final class DynamicPartitions {
     if (partitions.size() >= maxPartitions) {
       throw new NyalaException(
           ErrorCode.TOO_MANY_PARTITIONS,
-          "[Fatal Error] Number of dynamic partitions exceeded hive.exec.max.dynamic.partitions.pernode: one writing task received rows for"
+          "[Fatal Error] Number of dynamic partitions exceeded"
+              + " hive.exec.max.dynamic.partitions.pernode: one writing task received rows for"
               + " more than "
               + maxPartitions
               + " partitions");
@@ -132,7 +133,7 @@ final class DynamicPartitions {
     List<Literal> literals = new ArrayList<>();
     List<String> names = new ArrayList<>();
     List<@Nullable String> texts = new ArrayList<>();
-    List<String> values = new ArrayList<>(PartitionNames.values(staticPartition));
+    List<String> values = new ArrayList<>(PartitionNames.parseValues(staticPartition));
     for (int i = 0; i < keys.length; i++) {
       Literal literal =
           new Literal(
@@ -147,7 +148,7 @@ final class DynamicPartitions {
       texts.add(text);
       values.add(text == null || text.isEmpty() ? PartitionNames.DEFAULT_PARTITION : text);
     }
-    String dynamic = PartitionNames.name(names, texts);
+    String dynamic = PartitionNames.buildName(names, texts);
     String name = staticPartition.isEmpty() ? dynamic : staticPartition + "/" + dynamic;
     partitions.add(new Partition(hash, name, List.copyOf(values), literals, key));
     hashTable[slot] = partitions.size();

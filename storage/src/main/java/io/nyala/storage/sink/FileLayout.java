@@ -47,13 +47,15 @@ interface FileLayout {
    *
    * @param sinkDirectory the staging directory of this sink
    */
-  default Path path(Path sinkDirectory, DynamicPartitions.Partition partition, String fileName) {
+  default Path newFilePath(
+      Path sinkDirectory, DynamicPartitions.Partition partition, String fileName) {
     return new Path(
         partition.name().isEmpty() ? sinkDirectory : new Path(sinkDirectory, partition.name()),
         fileName);
   }
 
-  FileWriter open(int slot, DynamicPartitions.Partition partition, Path file) throws IOException;
+  FileWriter openWriter(int slot, DynamicPartitions.Partition partition, Path file)
+      throws IOException;
 
   /**
    * Returns whether a slot can have only one file in each partition. The rows must then arrive
@@ -75,7 +77,7 @@ interface FileLayout {
    * Called after a file was completed. Unlike the other methods, this method can be called by
    * several threads concurrently.
    */
-  default void onCompleted(FileWriter writer) {}
+  default void onFileCompleted(FileWriter writer) {}
 
   /**
    * Returns the encoded descriptions of the written files and deleted rows of an Iceberg table;

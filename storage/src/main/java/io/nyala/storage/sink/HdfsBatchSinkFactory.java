@@ -58,7 +58,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
 
   @Override
   public BatchSinkFactory actingAs(AccessDecision decision) {
-    return new HdfsBatchSinkFactory(hdfs.as(decision.hdfsUser()), config, executor);
+    return new HdfsBatchSinkFactory(hdfs.asUser(decision.hdfsUser()), config, executor);
   }
 
   /**
@@ -168,7 +168,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
    * @throws NyalaException NOT_SUPPORTED if the table cannot be written
    */
   public static void requireWritable(WriteSpec write) {
-    HiveProperty.requireWritable(
+    HiveProperty.requireWritesSupported(
         write.table(),
         write.storage().withTableParameters(write.tableParameters()).serdeProperties());
     if (StorageFormats.isRegex(write.storage())) {
@@ -208,14 +208,14 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
 
   /** Returns whether the file name shows that the given query wrote the file. */
   public static boolean isWrittenByQuery(String fileName, String queryId) {
-    return fileName.contains(fileNamePart(queryId));
+    return fileName.contains(queryMarkerInFileNames(queryId));
   }
 
   /**
    * Returns the text that occurs in the name of every file that the query writes. See {@link
    * #isWrittenByQuery}.
    */
-  public static String fileNamePart(String queryId) {
+  public static String queryMarkerInFileNames(String queryId) {
     return StagingSink.filePrefix(queryId);
   }
 }

@@ -60,7 +60,7 @@ final class HiveFileLayout implements FileLayout {
   }
 
   @Override
-  public FileWriter open(int slot, DynamicPartitions.Partition partition, Path file)
+  public FileWriter openWriter(int slot, DynamicPartitions.Partition partition, Path file)
       throws IOException {
     return writerFactory.open(file);
   }

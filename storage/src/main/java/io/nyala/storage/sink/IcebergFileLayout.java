@@ -7,7 +7,7 @@ import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
-import io.nyala.storage.iceberg.files.ChangedPositions;
+import io.nyala.storage.iceberg.files.ChangedRowPositions;
 import io.nyala.storage.iceberg.files.IcebergFileFactory;
 import io.nyala.storage.iceberg.files.IcebergFileWriter;
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class IcebergFileLayout implements FileLayout {
 
   private final WriteSpec writeSpec;
   private final IcebergFileFactory fileFactory;
-  private final ChangedPositions changedRowPositions;
+  private final ChangedRowPositions changedRowPositions;
   private final String filePrefix;
 
   /**
@@ -52,7 +52,7 @@ final class IcebergFileLayout implements FileLayout {
   IcebergFileLayout(WriteSpec writeSpec, IcebergFileFactory fileFactory, String queryId) {
     this.writeSpec = writeSpec;
     this.fileFactory = fileFactory;
-    this.changedRowPositions = new ChangedPositions(writeSpec.table());
+    this.changedRowPositions = new ChangedRowPositions(writeSpec.table());
     this.filePrefix = StagingSink.filePrefix(queryId) + UUID.randomUUID() + "-";
   }
 
@@ -64,7 +64,7 @@ final class IcebergFileLayout implements FileLayout {
   @Override
   public List<int[]> assignSlots(ColumnView[] columns, int[] partitionOf, int size) {
     int[] slots = new int[size];
-    if (writeSpec.icebergWrite().orElseThrow().changesRows()) {
+    if (writeSpec.icebergWrite().orElseThrow().isUpdateDeleteOrMerge()) {
       ColumnView[] changes =
           Arrays.copyOfRange(
               columns, columns.length - IcebergWrite.CHANGE_COLUMNS.size(), columns.length);
@@ -75,7 +75,10 @@ final class IcebergFileLayout implements FileLayout {
       long[] operations = ((LongVector) changes[0].values()).values();
       for (int row = 0; row < size; row++) {
         long operation = operations[changes[0].position(row)];
-        slots[row] = operation == AcidWrite.INSERT || operation == AcidWrite.UPDATE ? 0 : NO_SLOT;
+        slots[row] =
+            operation == AcidWrite.OPERATION_INSERT || operation == AcidWrite.OPERATION_UPDATE
+                ? 0
+                : NO_SLOT;
       }
     }
     return List.of(slots);
@@ -88,11 +91,12 @@ final class IcebergFileLayout implements FileLayout {
 
   @Override
   public String nextFileName(int slot) {
-    return filePrefix + createdFiles.size() + fileFactory.extension();
+    return filePrefix + createdFiles.size() + fileFactory.fileExtension();
   }
 
   @Override
-  public Path path(Path sinkDirectory, DynamicPartitions.Partition partition, String fileName) {
+  public Path newFilePath(
+      Path sinkDirectory, DynamicPartitions.Partition partition, String fileName) {
     String directory = fileFactory.partitionDirectory(partition.dynamicValues());
     return new Path(
         writeSpec.stagingLocation()
@@ -107,10 +111,10 @@ final class IcebergFileLayout implements FileLayout {
   }
 
   @Override
-  public FileWriter open(int slot, DynamicPartitions.Partition partition, Path file)
+  public FileWriter openWriter(int slot, DynamicPartitions.Partition partition, Path file)
       throws IOException {
     createdFiles.add(file);
-    return fileFactory.create(file, partition.dynamicValues());
+    return fileFactory.createFileWriter(file, partition.dynamicValues());
   }
 
   @Override
@@ -129,7 +133,7 @@ final class IcebergFileLayout implements FileLayout {
   }
 
   @Override
-  public void onCompleted(FileWriter writer) {
+  public void onFileCompleted(FileWriter writer) {
     completedFileRecords.add(fileFactory.encodeForReport((IcebergFileWriter) writer));
   }
 

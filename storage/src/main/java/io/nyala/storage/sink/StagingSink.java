@@ -15,7 +15,7 @@ import io.nyala.storage.config.WriteConfig;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.hdfs.HdfsAccess;
-import io.nyala.storage.statistics.PartitionGatherers;
+import io.nyala.storage.statistics.PerPartitionStatisticsGatherer;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -69,9 +69,9 @@ final class StagingSink implements BatchSink {
    */
   private final LongSupplier uploadBufferBytes;
 
-  private final FileCompletions backgroundFileCloser;
+  private final FileCompletionQueue backgroundFileCloser;
   private final DynamicPartitions partitions;
-  private final PartitionGatherers statisticsGatherers;
+  private final PerPartitionStatisticsGatherer statisticsGatherers;
 
   private final Object lock = new Object();
 
@@ -95,18 +95,19 @@ final class StagingSink implements BatchSink {
     this.layout = layout;
     this.hdfs = hdfs;
     this.executor = executor;
-    this.memory = context.memory().child("table-writer");
+    this.memory = context.memory().createChild("table-writer");
     this.maxOpenFiles = config.maxOpenFiles();
     this.maxBufferBytes = config.maxWriterBufferBytes();
     this.uploadBufferBytes = uploadBufferBytes;
-    this.backgroundFileCloser = new FileCompletions(executor, MAX_CONCURRENT_COMPLETIONS);
+    this.backgroundFileCloser = new FileCompletionQueue(executor, MAX_CONCURRENT_COMPLETIONS);
     this.partitions =
         new DynamicPartitions(
             writeSpec.staticPartition(),
             writeSpec.dynamicPartitionColumns(),
             writeSpec.maxPartitionsPerTask());
     this.statisticsGatherers =
-        new PartitionGatherers(writeSpec.columns(), writeSpec.statistics(), maxBufferBytes / 4);
+        new PerPartitionStatisticsGatherer(
+            writeSpec.columns(), writeSpec.statistics(), maxBufferBytes / 4);
   }
 
   /**
@@ -250,7 +251,7 @@ final class StagingSink implements BatchSink {
       LOG.warn("Writing {} failed", writeSpec.table(), RedactedFailure.of(e));
       throw new NyalaException(
           ErrorCode.INTERNAL_ERROR,
-          "Writing " + writeSpec.table() + " failed: " + HdfsAccess.firstLine(e),
+          "Writing " + writeSpec.table() + " failed: " + HdfsAccess.firstLineOfMessage(e),
           e);
     }
   }
@@ -298,7 +299,7 @@ final class StagingSink implements BatchSink {
       completeFile(openFiles.entrySet().iterator().next().getKey(), true);
     }
     String fileName = layout.nextFileName(slot);
-    Path path = layout.path(stagingDirectory, partitions.get(partition), fileName);
+    Path path = layout.newFilePath(stagingDirectory, partitions.get(partition), fileName);
     context.faults().reach("storage.sink.open", context.cancellation());
     file =
         new OpenFile(
@@ -307,7 +308,7 @@ final class StagingSink implements BatchSink {
             slot,
             path,
             fileName,
-            layout.open(slot, partitions.get(partition), path));
+            layout.openWriter(slot, partitions.get(partition), path));
     openFiles.put(fileKey, file);
     return file;
   }
@@ -345,14 +346,14 @@ final class StagingSink implements BatchSink {
     }
   }
 
-  private FileCompletions.Task createCompletionTask(OpenFile file) {
+  private FileCompletionQueue.Task createCompletionTask(OpenFile file) {
     DynamicPartitions.Partition partition = partitions.get(file.partition());
-    return new FileCompletions.Task(
+    return new FileCompletionQueue.Task(
         file.writer(),
         file.writer().bufferBytes(),
         () -> {
           long bytes = file.writer().finish();
-          layout.onCompleted(file.writer());
+          layout.onFileCompleted(file.writer());
           return new WrittenFile(
               file.path().toString(),
               partition.name(),

@@ -7,7 +7,7 @@ import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.format.ColumnView;
-import io.nyala.storage.statistics.PartitionGatherers;
+import io.nyala.storage.statistics.PerPartitionStatisticsGatherer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 final class StatisticsSink implements BatchSink {
   private final MemoryContext memory;
   private final DynamicPartitions partitions;
-  private final PartitionGatherers statisticsGatherers;
+  private final PerPartitionStatisticsGatherer statisticsGatherers;
 
   /** Number of data columns, which come first in a batch. */
   private final int dataColumnCount;
@@ -24,12 +24,12 @@ final class StatisticsSink implements BatchSink {
   private final int partitionColumnCount;
 
   StatisticsSink(WriteSpec write, SourceContext context) {
-    this.memory = context.memory().child("statistics");
+    this.memory = context.memory().createChild("statistics");
     this.partitions =
         new DynamicPartitions(
             write.staticPartition(), write.dynamicPartitionColumns(), write.maxPartitionsPerTask());
     this.statisticsGatherers =
-        new PartitionGatherers(write.columns(), write.statistics(), Long.MAX_VALUE);
+        new PerPartitionStatisticsGatherer(write.columns(), write.statistics(), Long.MAX_VALUE);
     this.dataColumnCount = write.columns().size();
     this.partitionColumnCount = write.dynamicPartitionColumns().size();
   }

@@ -57,7 +57,7 @@ public record Catalog(
   public void invalidate(TableSnapshot table) {
     metastore.invalidate(table.name());
     if (table.isIceberg()) {
-      iceberg.invalidate();
+      iceberg.clearFileCaches();
     }
     if (!table.location().isEmpty()) {
       listings.invalidate(table.location());
@@ -75,8 +75,8 @@ public record Catalog(
    * moves to this coordinator from another one, this call ensures that the session sees its own
    * last write. Does not block.
    */
-  public void catchUp() {
-    metastore.catchUp();
-    listings.catchUp();
+  public void catchUpWithChanges() {
+    metastore.catchUpWithChanges();
+    listings.forceRevalidation();
   }
 }

@@ -86,9 +86,9 @@ public final class FileListings {
   public FileListings(HdfsAccess hdfs, StorageConfig config) {
     this.hdfs = hdfs;
     this.freshnessPeriodNanos =
-        TimeUnit.MILLISECONDS.toNanos(config.catalogCache().listingFreshnessMillis());
+        TimeUnit.MILLISECONDS.toNanos(config.catalogCache().listingMaxAgeMillis());
     this.recentListings =
-        new RecentListings(Duration.ofMillis(config.catalogCache().listingFreshnessMillis()));
+        new RecentListings(Duration.ofMillis(config.catalogCache().listingMaxAgeMillis()));
     this.transactionalListings = new TransactionalListings(hdfs);
   }
 
@@ -128,7 +128,7 @@ public final class FileListings {
    * Forces all cached listings to be revalidated, so that later requests see every file change that
    * finished before this call.
    */
-  synchronized void catchUp() {
+  synchronized void forceRevalidation() {
     revalidateBeforeNanos = System.nanoTime();
     recentListings.clear();
   }
@@ -177,7 +177,7 @@ public final class FileListings {
     if (listing == null
         || !listing.commitVersion().equals(version)
         || !isFreshOrPassesRevalidation(listing, key)) {
-      listing = load(hdfs.as(user), location, version, pendingCommits);
+      listing = load(hdfs.asUser(user), location, version, pendingCommits);
       synchronized (lock) {
         listings.put(key, listing);
       }
@@ -255,7 +255,7 @@ public final class FileListings {
     try {
       while (entries.hasNext()) {
         LocatedFileStatus entry = entries.next();
-        if (DataFile.isHidden(entry.getPath().getName())) {
+        if (DataFile.isHiddenName(entry.getPath().getName())) {
           continue;
         }
         if (entry.isDirectory()) {

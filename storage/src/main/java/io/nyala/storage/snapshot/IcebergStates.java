@@ -110,7 +110,7 @@ final class IcebergStates {
       throw earlierFailure;
     }
     try {
-      return catalog.iceberg().open(hdfsUser, pinnedTable, version);
+      return catalog.iceberg().openSnapshot(hdfsUser, pinnedTable, version);
     } catch (NyalaException e) {
       firstFailuresByVersion.put(new VersionRequest(pinnedTable.name(), version), e);
       if (e.code() == ErrorCode.STALE_SNAPSHOT) {
@@ -127,7 +127,8 @@ final class IcebergStates {
    * @param scannedTable the table in the state for which the scan was planned. The plan may come
    *     from an earlier query
    */
-  List<ScannedFile> files(TableSnapshot pinnedTable, TableSnapshot scannedTable, ScanSpec scan) {
+  List<ScannedFile> filesOfScan(
+      TableSnapshot pinnedTable, TableSnapshot scannedTable, ScanSpec scan) {
     VersionedTable unused = tableAtVersion(pinnedTable, TableVersion.CURRENT);
     IcebergSnapshot state =
         icebergSnapshots.get(new StateKey(scannedTable.name(), scannedTable.snapshotId()));
@@ -151,7 +152,7 @@ final class IcebergStates {
    * Returns the Iceberg snapshot that {@code table} refers to: the requested snapshot for a time
    * travel query, and otherwise the current snapshot. Throws if the metadata cannot be read.
    */
-  IcebergSnapshot state(TableSnapshot pinnedTable, TableSnapshot table) {
+  IcebergSnapshot icebergSnapshotOf(TableSnapshot pinnedTable, TableSnapshot table) {
     VersionedTable unused = tableAtVersion(pinnedTable, TableVersion.CURRENT);
     long id = table.isTimeTravelOrMetadataTable() ? table.snapshotId() : pinnedTable.snapshotId();
     return icebergSnapshots.get(new StateKey(pinnedTable.name(), id));

@@ -19,14 +19,14 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.source.ScanSpec;
-import io.nyala.storage.acid.VersionedFile;
+import io.nyala.storage.acid.TransactionalDataFile;
 import io.nyala.storage.acid.VisibleWrites;
 import io.nyala.storage.iceberg.IcebergSnapshot;
 import io.nyala.storage.iceberg.MetadataTable;
 import io.nyala.storage.iceberg.ScannedFile;
 import io.nyala.storage.metastore.CachedTable;
 import io.nyala.storage.metastore.ReaderTransactions;
-import io.nyala.storage.metastore.client.SystemTables.Rows;
+import io.nyala.storage.metastore.client.SystemTables.RowStorage;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The catalog and the files as one query sees them. The first lookup of a table and the first
  * listing of a directory are pinned: later calls return the same result. If a reader throws
- * STALE_SNAPSHOT, the query calls {@link #invalidate} and is planned again with a new snapshot.
- * Used by one thread at a time; blocks on the metastore and the NameNode.
+ * STALE_SNAPSHOT, the query calls {@link #invalidateCachedTables} and is planned again with a new
+ * snapshot. Used by one thread at a time; blocks on the metastore and the NameNode.
  */
 public final class QuerySnapshot implements CatalogSnapshot {
   private static final int MAX_LISTING_ATTEMPTS = 10;
@@ -82,11 +82,12 @@ public final class QuerySnapshot implements CatalogSnapshot {
   private final String hdfsUser;
   private final Map<TableName, Optional<CachedTable>> pinnedTables = new HashMap<>();
   private final Map<String, List<DataFile>> filesByLocation = new HashMap<>();
-  private final Map<VersionedFilesKey, List<VersionedFile>> versionedFiles = new HashMap<>();
+  private final Map<VersionedFilesKey, List<TransactionalDataFile>> versionedFiles =
+      new HashMap<>();
   private final Map<TableName, VisibleWrites> visibleWrites = new HashMap<>();
   private final Map<TableName, Map<String, String>> remoteScanStatesByTable = new HashMap<>();
   private final IcebergStates icebergStates;
-  private ReaderTransactions.@Nullable Reader readTransaction;
+  private ReaderTransactions.@Nullable ReadSnapshot readTransaction;
   private @Nullable UserIdentity queryUser;
 
   /**
@@ -127,7 +128,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
 
   /** Returns the files of an Iceberg table that may have rows for a scan. */
   public List<ScannedFile> icebergFiles(TableSnapshot table, ScanSpec scan) {
-    return icebergStates.files(pinnedTable(table).snapshot(), table, scan);
+    return icebergStates.filesOfScan(pinnedTable(table).snapshot(), table, scan);
   }
 
   /**
@@ -151,8 +152,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   /** Returns the source of a system table's rows; empty for any other table. */
-  public Optional<Rows> systemTableRows(TableSnapshot table) {
-    return catalog.metastore().systemTables().rowsOf(table.name());
+  public Optional<RowStorage> systemTableRows(TableSnapshot table) {
+    return catalog.metastore().systemTables().rowStorageOf(table.name());
   }
 
   /** Returns the metadata table that a scan of an Iceberg table reads; empty if it reads data. */
@@ -164,7 +165,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
    * Returns the mutable state that all scans of a remote table in this query share, such as the
    * offsets of a topic. See {@link io.nyala.storage.remote.RemoteHandler#planScan}.
    */
-  public Map<String, String> remoteState(TableName table) {
+  public Map<String, String> remoteScanState(TableName table) {
     return remoteScanStatesByTable.computeIfAbsent(table, name -> new HashMap<>());
   }
 
@@ -258,12 +259,12 @@ public final class QuerySnapshot implements CatalogSnapshot {
 
   @Override
   public IcebergLayout icebergLayout(TableSnapshot table) {
-    return icebergState(table).layout();
+    return icebergState(table).layoutForWriting();
   }
 
   /** Returns the state of an Iceberg table, or of one of its branches, as this query sees it. */
   public IcebergSnapshot icebergState(TableSnapshot table) {
-    return icebergStates.state(pinnedTable(table).snapshot(), table);
+    return icebergStates.icebergSnapshotOf(pinnedTable(table).snapshot(), table);
   }
 
   private CachedTable pinnedTable(TableSnapshot table) {
@@ -290,7 +291,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
    */
   @Override
   public Map<TableName, Set<TableName>> materializedViews() {
-    return hdfsUser.isEmpty() ? catalog.metastore().viewsForRewriting() : Map.of();
+    return hdfsUser.isEmpty() ? catalog.metastore().sourceTablesByRewriteEnabledView() : Map.of();
   }
 
   /**
@@ -310,7 +311,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
     }
     String storedDigest = materialization.get().fileDigest();
     String viewDigest =
-        digest(List.of(view.name()), MAX_PARTITIONS_FOR_VIEW_CHECK).orElse("unknown");
+        digestOfTables(List.of(view.name()), MAX_PARTITIONS_FOR_VIEW_CHECK).orElse("unknown");
     if (!storedDigest.endsWith("/" + viewDigest)) {
       return false;
     }
@@ -318,7 +319,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
         tolerance.isNegative()
             || materialization.get().builtAt().plus(tolerance).isAfter(Instant.now());
     return isWithinTolerance
-        || digest(materialization.get().sources(), MAX_PARTITIONS_FOR_VIEW_CHECK)
+        || digestOfTables(materialization.get().sources(), MAX_PARTITIONS_FOR_VIEW_CHECK)
             .filter(sources -> storedDigest.equals(sources + "/" + viewDigest))
             .isPresent();
   }
@@ -333,15 +334,15 @@ public final class QuerySnapshot implements CatalogSnapshot {
    */
   public Optional<String> computeRebuildDigest(
       Collection<TableName> sources, QuerySnapshot snapshotAfterWrite, TableName view) {
-    return digest(sources, Integer.MAX_VALUE)
+    return digestOfTables(sources, Integer.MAX_VALUE)
         .flatMap(
             from ->
                 snapshotAfterWrite
-                    .digest(List.of(view), Integer.MAX_VALUE)
+                    .digestOfTables(List.of(view), Integer.MAX_VALUE)
                     .map(viewDigest -> from + "/" + viewDigest));
   }
 
-  private Optional<String> digest(Collection<TableName> names, int maxPartitions) {
+  private Optional<String> digestOfTables(Collection<TableName> names, int maxPartitions) {
     return TableDigest.of(this, names, maxPartitions);
   }
 
@@ -352,7 +353,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
       return icebergStates.statistics(table);
     }
     if (table.isRemote()) {
-      return RemoteTables.estimate(table);
+      return RemoteTables.estimateStatistics(table);
     }
     TableStatistics known =
         pinnedTable(table).statistics(catalog.statistics(), partitions, columns);
@@ -387,7 +388,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
     if (table.transactionalType() != TransactionalType.NONE) {
       List<List<DataFile>> visible = new ArrayList<>(partitions.size());
       versionedFiles(table, partitions, false)
-          .forEach(found -> visible.add(found.stream().map(VersionedFile::file).toList()));
+          .forEach(found -> visible.add(found.stream().map(TransactionalDataFile::file).toList()));
       return visible;
     }
     List<PartitionSnapshot> missing = new ArrayList<>();
@@ -414,8 +415,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
         table.name(), name -> getOrBeginReadTransaction().visibleWrites(pinnedTable(table)));
   }
 
-  private ReaderTransactions.Reader getOrBeginReadTransaction() {
-    ReaderTransactions.Reader open = readTransaction;
+  private ReaderTransactions.ReadSnapshot getOrBeginReadTransaction() {
+    ReaderTransactions.ReadSnapshot open = readTransaction;
     if (open == null) {
       open = catalog.readerTransactions().begin();
       readTransaction = open;
@@ -435,8 +436,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
    *     statement was compiled; ACCESS_DENIED if a target overlaps the directories of an external
    *     catalog
    */
-  public void refresh(Collection<TableSnapshot> targets) {
-    end();
+  public void advanceToLatestCommit(Collection<TableSnapshot> targets) {
+    endReadTransaction();
     readTransaction = null;
     visibleWrites.clear();
     versionedFiles.clear();
@@ -481,7 +482,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
    * with a higher id thus counts as later, even if it committed first.
    */
   public void hideWritesAfter(TableSnapshot table, long writeId) {
-    visibleWrites.put(table.name(), visibleWrites(table).limitedTo(writeId));
+    visibleWrites.put(table.name(), visibleWrites(table).withoutWritesAfter(writeId));
   }
 
   /**
@@ -490,11 +491,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
    *
    * @param readsRowIds whether the query asks for ROW__ID
    */
-  public List<List<VersionedFile>> versionedFiles(
+  public List<List<TransactionalDataFile>> versionedFiles(
       TableSnapshot table, List<PartitionSnapshot> partitions, boolean readsRowIds) {
     VisibleWrites visible = visibleWrites(table);
     if (!pinnedTable(table).areTagsConfirmedFor(visible.serializedWriteIds())) {
-      requireSameTags(
+      requireSecurityTagsUnchanged(
           table.name(),
           () ->
               catalog.metastore().parametersNotOlderThan(table.name(), readTransactionStartNanos));
@@ -520,16 +521,16 @@ public final class QuerySnapshot implements CatalogSnapshot {
                         new VersionedFilesKey(table.name(), partition.location(), readsRowIds)))
             .toList();
     catalog.metastore().tablesByLocation().requireOutsideExternalCatalogs(table, missing);
-    List<CompletableFuture<List<VersionedFile>>> listings = new ArrayList<>();
+    List<CompletableFuture<List<TransactionalDataFile>>> listings = new ArrayList<>();
     for (PartitionSnapshot partition : missing) {
-      Supplier<List<VersionedFile>> listing =
+      Supplier<List<TransactionalDataFile>> listing =
           () -> versionedFiles(table, partition, visible, transaction, readsRowIds);
       listings.add(
           missing.size() > MAX_SEQUENTIAL_LISTINGS
               ? CompletableFuture.supplyAsync(listing, catalog.executor())
               : CompletableFuture.completedFuture(listing.get()));
     }
-    List<List<VersionedFile>> found = awaitAll(listings);
+    List<List<TransactionalDataFile>> found = awaitAll(listings);
     for (int i = 0; i < found.size(); i++) {
       versionedFiles.put(
           new VersionedFilesKey(table.name(), missing.get(i).location(), readsRowIds),
@@ -546,7 +547,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
         .toList();
   }
 
-  private List<VersionedFile> versionedFiles(
+  private List<TransactionalDataFile> versionedFiles(
       TableSnapshot table,
       PartitionSnapshot partition,
       VisibleWrites visible,
@@ -573,7 +574,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
    * @param current supplies table parameters that are at least as recent as the file listing, or
    *     null if the table does not exist any more
    */
-  private void requireSameTags(TableName name, Supplier<@Nullable Map<String, String>> current) {
+  private void requireSecurityTagsUnchanged(
+      TableName name, Supplier<@Nullable Map<String, String>> current) {
     Optional<CachedTable> pinned = pinnedTables.getOrDefault(name, Optional.empty());
     if (pinned.isPresent()
         && !securityTags(pinned.get().snapshot().parameters())
@@ -599,7 +601,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
       if (known != null) {
         // The files come from the listing of an earlier query. That query checked the security tags
         // after its listing, so the cached table parameters are at least as recent as the files.
-        requireSameTags(
+        requireSecurityTagsUnchanged(
             table.name(),
             () ->
                 catalog
@@ -625,7 +627,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
       List<List<DataFile>> found = awaitAll(listings);
       if (before.isUnchangedIn(catalog.commitLog().pendingCommits(), table.name(), locations)) {
         long listingEndNanos = System.nanoTime();
-        requireSameTags(
+        requireSecurityTagsUnchanged(
             table.name(),
             () -> catalog.metastore().parametersNotOlderThan(table.name(), listingEndNanos));
         long oldestListingNanos = catalog.listings().oldestListingNanos(user, locations);
@@ -678,7 +680,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   /** Invalidates the cached metadata and listings of every table that this query has looked up. */
-  public void invalidate() {
+  public void invalidateCachedTables() {
     pinnedTables.forEach(
         (name, table) -> table.ifPresent(found -> catalog.invalidate(found.snapshot())));
     filesByLocation.keySet().forEach(catalog.listings()::invalidate);
@@ -688,8 +690,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
    * Ends the query and closes its read transaction. While that transaction is open, the metastore
    * does not delete the files that the query sees in transactional tables.
    */
-  public void end() {
-    ReaderTransactions.Reader open = readTransaction;
+  public void endReadTransaction() {
+    ReaderTransactions.ReadSnapshot open = readTransaction;
     if (open != null) {
       open.close();
     }

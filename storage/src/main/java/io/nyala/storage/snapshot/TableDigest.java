@@ -79,7 +79,8 @@ final class TableDigest {
         // The metadata file's path identifies the contents, because every commit writes a new
         // metadata file.
         digest.add(
-            "metadata", table.get().parameters().getOrDefault(IcebergTables.METADATA_LOCATION, ""));
+            "metadata",
+            table.get().parameters().getOrDefault(IcebergTables.METADATA_LOCATION_PARAMETER, ""));
         continue;
       }
       if (table.get().transactionalType() != TransactionalType.NONE) {
@@ -100,7 +101,7 @@ final class TableDigest {
     new TreeMap<>(table.parameters())
         .forEach(
             (key, value) -> {
-              if (ReadAffectingParameters.contains(key)) {
+              if (ReadAffectingParameters.affectsReadingOfFiles(key)) {
                 add("parameter", key, value);
               }
             });

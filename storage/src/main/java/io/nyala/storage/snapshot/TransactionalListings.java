@@ -3,8 +3,8 @@ package io.nyala.storage.snapshot;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TransactionalType;
-import io.nyala.storage.acid.TransactionalFiles;
-import io.nyala.storage.acid.VersionedFile;
+import io.nyala.storage.acid.TransactionalDataFile;
+import io.nyala.storage.acid.TransactionalFileFinder;
 import io.nyala.storage.acid.VisibleWrites;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.orc.OrcRowCounts;
@@ -43,7 +43,10 @@ final class TransactionalListings {
    *     not enough, because they restart when a table is dropped and created again
    */
   private record Listing(
-      long tableSnapshotId, String visibleWriteIds, long transactionId, List<VersionedFile> files) {
+      long tableSnapshotId,
+      String visibleWriteIds,
+      long transactionId,
+      List<TransactionalDataFile> files) {
     boolean isValidFor(long otherTableSnapshotId, String otherWriteIds, long otherTransactionId) {
       return tableSnapshotId == otherTableSnapshotId
           && transactionId == otherTransactionId
@@ -70,7 +73,7 @@ final class TransactionalListings {
    * @param transaction the id of the open metastore transaction that protects the files from
    *     deletion
    */
-  Optional<List<VersionedFile>> files(
+  Optional<List<TransactionalDataFile>> files(
       String user,
       TableSnapshot table,
       PartitionSnapshot partition,
@@ -85,10 +88,10 @@ final class TransactionalListings {
         return Optional.of(cached.files());
       }
     }
-    HdfsAccess asUser = hdfs.as(user);
-    Optional<List<VersionedFile>> found =
-        new TransactionalFiles(asUser, file -> rowCounts.rowCount(asUser, file))
-            .find(
+    HdfsAccess asUser = hdfs.asUser(user);
+    Optional<List<TransactionalDataFile>> found =
+        new TransactionalFileFinder(asUser, file -> rowCounts.rowCount(asUser, file))
+            .findVisibleFiles(
                 partition.location(),
                 visible,
                 table.transactionalType() == TransactionalType.FULL,

@@ -84,10 +84,10 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     this(
         hdfs,
         config,
-        pools::forHost,
-        memory.child("file cache")::trySetReservedBytes,
-        memory.child("file footers")::trySetReservedBytes,
-        memory.child("deleted rows")::trySetReservedBytes);
+        pools::executorForHost,
+        memory.createChild("file cache")::trySetReservedBytes,
+        memory.createChild("file footers")::trySetReservedBytes,
+        memory.createChild("deleted rows")::trySetReservedBytes);
   }
 
   private HdfsBatchSourceFactory(
@@ -105,7 +105,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     this.fileCache =
         new FileCache(
             configuredCacheBytes > 0 ? configuredCacheBytes : Runtime.getRuntime().maxMemory() / 10,
-            Duration.ofMillis(config.catalogCache().listingFreshnessMillis()),
+            Duration.ofMillis(config.catalogCache().listingMaxAgeMillis()),
             tryReserveForFileCache,
             tryReserveForFooters);
     this.deletedRowsCache =
@@ -114,7 +114,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
   }
 
   private HdfsBatchSourceFactory(HdfsBatchSourceFactory original, String hdfsUser) {
-    this.hdfs = original.hdfs.as(hdfsUser);
+    this.hdfs = original.hdfs.asUser(hdfsUser);
     this.config = original.config;
     this.executorForHost = original.executorForHost;
     this.fileCache = original.fileCache;
@@ -166,7 +166,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
         readOnCallingThread
             ? context.memory()
             : new WaitingMemoryContext(context.memory(), context.cancellation());
-    ReadAheadSource.Opener opener =
+    ReadAheadSource.ReaderOpener opener =
         switch (split.storage().kind()) {
           case ORC ->
               () ->
@@ -205,11 +205,12 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     if (split.icebergFile().isPresent()) {
       opener = icebergOpener(scan, split, context, cachedBytes, memory);
     }
-    Executor executor = readOnCallingThread ? Runnable::run : executorForHost.apply(hostOf(split));
+    Executor executor =
+        readOnCallingThread ? Runnable::run : executorForHost.apply(firstHostOf(split));
     return new ReadAheadSource(opener, scan, split, context, executor, cachedBytes).start();
   }
 
-  private ReadAheadSource.Opener icebergOpener(
+  private ReadAheadSource.ReaderOpener icebergOpener(
       ScanSpec scan,
       Split split,
       SourceContext context,
@@ -270,8 +271,9 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     }
   }
 
-  private ReadAheadSource.Opener textOpener(ScanSpec scan, Split split, SourceContext context) {
-    String lines = InlineRows.linesOf(split);
+  private ReadAheadSource.ReaderOpener textOpener(
+      ScanSpec scan, Split split, SourceContext context) {
+    String lines = InlineRowSplits.linesOf(split);
     return lines == null
         ? () ->
             TextReader.open(
@@ -338,7 +340,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     return wasOpenedRecently(version) && fileCache.isFullyCached(version);
   }
 
-  private static String hostOf(Split split) {
+  private static String firstHostOf(Split split) {
     return split.hosts().isEmpty() ? "" : split.hosts().get(0);
   }
 
@@ -357,7 +359,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
       throws IOException {
     FileStatus status = fileSystem.getFileStatus(path);
     boolean changed =
-        split.modificationTime() == Split.GROWING
+        split.modificationTime() == Split.GROWING_FILE_MODIFICATION_TIME
             ? status.getLen() < split.fileLength()
                 && !hasAtLeastPlannedLength(fileSystem, path, split)
             : status.getLen() != split.fileLength()
@@ -393,6 +395,6 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
         split.fileLength(),
         split.modificationTime(),
         hdfsUser,
-        split.isAlwaysGregorian());
+        split.usesProlepticGregorianCalendar());
   }
 }

@@ -45,11 +45,11 @@ final class ReadAheadSource implements BatchSource {
 
   /** Opens the reader. Called on an I/O thread. */
   @FunctionalInterface
-  interface Opener {
+  interface ReaderOpener {
     FileReader open() throws IOException;
   }
 
-  private final Opener opener;
+  private final ReaderOpener opener;
   private final ScanSpec scan;
   private final Split split;
   private final SourceContext context;
@@ -80,7 +80,7 @@ final class ReadAheadSource implements BatchSource {
    * @param cachedBytes counts the bytes that the reader finds in the file cache
    */
   ReadAheadSource(
-      Opener opener,
+      ReaderOpener opener,
       ScanSpec scan,
       Split split,
       SourceContext context,
@@ -92,7 +92,7 @@ final class ReadAheadSource implements BatchSource {
     this.split = split;
     this.context = context;
     this.executor = executor;
-    this.memory = context.memory().child("read-ahead");
+    this.memory = context.memory().createChild("read-ahead");
   }
 
   /** Starts reading. Called once, right after construction. */
@@ -132,7 +132,7 @@ final class ReadAheadSource implements BatchSource {
           split.remote().isPresent()
               ? new NyalaException(
                   ErrorCode.REMOTE_SERVER_ERROR,
-                  "Cannot read " + split.path() + ": " + HdfsAccess.firstLine(e),
+                  "Cannot read " + split.path() + ": " + HdfsAccess.firstLineOfMessage(e),
                   e)
               : HdfsAccess.storageError("read", new org.apache.hadoop.fs.Path(split.path()), e);
     } catch (NyalaException e) {
@@ -145,7 +145,7 @@ final class ReadAheadSource implements BatchSource {
               (split.remote().isPresent() ? "" : "File ")
                   + split.path()
                   + " cannot be decoded: "
-                  + HdfsAccess.firstLine(e),
+                  + HdfsAccess.firstLineOfMessage(e),
               e);
     } catch (Error e) {
       // A java.lang.Error, such as NoClassDefFoundError, must be reported as a failure too. The
@@ -161,7 +161,7 @@ final class ReadAheadSource implements BatchSource {
       throw e;
     } finally {
       readNanos += System.nanoTime() - startNanos;
-      publish(problem == null ? batch : null, problem);
+      publishReadResult(problem == null ? batch : null, problem);
     }
   }
 
@@ -187,7 +187,7 @@ final class ReadAheadSource implements BatchSource {
    * Hands the result of a read to the consumer. The result is a batch or a failure. At the end of
    * the split, both arguments are null.
    */
-  private void publish(@Nullable VectorBatch batch, @Nullable NyalaException problem) {
+  private void publishReadResult(@Nullable VectorBatch batch, @Nullable NyalaException problem) {
     CompletableFuture<Void> toComplete;
     boolean closeNow;
     synchronized (lock) {
@@ -340,7 +340,7 @@ final class ReadAheadSource implements BatchSource {
       try {
         open.close();
       } catch (IOException e) {
-        LOG.info("Closing {} failed: {}", split.path(), HdfsAccess.firstLine(e));
+        LOG.info("Closing {} failed: {}", split.path(), HdfsAccess.firstLineOfMessage(e));
       }
     }
     memory.close();

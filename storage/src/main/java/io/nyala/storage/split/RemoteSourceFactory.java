@@ -40,8 +40,8 @@ public final class RemoteSourceFactory implements BatchSourceFactory {
       return fileSourceFactory.open(scan, split, context);
     }
     RemoteWork part = split.remote().get();
-    RemoteHandler handler = remoteTables.handler(part.table());
-    ReadAheadSource.Opener opener = () -> handler.openReader(part, scan, context);
+    RemoteHandler handler = remoteTables.handlerFor(part.table());
+    ReadAheadSource.ReaderOpener opener = () -> handler.openReader(part, scan, context);
     return new ReadAheadSource(opener, scan, split, context, executor, new AtomicLong()).start();
   }
 }

@@ -11,13 +11,13 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
-import io.nyala.storage.acid.VersionedFile;
+import io.nyala.storage.acid.TransactionalDataFile;
 import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.iceberg.MetadataTable;
 import io.nyala.storage.iceberg.ScannedFile;
 import io.nyala.storage.metastore.client.SystemTables.PartitionContent;
-import io.nyala.storage.metastore.client.SystemTables.Rows;
+import io.nyala.storage.metastore.client.SystemTables.RowStorage;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
@@ -55,11 +55,16 @@ public final class SplitPlanner {
   /**
    * The splits of a scan, and the number of partitions, files and bytes that they cover.
    *
-   * @param files number of files that the splits cover
-   * @param prunedFiles number of files that bucket pruning skipped
+   * @param scannedFileCount number of files that the splits cover
+   * @param bucketPrunedFileCount number of files that bucket pruning skipped
    */
-  public record Plan(List<Split> splits, int partitions, int files, int prunedFiles, long bytes) {
-    public Plan {
+  public record PlannedSplits(
+      List<Split> splits,
+      int partitionCount,
+      int scannedFileCount,
+      int bucketPrunedFileCount,
+      long bytes) {
+    public PlannedSplits {
       splits = List.copyOf(splits);
     }
   }
@@ -72,7 +77,7 @@ public final class SplitPlanner {
    * @param needsRowIds whether the scan reads the virtual column ROW__ID
    * @throws NyalaException NOT_SUPPORTED for a format that has no reader
    */
-  public Plan plan(
+  public PlannedSplits plan(
       QuerySnapshot snapshot,
       TableSnapshot table,
       List<PartitionSnapshot> partitions,
@@ -109,36 +114,40 @@ public final class SplitPlanner {
         }
       }
     }
-    return new Plan(splits, partitions.size(), fileCount, prunedFileCount, bytes);
+    return new PlannedSplits(splits, partitions.size(), fileCount, prunedFileCount, bytes);
   }
 
   /**
    * Plans the splits of a system table. The rows of system tables are not pinned by the query's
    * snapshot, so two calls may return different rows.
    */
-  public Plan planSystemTable(
+  public PlannedSplits planSystemTable(
       QuerySnapshot snapshot,
       TableSnapshot table,
       List<PartitionSnapshot> partitions,
       ScanSpec scan) {
-    Rows rows = snapshot.systemTableRows(table).orElseThrow();
+    RowStorage rows = snapshot.systemTableRows(table).orElseThrow();
     List<String> lines;
-    if (rows instanceof Rows.InMemory inMemory) {
+    if (rows instanceof RowStorage.InMemory inMemory) {
       lines = inMemory.jsonLines().get();
-    } else if (rows instanceof Rows.PerUser perUser) {
+    } else if (rows instanceof RowStorage.PerUser perUser) {
       Set<String> columns = scan.outputColumns().stream().map(ScanColumn::name).collect(toSet());
       lines = perUser.jsonLines().apply(snapshot.user(), columns);
-    } else if (rows instanceof Rows.InFilesAndMemory mixed) {
+    } else if (rows instanceof RowStorage.InFilesAndMemory mixed) {
       return planRowsInFilesAndMemory(table, partitions, mixed);
     } else {
       return plan(snapshot, table, partitions, Optional.empty(), false);
     }
-    return new Plan(
-        InlineRows.createSplits(table.name(), table.storage(), lines), partitions.size(), 0, 0, 0);
+    return new PlannedSplits(
+        InlineRowSplits.createSplits(table.name(), table.storage(), lines),
+        partitions.size(),
+        0,
+        0,
+        0);
   }
 
-  private Plan planRowsInFilesAndMemory(
-      TableSnapshot table, List<PartitionSnapshot> partitions, Rows.InFilesAndMemory rows) {
+  private PlannedSplits planRowsInFilesAndMemory(
+      TableSnapshot table, List<PartitionSnapshot> partitions, RowStorage.InFilesAndMemory rows) {
     List<String> values =
         partitions.stream()
             .map(partition -> partition.name().substring(partition.name().indexOf('=') + 1))
@@ -152,29 +161,40 @@ public final class SplitPlanner {
         fileCount++;
         bytes += file.getValue();
         DataFile data =
-            new DataFile(file.getKey(), 0, file.getValue(), Split.GROWING, 0, List.of());
+            new DataFile(
+                file.getKey(),
+                0,
+                file.getValue(),
+                Split.GROWING_FILE_MODIFICATION_TIME,
+                0,
+                List.of());
         addSplits(table, partitions.get(i), data, OptionalInt.empty(), splits);
       }
-      InlineRows.addSplits(table.name(), partitions.get(i), contents.get(i).jsonLines(), splits);
+      InlineRowSplits.addSplits(
+          table.name(), partitions.get(i), contents.get(i).jsonLines(), splits);
     }
-    return new Plan(splits, partitions.size(), fileCount, 0, bytes);
+    return new PlannedSplits(splits, partitions.size(), fileCount, 0, bytes);
   }
 
   /**
    * Plans the splits of an Iceberg table. Iceberg's manifests determine which files the scan needs.
    */
-  public Plan plan(QuerySnapshot snapshot, TableSnapshot table, ScanSpec scan) {
+  public PlannedSplits plan(QuerySnapshot snapshot, TableSnapshot table, ScanSpec scan) {
     Optional<List<String>> lines =
         snapshot.icebergMetadataTable(table).map(rows -> rows.rowsAsText(scan));
     if (lines.isPresent()) {
-      return new Plan(
-          InlineRows.createSplits(table.name(), MetadataTable.FORMAT, lines.get()), 1, 0, 0, 0);
+      return new PlannedSplits(
+          InlineRowSplits.createSplits(table.name(), MetadataTable.FORMAT, lines.get()),
+          1,
+          0,
+          0,
+          0);
     }
     return plan(table, scan, snapshot.icebergFiles(table, scan));
   }
 
   /** Plans the splits of the given files of an Iceberg table. */
-  public Plan plan(TableSnapshot table, ScanSpec scan, List<ScannedFile> files) {
+  public PlannedSplits plan(TableSnapshot table, ScanSpec scan, List<ScannedFile> files) {
     List<Split> splits = new ArrayList<>();
     long bytes = 0;
     for (ScannedFile scanned : files) {
@@ -191,35 +211,37 @@ public final class SplitPlanner {
       splits.subList(first, splits.size()).replaceAll(split -> split.with(scanned.readSpec()));
       bytes += file.length();
     }
-    return new Plan(splits, 1, files.size(), 0, bytes);
+    return new PlannedSplits(splits, 1, files.size(), 0, bytes);
   }
 
   /**
    * Plans the splits of a transactional table. Buckets are not pruned, because the file names of a
    * transactional table do not reliably identify the bucket.
    */
-  private Plan planTransactional(
+  private PlannedSplits planTransactional(
       QuerySnapshot snapshot,
       TableSnapshot table,
       List<PartitionSnapshot> partitions,
       boolean needsRowIds) {
-    List<List<VersionedFile>> files = snapshot.versionedFiles(table, partitions, needsRowIds);
+    List<List<TransactionalDataFile>> files =
+        snapshot.versionedFiles(table, partitions, needsRowIds);
     List<Split> splits = new ArrayList<>();
     int fileCount = 0;
     long bytes = 0;
     for (int i = 0; i < partitions.size(); i++) {
       PartitionSnapshot partition =
-          withTableAvroSchema(table, withStorage(partitions.get(i), StorageFormats::withFileKind));
+          withTableAvroSchema(
+              table, withStorage(partitions.get(i), StorageFormats::withRealFileKind));
       if (!files.get(i).isEmpty()) {
         requireReadable(table, partition.storage());
       }
-      for (VersionedFile file : files.get(i)) {
+      for (TransactionalDataFile file : files.get(i)) {
         if (file.file().length() > 0) {
           fileCount++;
           bytes += file.file().length();
           int first = splits.size();
           addSplits(table, partition, file.file(), OptionalInt.empty(), splits);
-          file.versions()
+          file.rowVisibility()
               .ifPresent(
                   versions ->
                       splits
@@ -228,7 +250,7 @@ public final class SplitPlanner {
         }
       }
     }
-    return new Plan(splits, partitions.size(), fileCount, 0, bytes);
+    return new PlannedSplits(splits, partitions.size(), fileCount, 0, bytes);
   }
 
   private static PartitionSnapshot withStorage(

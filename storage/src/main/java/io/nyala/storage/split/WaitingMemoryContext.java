@@ -77,8 +77,8 @@ final class WaitingMemoryContext implements MemoryContext {
   }
 
   @Override
-  public MemoryContext child(String name) {
-    return new WaitingMemoryContext(delegate.child(name), cancellation);
+  public MemoryContext createChild(String name) {
+    return new WaitingMemoryContext(delegate.createChild(name), cancellation);
   }
 
   @Override

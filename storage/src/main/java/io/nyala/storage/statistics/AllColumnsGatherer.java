@@ -25,7 +25,7 @@ final class AllColumnsGatherer {
    * One entry for each column; empty unless theta sketches, which Iceberg uses to estimate distinct
    * values, are requested.
    */
-  private final List<ThetaGatherer> thetaGatherers = new ArrayList<>();
+  private final List<ThetaSketchGatherer> thetaGatherers = new ArrayList<>();
 
   private long rowCount;
 
@@ -34,7 +34,7 @@ final class AllColumnsGatherer {
     columns.forEach(
         column -> gatherers.add(ColumnGatherer.of(column.type(), spec.histogramSketchAccuracy())));
     if (spec.gathersThetaSketches()) {
-      columns.forEach(column -> thetaGatherers.add(new ThetaGatherer(column.type())));
+      columns.forEach(column -> thetaGatherers.add(new ThetaSketchGatherer(column.type())));
     }
   }
 

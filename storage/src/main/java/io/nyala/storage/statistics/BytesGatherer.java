@@ -43,8 +43,9 @@ final class BytesGatherer extends ColumnGatherer {
         int size = bytes.lengths()[position];
         length = size;
         if (isText) {
-          if (size > MAX_PACKED_BYTES || addToRecentValues(packIntoLong(data, start, size))) {
-            distinctSketch.add(hash(data, start, size));
+          if (size > MAX_PACKED_BYTES
+              || addToRecentValuesIfAbsent(packIntoLong(data, start, size))) {
+            distinctSketch.addHash(hash(data, start, size));
           }
           length -= countContinuationBytes(data, start, size);
         }

@@ -105,8 +105,8 @@ abstract class ColumnGatherer {
   }
 
   final void addDistinctLong(long value) {
-    if (addToRecentValues(value)) {
-      distinctSketch.add(Murmur3.hash64(value));
+    if (addToRecentValuesIfAbsent(value)) {
+      distinctSketch.addHash(Murmur3.hash64(value));
     }
   }
 
@@ -119,7 +119,7 @@ abstract class ColumnGatherer {
    * yet. Empty slots contain 0, so the flag {@code hasSeenZero} distinguishes the value 0 from an
    * empty slot.
    */
-  final boolean addToRecentValues(long value) {
+  final boolean addToRecentValuesIfAbsent(long value) {
     int slot = (int) ((value * 0x9e3779b97f4a7c15L) >>> (Long.SIZE - RECENT_VALUES_INDEX_BITS));
     if (recentValues[slot] == value && (value != 0 || hasSeenZero)) {
       return false;

@@ -71,7 +71,7 @@ public record ColumnSummary(
       return rowCount == 0 ? other : this;
     }
     DistinctSketch mergedSketch = mergeSketches(other);
-    boolean areBoundsKnown = !hasValuesWithoutBounds() && !other.hasValuesWithoutBounds();
+    boolean areBoundsKnown = !hasUnknownBounds() && !other.hasUnknownBounds();
     return new ColumnSummary(
         rowCount + other.rowCount,
         nullCount + other.nullCount,
@@ -91,7 +91,7 @@ public record ColumnSummary(
    * example because a value is infinite. A merged summary must then have no bounds either, because
    * the other summary's bounds might not cover these values.
    */
-  private boolean hasValuesWithoutBounds() {
+  private boolean hasUnknownBounds() {
     return nullCount < rowCount && (low == null || high == null);
   }
 

@@ -31,9 +31,9 @@ public final class DistinctSketch {
   private final int indexBits;
 
   /**
-   * A single set bit that ends the count of trailing zeros in {@link #add}. That method shifts the
-   * index bits out of a hash, and counts the trailing zeros of the remaining bits. The sentinel is
-   * placed just above the remaining bits, so the count ends there even if they are all zero.
+   * A single set bit that ends the count of trailing zeros in {@link #addHash}. That method shifts
+   * the index bits out of a hash, and counts the trailing zeros of the remaining bits. The sentinel
+   * is placed just above the remaining bits, so the count ends there even if they are all zero.
    */
   private final long sentinelBit;
 
@@ -67,7 +67,7 @@ public final class DistinctSketch {
   }
 
   /** Adds the hash of a value. The hash must be computed as Hive's {@code Murmur3.hash64} does. */
-  public void add(long hash) {
+  public void addHash(long hash) {
     int value = Long.numberOfTrailingZeros((hash >>> indexBits) | sentinelBit) + 1;
     if (denseRegisters.length > 0) {
       int index = (int) hash & (denseRegisters.length - 1);
@@ -148,7 +148,7 @@ public final class DistinctSketch {
     return denseRegisters;
   }
 
-  static DistinctSketch ofEntries(int indexBits, int[] entries) {
+  static DistinctSketch ofSparseEntries(int indexBits, int[] entries) {
     DistinctSketch sketch = new DistinctSketch(indexBits);
     for (int entry : entries) {
       sketch.addEntry(entry);
@@ -166,7 +166,7 @@ public final class DistinctSketch {
     }
   }
 
-  static DistinctSketch ofRegisters(int indexBits, byte[] registers) {
+  static DistinctSketch ofDenseRegisters(int indexBits, byte[] registers) {
     DistinctSketch sketch = new DistinctSketch(indexBits);
     sketch.sparseEntries = new int[0];
     sketch.denseRegisters = registers;

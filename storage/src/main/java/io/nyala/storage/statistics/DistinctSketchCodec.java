@@ -98,8 +98,8 @@ final class DistinctSketchCodec {
     try {
       readVarint(in); // skips the stored estimate, because the sketch can recompute it
       return width == 0
-          ? DistinctSketch.ofEntries(indexBits, readSparseEntries(in))
-          : DistinctSketch.ofRegisters(indexBits, readRegisters(in, 1 << indexBits, width));
+          ? DistinctSketch.ofSparseEntries(indexBits, readSparseEntries(in))
+          : DistinctSketch.ofDenseRegisters(indexBits, readRegisters(in, 1 << indexBits, width));
     } catch (BufferUnderflowException e) {
       return null;
     }

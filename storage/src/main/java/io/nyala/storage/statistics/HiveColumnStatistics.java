@@ -42,7 +42,7 @@ public final class HiveColumnStatistics {
   private HiveColumnStatistics() {}
 
   /** Returns whether Hive keeps statistics for columns of the given type. */
-  public static boolean isSupported(DataType type) {
+  public static boolean hasStatisticsForType(DataType type) {
     return ColumnGatherer.of(type, 0) != null;
   }
 
@@ -340,7 +340,7 @@ public final class HiveColumnStatistics {
 
   private static byte @Nullable [] encodeHistogram(ColumnSummary summary) {
     QuantileSketch histogram = summary.histogram();
-    return histogram == null || histogram.count() == 0 ? null : histogram.encode();
+    return histogram == null || histogram.valueCount() == 0 ? null : histogram.encode();
   }
 
   private static Decimal convertDecimal(BigDecimal value) {

@@ -46,7 +46,7 @@ public final class QuantileSketch {
    */
   private int totalCapacity;
 
-  private long count;
+  private long valueCount;
   private float minimum = Float.POSITIVE_INFINITY;
   private float maximum = Float.NEGATIVE_INFINITY;
 
@@ -80,8 +80,8 @@ public final class QuantileSketch {
   }
 
   /** Returns the number of values added. */
-  public long count() {
-    return count;
+  public long valueCount() {
+    return valueCount;
   }
 
   /** Adds a value. NaN is ignored. */
@@ -91,7 +91,7 @@ public final class QuantileSketch {
     }
     minimum = Math.min(minimum, value);
     maximum = Math.max(maximum, value);
-    count++;
+    valueCount++;
     append(0, value);
     if (retainedItems >= totalCapacity) {
       compactLowestFullLevel();
@@ -179,7 +179,7 @@ public final class QuantileSketch {
         append(level, other.levels[level][i]);
       }
     }
-    count += other.count;
+    valueCount += other.valueCount;
     minimum = Math.min(minimum, other.minimum);
     maximum = Math.max(maximum, other.maximum);
   }
@@ -188,8 +188,8 @@ public final class QuantileSketch {
    * Returns the boundaries of {@code bucketCount} equal-frequency buckets: the minimum, {@code
    * bucketCount} - 1 quantiles, and the maximum. Returns an empty array if the sketch is empty.
    */
-  public double[] quantiles(int bucketCount) {
-    if (count == 0) {
+  public double[] bucketBoundaries(int bucketCount) {
+    if (valueCount == 0) {
       return new double[0];
     }
     long[] items = sortedItemsWithLevels();
@@ -200,7 +200,7 @@ public final class QuantileSketch {
     int next = 1;
     for (long item : items) {
       cumulativeWeight += 1L << (item & 0x3f);
-      while (next < bucketCount && cumulativeWeight >= (double) next * count / bucketCount) {
+      while (next < bucketCount && cumulativeWeight >= (double) next * valueCount / bucketCount) {
         quantiles[next++] = valueOfPackedItem(item);
       }
     }
@@ -235,17 +235,18 @@ public final class QuantileSketch {
    * float sketch.
    */
   public byte[] encode() {
-    int bytes = count == 0 ? 8 : count == 1 ? 12 : 28 + 4 * levels.length + 4 * retainedItems;
+    int bytes =
+        valueCount == 0 ? 8 : valueCount == 1 ? 12 : 28 + 4 * levels.length + 4 * retainedItems;
     ByteBuffer out = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    out.put((byte) (count <= 1 ? SHORT_PREAMBLE_INTS : LONG_PREAMBLE_INTS));
-    out.put((byte) (count == 1 ? 2 : 1));
+    out.put((byte) (valueCount <= 1 ? SHORT_PREAMBLE_INTS : LONG_PREAMBLE_INTS));
+    out.put((byte) (valueCount == 1 ? 2 : 1));
     out.put((byte) KLL_FAMILY_ID);
-    out.put((byte) (count == 0 ? EMPTY_FLAG : count == 1 ? SINGLE_ITEM_FLAG : 0));
+    out.put((byte) (valueCount == 0 ? EMPTY_FLAG : valueCount == 1 ? SINGLE_ITEM_FLAG : 0));
     out.putShort((short) k).put((byte) MIN_LEVEL_CAPACITY).put((byte) 0);
-    if (count == 1) {
+    if (valueCount == 1) {
       out.putFloat(minimum);
-    } else if (count > 1) {
-      out.putLong(count).putShort((short) k).put((byte) levels.length).put((byte) 0);
+    } else if (valueCount > 1) {
+      out.putLong(valueCount).putShort((short) k).put((byte) levels.length).put((byte) 0);
       int start = totalCapacity - retainedItems;
       for (int size : levelSizes) {
         out.putInt(start);
@@ -287,7 +288,7 @@ public final class QuantileSketch {
   }
 
   private boolean tryReadLevels(ByteBuffer in) {
-    count = in.getLong();
+    valueCount = in.getLong();
     in.getShort();
     int levelCount = in.get();
     in.get();
@@ -315,7 +316,7 @@ public final class QuantileSketch {
       }
       weight += (long) size << level;
     }
-    return weight == count;
+    return weight == valueCount;
   }
 
   /** Returns the heap size of the sketch, in bytes. */

@@ -20,9 +20,9 @@ public final class ThetaSketch {
    */
   private static final int KEPT_HASHES = 4096;
 
-  private static final int SLOTS = 2 * KEPT_HASHES;
-  private static final int MAX_USED_SLOTS = SLOTS / 4 * 3;
-  static final long RETAINED_BYTES = (long) Long.BYTES * (SLOTS + KEPT_HASHES);
+  private static final int SLOT_COUNT = 2 * KEPT_HASHES;
+  private static final int MAX_USED_SLOTS = SLOT_COUNT / 4 * 3;
+  static final long RETAINED_BYTES = (long) Long.BYTES * (SLOT_COUNT + KEPT_HASHES);
 
   private static final long SEED = 9001;
 
@@ -41,7 +41,7 @@ public final class ThetaSketch {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   /** A hash set with linear probing, in which 0 marks a free slot. */
-  private final long[] slots = new long[SLOTS];
+  private final long[] slots = new long[SLOT_COUNT];
 
   /** Scratch space for {@link #keepSmallestHashes}. */
   private final long[] smallestHashes = new long[KEPT_HASHES];
@@ -65,12 +65,12 @@ public final class ThetaSketch {
     if (hash >= theta || hash == 0) {
       return;
     }
-    int slot = (int) hash & (SLOTS - 1);
+    int slot = (int) hash & (SLOT_COUNT - 1);
     while (slots[slot] != 0) {
       if (slots[slot] == hash) {
         return;
       }
-      slot = (slot + 1) & (SLOTS - 1);
+      slot = (slot + 1) & (SLOT_COUNT - 1);
     }
     slots[slot] = hash;
     if (++hashCount == MAX_USED_SLOTS) {
@@ -80,7 +80,7 @@ public final class ThetaSketch {
 
   private void keepSmallestHashes() {
     Arrays.sort(slots);
-    int first = SLOTS - hashCount;
+    int first = SLOT_COUNT - hashCount;
     theta = slots[first + KEPT_HASHES];
     System.arraycopy(slots, first, smallestHashes, 0, KEPT_HASHES);
     Arrays.fill(slots, 0);

@@ -24,7 +24,7 @@ final class JsonCursor {
   }
 
   /** Returns the next byte that is not white space, without moving past it. */
-  byte peek() {
+  byte peekNonWhitespace() {
     while (position < end) {
       byte b = data[position];
       if (b != ' ' && b != '\t' && b != '\n' && b != '\r') {
@@ -37,7 +37,7 @@ final class JsonCursor {
 
   /** Skips white space and then the expected byte. Throws if a different byte follows. */
   void expect(char expected) {
-    if (peek() != expected) {
+    if (peekNonWhitespace() != expected) {
       throw malformedError("'" + expected + "' is missing in the JSON text");
     }
     position++;
@@ -48,7 +48,7 @@ final class JsonCursor {
    * for the closing bracket.
    */
   boolean consumeCommaOrClose(char close) {
-    byte b = peek();
+    byte b = peekNonWhitespace();
     if (b != ',' && b != close) {
       throw malformedError("',' or '" + close + "' is missing in the JSON text");
     }
@@ -62,7 +62,7 @@ final class JsonCursor {
    */
   boolean enterObjectOrArray(char open, char close) {
     expect(open);
-    if (peek() != close) {
+    if (peekNonWhitespace() != close) {
       return true;
     }
     position++;
@@ -86,7 +86,7 @@ final class JsonCursor {
 
   /** Moves past a value of any kind. */
   void skipValue() {
-    switch (peek()) {
+    switch (peekNonWhitespace()) {
       case '"' -> skipString();
       case '{', '[' -> skipObjectOrArray();
       default -> skipLiteral();
@@ -96,7 +96,7 @@ final class JsonCursor {
   private void skipObjectOrArray() {
     int depth = 0;
     do {
-      byte b = peek();
+      byte b = peekNonWhitespace();
       if (b == '"') {
         skipString();
       } else {
@@ -116,7 +116,7 @@ final class JsonCursor {
     byte first = from < position ? data[from] : 0;
     boolean isValidLiteral =
         first < 'A'
-            ? hasJustPassedValidNumber(from)
+            ? isValidNumberSince(from)
             : literalEquals(from, "true")
                 || literalEquals(from, "false")
                 || literalEquals(from, "null");
@@ -130,7 +130,7 @@ final class JsonCursor {
    * Returns whether the bytes between {@code from} and the current position are a valid JSON
    * number.
    */
-  private boolean hasJustPassedValidNumber(int from) {
+  private boolean isValidNumberSince(int from) {
     int at = from < position && data[from] == '-' ? from + 1 : from;
     int digitsEnd = endOfDigits(at);
     boolean valid = digitsEnd > at && (digitsEnd == at + 1 || data[at] != '0');

@@ -90,7 +90,8 @@ public final class JsonFileWriter extends LineFileWriter {
             PartitionValues.formatTimestamp(
                 new TimestampValue(times.seconds()[position], times.nanos()[position])));
       }
-      case STRING, VARCHAR, CHAR -> writeSqlString(type, (BytesVector) values, position);
+      case STRING, VARCHAR, CHAR ->
+          writeStringWithCharPadding(type, (BytesVector) values, position);
       case BINARY -> {
         BytesVector bytes = (BytesVector) values;
         int start = bytes.starts()[position];
@@ -125,7 +126,8 @@ public final class JsonFileWriter extends LineFileWriter {
     writeAscii(reusedHiveDecimal.toString());
   }
 
-  private void writeSqlString(DataType type, BytesVector bytes, int position) throws IOException {
+  private void writeStringWithCharPadding(DataType type, BytesVector bytes, int position)
+      throws IOException {
     int start = bytes.starts()[position];
     byte[] copy = Arrays.copyOfRange(bytes.data(), start, start + bytes.lengths()[position]);
     if (type instanceof DataType.CharType charType) {

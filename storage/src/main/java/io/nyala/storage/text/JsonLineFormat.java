@@ -45,7 +45,7 @@ final class JsonLineFormat implements LineFormat {
         continue;
       }
       cursor.reset(data, starts[line], ends[line]);
-      int[] valuePositions = memberFinder.find(cursor);
+      int[] valuePositions = memberFinder.findValuePositions(cursor);
       for (int i = 0; i < columns.length; i++) {
         if (valuePositions[i] < 0) {
           columns[i].setNull(line);

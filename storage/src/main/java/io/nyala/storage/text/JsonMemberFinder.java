@@ -42,19 +42,19 @@ final class JsonMemberFinder {
    * @return for each requested name, the byte position at which the member's value begins, or -1 if
    *     the member is missing. The next call overwrites the array
    */
-  int[] find(JsonCursor in) {
+  int[] findValuePositions(JsonCursor in) {
     Arrays.fill(valuePositions, -1);
     if (!in.enterObjectOrArray('{', '}')) {
       return valuePositions;
     }
     int memberIndex = 0;
     do {
-      in.peek();
+      in.peekNonWhitespace();
       int from = in.position + 1;
       in.skipString();
       int slot = findRequestedIndex(in, memberIndex++, from, in.position - 1);
       in.expect(':');
-      in.peek();
+      in.peekNonWhitespace();
       if (slot != NOT_REQUESTED) {
         valuePositions[slot] = in.position;
       }

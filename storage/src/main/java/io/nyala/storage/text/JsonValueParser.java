@@ -50,7 +50,7 @@ final class JsonValueParser {
   private byte[] text = new byte[0];
   private int start;
   private int length;
-  private boolean quoted;
+  private boolean isCurrentValueQuoted;
 
   /**
    * Creates a parser.
@@ -79,7 +79,7 @@ final class JsonValueParser {
    */
   void read(int at, DataType type, FlatVectorBuilder target, int position) {
     cursor.position = at;
-    byte first = cursor.peek();
+    byte first = cursor.peekNonWhitespace();
     if (first == 'n') {
       cursor.skipLiteral();
       target.setNull(position);
@@ -102,8 +102,8 @@ final class JsonValueParser {
 
   private void readScalar(byte first) {
     int from = cursor.position;
-    quoted = first == '"';
-    if (!quoted) {
+    isCurrentValueQuoted = first == '"';
+    if (!isCurrentValueQuoted) {
       cursor.skipLiteral();
       text = cursor.data;
       start = from;
@@ -138,7 +138,7 @@ final class JsonValueParser {
     cursor.position = from;
     while (cursor.position < to) {
       int at = cursor.position;
-      if (cursor.peek() == '"') {
+      if (cursor.peekNonWhitespace() == '"') {
         at = cursor.position;
         cursor.skipString();
         out.write(cursor.data, at, cursor.position - at);
@@ -149,7 +149,7 @@ final class JsonValueParser {
     text = out.toByteArray();
     start = 0;
     length = text.length;
-    quoted = true;
+    isCurrentValueQuoted = true;
   }
 
   private void readArray(DataType type, FlatVectorBuilder target, int position) {
@@ -157,7 +157,7 @@ final class JsonValueParser {
     if (cursor.enterObjectOrArray('[', ']')) {
       do {
         FlatVectorBuilder elements = target.child(0);
-        cursor.peek();
+        cursor.peekNonWhitespace();
         read(cursor.position, type.children().get(0), elements, elements.add());
       } while (cursor.consumeCommaOrClose(']'));
     }
@@ -173,13 +173,13 @@ final class JsonValueParser {
     Map<String, Integer> valuePositions = new LinkedHashMap<>();
     if (cursor.enterObjectOrArray('{', '}')) {
       do {
-        if (cursor.peek() != '"') {
+        if (cursor.peekNonWhitespace() != '"') {
           throw cursor.malformedError("a member name in the JSON text is not a string");
         }
         readScalar((byte) '"');
         String name = currentText();
         cursor.expect(':');
-        cursor.peek();
+        cursor.peekNonWhitespace();
         valuePositions.put(name, cursor.position);
         cursor.skipValue();
       } while (cursor.consumeCommaOrClose('}'));
@@ -190,7 +190,7 @@ final class JsonValueParser {
       text = entry.getKey().getBytes(StandardCharsets.UTF_8);
       start = 0;
       length = text.length;
-      quoted = true;
+      isCurrentValueQuoted = true;
       FlatVectorBuilder keys = target.child(0);
       storeCurrentValue(type.children().get(0), keys, keys.add());
       FlatVectorBuilder values = target.child(1);
@@ -207,7 +207,7 @@ final class JsonValueParser {
             struct ->
                 new JsonMemberFinder(
                     struct.fields().stream().map(StructType.Field::name).toList()));
-    int[] valuePositions = names.find(cursor);
+    int[] valuePositions = names.findValuePositions(cursor);
     int end = cursor.position;
     for (int i = 0; i < valuePositions.length; i++) {
       if (valuePositions[i] < 0) {
@@ -222,15 +222,15 @@ final class JsonValueParser {
   private void storeCurrentValue(DataType type, FlatVectorBuilder target, int position) {
     switch (type.kind()) {
       case BOOLEAN -> target.setLong(position, currentValueAsBoolean() ? 1 : 0);
-      case TINYINT -> target.setLong(position, (byte) asInt());
-      case SMALLINT -> target.setLong(position, (short) asInt());
+      case TINYINT -> target.setLong(position, (byte) currentValueAsInt());
+      case SMALLINT -> target.setLong(position, (short) currentValueAsInt());
       case INT -> {
-        int value = (int) asInt();
+        int value = (int) currentValueAsInt();
         target.setLong(position, value);
       }
-      case BIGINT -> target.setLong(position, asLong());
-      case FLOAT -> target.setDouble(position, (float) asDouble());
-      case DOUBLE -> target.setDouble(position, asDouble());
+      case BIGINT -> target.setLong(position, currentValueAsLong());
+      case FLOAT -> target.setDouble(position, (float) currentValueAsDouble());
+      case DOUBLE -> target.setDouble(position, currentValueAsDouble());
       case DECIMAL -> storeDecimal((DecimalType) type, target, position);
       case STRING -> storeString(target, position, Integer.MAX_VALUE, false);
       case VARCHAR -> storeString(target, position, ((DataType.VarcharType) type).length(), false);
@@ -253,10 +253,10 @@ final class JsonValueParser {
   }
 
   private boolean currentValueAsBoolean() {
-    if (quoted) {
+    if (isCurrentValueQuoted) {
       return "true".equals(currentText().trim());
     }
-    return text[start] == 't' || isIntegerLiteral() && asLong() != 0;
+    return text[start] == 't' || isIntegerLiteral() && currentValueAsLong() != 0;
   }
 
   /**
@@ -275,16 +275,16 @@ final class JsonValueParser {
    * Converts the current value as Jackson's {@code JsonNode.asInt} does, with one difference. An
    * unquoted integer is returned with 64 bits, and the caller narrows it to the column's type.
    */
-  private long asInt() {
-    if (quoted) {
+  private long currentValueAsInt() {
+    if (isCurrentValueQuoted) {
       return NumberInput.parseAsInt(currentText(), 0);
     }
     boolean fraction = text[start] != 't' && text[start] != 'f' && !isIntegerLiteral();
-    return fraction ? (int) Double.parseDouble(currentText()) : asLong();
+    return fraction ? (int) Double.parseDouble(currentText()) : currentValueAsLong();
   }
 
-  private long asLong() {
-    if (quoted) {
+  private long currentValueAsLong() {
+    if (isCurrentValueQuoted) {
       return NumberInput.parseAsLong(currentText(), 0);
     }
     if (text[start] == 't' || text[start] == 'f') {
@@ -304,8 +304,8 @@ final class JsonValueParser {
     return negative ? -value : value;
   }
 
-  private double asDouble() {
-    if (quoted) {
+  private double currentValueAsDouble() {
+    if (isCurrentValueQuoted) {
       return NumberInput.parseAsDouble(currentText(), 0.0);
     }
     if (text[start] == 't' || text[start] == 'f') {
@@ -328,7 +328,7 @@ final class JsonValueParser {
 
   private void storeString(
       FlatVectorBuilder target, int position, int maxCharacters, boolean stripsTrailingSpaces) {
-    if (!quoted && text[start] != 't' && text[start] != 'f' && !isIntegerLiteral()) {
+    if (!isCurrentValueQuoted && text[start] != 't' && text[start] != 'f' && !isIntegerLiteral()) {
       text = Double.toString(Double.parseDouble(currentText())).getBytes(StandardCharsets.US_ASCII);
       start = 0;
       length = text.length;
@@ -346,7 +346,7 @@ final class JsonValueParser {
       target.setBytes(position, text, start, length);
       return;
     }
-    if (!quoted) {
+    if (!isCurrentValueQuoted) {
       target.setNull(
           position); // Hive uses Jackson's JsonNode.binaryValue, which returns null for an unquoted
       // value.

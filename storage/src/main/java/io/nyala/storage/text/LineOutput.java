@@ -31,12 +31,12 @@ abstract class LineOutput {
   private LineOutput(
       FSDataOutputStream file, Map<String, String> tableParameters, String fillerLine) {
     this.file = file;
-    this.footerLineCount = TextFiles.footerLines(tableParameters);
+    this.footerLineCount = TextFiles.footerLineCount(tableParameters);
     this.fillerLine = fillerLine;
   }
 
   final LineOutput writeHeaderLines(Map<String, String> tableParameters) throws IOException {
-    writeFillerLines(TextFiles.headerLines(tableParameters));
+    writeFillerLines(TextFiles.headerLineCount(tableParameters));
     return this;
   }
 
@@ -64,13 +64,13 @@ abstract class LineOutput {
    * Returns whether the file must end with filler lines, so that readers do not skip real rows as
    * the footer.
    */
-  boolean needsFooter() {
+  boolean needsFillerFooter() {
     return true;
   }
 
   /** Completes the file and returns its length. */
   long finish() throws IOException {
-    writeFillerLines(needsFooter() ? footerLineCount : 0);
+    writeFillerLines(needsFillerFooter() ? footerLineCount : 0);
     flush();
     long length = file.getPos();
     file.hsync();
@@ -140,7 +140,7 @@ abstract class LineOutput {
       private boolean isLastRowEmpty;
 
       @Override
-      boolean needsFooter() {
+      boolean needsFillerFooter() {
         return isLastRowEmpty;
       }
 
@@ -169,13 +169,13 @@ abstract class LineOutput {
       @Override
       long finish() throws IOException {
         long length = super.finish();
-        records.release();
+        records.releaseCodec();
         return length;
       }
 
       @Override
       void abandon() throws IOException {
-        records.release();
+        records.releaseCodec();
         super.abandon();
       }
     };

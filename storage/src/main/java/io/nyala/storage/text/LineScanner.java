@@ -110,7 +110,7 @@ public final class LineScanner implements LineSource {
 
   /** Finds the next lines. Reads from the stream only if the buffer contains no complete line. */
   @Override
-  public int next(int max, int[] starts, int[] ends) throws IOException {
+  public int nextLines(int max, int[] starts, int[] ends) throws IOException {
     while (true) {
       int count =
           delimiter.length == 0
@@ -120,7 +120,7 @@ public final class LineScanner implements LineSource {
         return count;
       }
       if (endOfStream) {
-        return readLastLine(starts, ends);
+        return readUnterminatedLastLine(starts, ends);
       }
       refillBuffer();
     }
@@ -175,7 +175,7 @@ public final class LineScanner implements LineSource {
   }
 
   /** Returns the rest of the stream as the last line, which has no line end. */
-  private int readLastLine(int[] starts, int[] ends) {
+  private int readUnterminatedLastLine(int[] starts, int[] ends) {
     if (position == bufferLimit) {
       return 0;
     }

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.util.function.IntFunction;
 
 /**
- * Supplies the lines of a split. After a call of {@link #next}, {@link #buffer} contains each of
- * the returned lines in full. Reading more data allocates a new buffer and never overwrites the old
- * one, so vectors may keep references to the old buffer. Used by one thread at a time.
+ * Supplies the lines of a split. After a call of {@link #nextLines}, {@link #buffer} contains each
+ * of the returned lines in full. Reading more data allocates a new buffer and never overwrites the
+ * old one, so vectors may keep references to the old buffer. Used by one thread at a time.
  */
 interface LineSource extends Closeable {
   /**
@@ -15,7 +15,7 @@ interface LineSource extends Closeable {
    * the split. {@code starts} receives the position of each line's first byte in {@link #buffer}.
    * {@code ends} receives the position after each line's last byte.
    */
-  int next(int maxLines, int[] starts, int[] ends) throws IOException;
+  int nextLines(int maxLines, int[] starts, int[] ends) throws IOException;
 
   byte[] buffer();
 

@@ -76,7 +76,7 @@ record NestedFieldRanges(
   /**
    * Returns the ranges of the map keys. The key of an entry is its text before the first separator.
    */
-  NestedFieldRanges keys(TextLayout layout, byte separator, byte[] data) {
+  NestedFieldRanges mapKeyRanges(TextLayout layout, byte separator, byte[] data) {
     int[] keyLengths = new int[totalParts];
     for (int i = 0; i < totalParts; i++) {
       keyLengths[i] =
@@ -116,7 +116,7 @@ record NestedFieldRanges(
    * Returns the ranges of the map values. A value is the text after the separator that ends its
    * key.
    */
-  NestedFieldRanges valuesAfter(NestedFieldRanges keys) {
+  NestedFieldRanges mapValueRanges(NestedFieldRanges keys) {
     int[] from = new int[totalParts];
     int[] valueLengths = new int[totalParts];
     for (int i = 0; i < totalParts; i++) {
@@ -127,7 +127,7 @@ record NestedFieldRanges(
   }
 
   /** Returns the range of one struct field for each row. {@code fieldIndex} selects the field. */
-  NestedFieldRanges field(int fieldIndex) {
+  NestedFieldRanges structFieldRanges(int fieldIndex) {
     int rows = partCounts.length;
     int[] from = new int[rows];
     int[] count = new int[rows];

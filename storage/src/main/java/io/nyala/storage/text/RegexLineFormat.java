@@ -177,7 +177,7 @@ final class RegexLineFormat implements LineFormat {
     for (int line = 0; line < lines && builders.length > 0; line++) {
       boolean matches = matches(data, starts[line], ends[line]);
       for (int i = 0; i < builders.length; i++) {
-        if (!matches || !storeGroup(groups[i], columns.get(i).type(), builders[i], line)) {
+        if (!matches || !tryStoreGroup(groups[i], columns.get(i).type(), builders[i], line)) {
           builders[i].setNull(line);
         }
       }
@@ -217,7 +217,7 @@ final class RegexLineFormat implements LineFormat {
   }
 
   /** Converts and stores the value of a group. Returns false if the result is NULL. */
-  private boolean storeGroup(
+  private boolean tryStoreGroup(
       @Nullable String group, DataType type, FlatVectorBuilder target, int row) {
     if (type.kind() == TypeKind.BOOLEAN) {
       target.setLong(

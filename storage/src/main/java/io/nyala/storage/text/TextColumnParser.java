@@ -111,7 +111,7 @@ public final class TextColumnParser {
                 layout, layout.separator(level), data, starts, lengths, nulls, size);
         List<Vector> fields = new ArrayList<>();
         for (DataType field : type.children()) {
-          fields.add(parse(field, data, pieces.field(fields.size()), level + 1));
+          fields.add(parse(field, data, pieces.structFieldRanges(fields.size()), level + 1));
         }
         yield new StructVector(size, discardFlagsIfNoRowIsNull(nulls), fields);
       }
@@ -125,11 +125,11 @@ public final class TextColumnParser {
       DataType type, byte[] data, NestedFieldRanges entries, boolean[] nulls, int size, int level) {
     byte separator = layout.separator(level + 1);
     DataType keyType = type.children().get(0);
-    NestedFieldRanges keys = entries.keys(layout, separator, data);
+    NestedFieldRanges keys = entries.mapKeyRanges(layout, separator, data);
     Vector parsedKeys = parse(keyType, data, keys, level + 2);
     NestedFieldRanges distinctEntries = entries.withDistinctKeys(VectorView.of(parsedKeys));
     if (distinctEntries.totalParts() < entries.totalParts()) {
-      keys = distinctEntries.keys(layout, separator, data);
+      keys = distinctEntries.mapKeyRanges(layout, separator, data);
       parsedKeys = parse(keyType, data, keys, level + 2);
     }
     return new MapVector(
@@ -138,7 +138,7 @@ public final class TextColumnParser {
         distinctEntries.firstPartIndexes(),
         distinctEntries.partCounts(),
         parsedKeys,
-        parse(type.children().get(1), data, distinctEntries.valuesAfter(keys), level + 2));
+        parse(type.children().get(1), data, distinctEntries.mapValueRanges(keys), level + 2));
   }
 
   /**
@@ -154,8 +154,8 @@ public final class TextColumnParser {
       int level,
       boolean[] nulls) {
     NestedFieldRanges whole = NestedFieldRanges.unsplit(starts, lengths, size);
-    NestedFieldRanges tags = whole.keys(layout, layout.separator(level), data);
-    NestedFieldRanges values = whole.valuesAfter(tags);
+    NestedFieldRanges tags = whole.mapKeyRanges(layout, layout.separator(level), data);
+    NestedFieldRanges values = whole.mapValueRanges(tags);
     LongVector tag = (LongVector) parse(DataType.TINYINT, data, tags, level + 1);
     List<Vector> parts = new ArrayList<>(List.of(tag));
     int members = type.children().size() - 1;
@@ -186,7 +186,7 @@ public final class TextColumnParser {
   /** Returns flags for missing fields and for fields that equal the table's NULL marker. */
   private boolean[] findNulls(byte[] data, int[] starts, int[] lengths, int size) {
     boolean[] nulls = new boolean[size];
-    byte[] sequence = layout.nullSequence();
+    byte[] sequence = layout.nullMarkerBytes();
     for (int i = 0; i < size; i++) {
       int length = lengths[i];
       if (length < 0) {
@@ -333,7 +333,7 @@ public final class TextColumnParser {
     TextDateTimeParser times = new TextDateTimeParser();
     for (int i = 0; i < size; i++) {
       if (!nulls[i]) {
-        long value = parseWithTablePatterns(data, starts[i], lengths[i], nanos, i);
+        long value = parseWithTimestampFormats(data, starts[i], lengths[i], nanos, i);
         if (value == TextDateTimeParser.INVALID) {
           value = times.parseTimestamp(data, starts[i], lengths[i], nanos, i);
         }
@@ -349,7 +349,7 @@ public final class TextColumnParser {
    * Hive, values shorter than eight bytes are rejected. Returns the seconds since 1970, or {@link
    * TextDateTimeParser#INVALID}.
    */
-  private long parseWithTablePatterns(byte[] data, int start, int length, int[] nanos, int row) {
+  private long parseWithTimestampFormats(byte[] data, int start, int length, int[] nanos, int row) {
     return length < 8
         ? TextDateTimeParser.INVALID
         : layout.timestampFormats().parse(data, start, length, nanos, row);

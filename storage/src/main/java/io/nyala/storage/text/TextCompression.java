@@ -36,8 +36,8 @@ public final class TextCompression {
    *
    * @throws NyalaException NOT_SUPPORTED for a codec that cannot run in this process
    */
-  public static InputStream open(Configuration hadoop, Path path, InputStream file)
-      throws IOException {
+  public static InputStream openDecompressingStream(
+      Configuration hadoop, Path path, InputStream file) throws IOException {
     String name = path.getName().toLowerCase(Locale.ROOT);
     for (HadoopStreams streams : JAVA_CODECS) {
       if (name.endsWith(streams.getDefaultFileExtension())) {
@@ -50,7 +50,8 @@ public final class TextCompression {
           ErrorCode.NOT_SUPPORTED,
           "File "
               + path
-              + " cannot be read: it is compressed with an unsupported codec. Rewrite the file with another codec");
+              + " cannot be read: it is compressed with an unsupported codec. Rewrite the file"
+              + " with another codec");
     }
     try {
       return codec.createInputStream(file);
@@ -68,10 +69,10 @@ public final class TextCompression {
 
   /**
    * Opens a compressing stream. The file's extension selects the codec and must be one that {@link
-   * #open} supports.
+   * #openDecompressingStream} supports.
    */
-  public static OutputStream create(Configuration hadoop, Path path, OutputStream file)
-      throws IOException {
+  public static OutputStream createCompressingStream(
+      Configuration hadoop, Path path, OutputStream file) throws IOException {
     String name = path.getName().toLowerCase(Locale.ROOT);
     for (HadoopStreams streams : JAVA_CODECS) {
       if (name.endsWith(streams.getDefaultFileExtension())) {

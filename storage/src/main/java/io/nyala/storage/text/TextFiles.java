@@ -23,7 +23,7 @@ public final class TextFiles {
    * @param storage storage format, merged with the table properties
    * @throws io.nyala.spi.error.NyalaException NOT_SUPPORTED if a property has an unsupported value
    */
-  public static void requireReadable(StorageFormat storage) {
+  public static void requireSupportedProperties(StorageFormat storage) {
     switch (storage.kind()) {
       case TEXT, SEQUENCE -> {
         if (StorageFormats.isRegex(storage)) {
@@ -63,12 +63,12 @@ public final class TextFiles {
   }
 
   /** Returns the number of lines to skip at the start of each file. */
-  public static int headerLines(Map<String, String> tableParameters) {
+  public static int headerLineCount(Map<String, String> tableParameters) {
     return parseLineCount(tableParameters.get("skip.header.line.count"));
   }
 
   /** Returns the number of lines to skip at the end of each file. */
-  public static int footerLines(Map<String, String> tableParameters) {
+  public static int footerLineCount(Map<String, String> tableParameters) {
     return parseLineCount(tableParameters.get("skip.footer.line.count"));
   }
 
@@ -103,11 +103,11 @@ public final class TextFiles {
   public static boolean isSplittable(
       String fileName, StorageFormat storage, Map<String, String> tableParameters) {
     if (storage.kind() == StorageFormat.Kind.SEQUENCE) {
-      return footerLines(tableParameters) == 0;
+      return footerLineCount(tableParameters) == 0;
     }
     return !isCompressed(fileName)
-        && footerLines(tableParameters) == 0
-        && headerLines(tableParameters) <= MAX_SPLITTABLE_HEADER_LINES
+        && footerLineCount(tableParameters) == 0
+        && headerLineCount(tableParameters) <= MAX_SPLITTABLE_HEADER_LINES
         && recordDelimiter(storage.withTableParameters(tableParameters)).length == 0;
   }
 

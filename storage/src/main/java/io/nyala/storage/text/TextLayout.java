@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     elements of a nested value, and index 2 the key and value of a map entry
  * @param usesEscapes whether a separator is treated as data if the escape byte precedes it
  * @param escape the escape byte; used only if {@code usesEscapes} is true
- * @param nullSequence the bytes that represent NULL; null if there are none
+ * @param nullMarkerBytes the bytes that represent NULL; null if there are none
  * @param lastColumnTakesRest whether the last column takes the rest of the line, including
  *     separators
  * @param acceptsExtendedBooleans whether t, f, 1 and 0 are accepted as BOOLEAN values
@@ -34,7 +34,7 @@ public record TextLayout(
     byte[] separators,
     boolean usesEscapes,
     byte escape,
-    byte @Nullable [] nullSequence,
+    byte @Nullable [] nullMarkerBytes,
     boolean lastColumnTakesRest,
     boolean acceptsExtendedBooleans,
     boolean decodesBinaryAsBase64,

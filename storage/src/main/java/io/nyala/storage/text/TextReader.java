@@ -74,7 +74,7 @@ public final class TextReader implements FileReader {
     this.path = split.path();
     StorageFormat storage = split.storage().withTableParameters(scan.tableParameters());
     Charset charset = TextEncoding.charsetOf(storage);
-    this.lines = charset == null ? lines : new RecodedLines(lines, charset);
+    this.lines = charset == null ? lines : new Utf8ConvertingLineSource(lines, charset);
     this.batchSize = Math.max(1, Math.min(context.batchSize(), config.read().textBufferBytes()));
     this.columns = scan.outputColumns().stream().filter(ScanColumn::isStored).toList();
     if (storage.kind() == StorageFormat.Kind.JSON) {
@@ -88,7 +88,7 @@ public final class TextReader implements FileReader {
           new DelimitedLineFormat(scan, columns, storage, batchSize, context.constants().zone());
     }
     this.offsetColumnIndex = findOffsetColumn(scan);
-    this.footerLineCount = TextFiles.footerLines(scan.tableParameters());
+    this.footerLineCount = TextFiles.footerLineCount(scan.tableParameters());
     this.isSequenceFile = storage.kind() == StorageFormat.Kind.SEQUENCE;
     this.lineStarts = new int[this.batchSize];
     this.lineEnds = new int[this.batchSize];
@@ -111,7 +111,7 @@ public final class TextReader implements FileReader {
     try {
       LineSource lines =
           split.storage().kind() == StorageFormat.Kind.SEQUENCE
-              ? new SequenceLines(file, split, config)
+              ? new SequenceFileLineSource(file, split, config)
               : openLines(file, hadoop, config, scan, split);
       return new TextReader(lines, config, scan, split, context);
     } catch (IOException | RuntimeException e) {
@@ -145,7 +145,7 @@ public final class TextReader implements FileReader {
     long start = split.start();
     boolean compressed = TextFiles.isCompressed(path.getName());
     if (compressed) {
-      stream = TextCompression.open(hadoop, path, file);
+      stream = TextCompression.openDecompressingStream(hadoop, path, file);
     } else if (start > 0) {
       // The first line is skipped below, because it belongs to the previous split. Start one byte
       // early, so that a line that begins exactly at the split's start is not skipped.
@@ -164,7 +164,7 @@ public final class TextReader implements FileReader {
     if (split.start() == 0) {
       lines.skipByteOrderMark();
     }
-    skipLines(lines, split.start() > 0 ? 1 : TextFiles.headerLines(scan.tableParameters()));
+    skipLines(lines, split.start() > 0 ? 1 : TextFiles.headerLineCount(scan.tableParameters()));
     if (!compressed) {
       lines.setEndOffset(split.start() + split.length());
     }
@@ -174,7 +174,7 @@ public final class TextReader implements FileReader {
   private static void skipLines(LineScanner lines, int count) throws IOException {
     int[] start = new int[1];
     int[] end = new int[1];
-    for (int i = 0; i < count && lines.next(1, start, end) > 0; i++) {
+    for (int i = 0; i < count && lines.nextLines(1, start, end) > 0; i++) {
       // Nothing to do: the call of next() in the loop condition skips the line.
     }
   }
@@ -236,7 +236,7 @@ public final class TextReader implements FileReader {
   }
 
   private @Nullable VectorBatch readBatch() throws IOException {
-    int count = lines.next(batchSize, lineStarts, lineEnds);
+    int count = lines.nextLines(batchSize, lineStarts, lineEnds);
     if (count == 0) {
       return null;
     }
@@ -255,7 +255,7 @@ public final class TextReader implements FileReader {
     // parsed vectors. If the scan has no columns, no lazy vector would ever trigger the parsing, so
     // invalid lines would go unnoticed.
     boolean parseEagerly = footerLineCount > 0 || columns.isEmpty();
-    Vector[] vectors = parseEagerly ? read.columns() : read.lazyColumns();
+    Vector[] vectors = parseEagerly ? read.getOrParseColumns() : read.lazyColumns();
     return new VectorBatch(
         count, offsetColumnIndex < 0 ? vectors : withOffsetColumn(vectors, count));
   }
@@ -284,12 +284,12 @@ public final class TextReader implements FileReader {
         int column = i;
         lazy[i] =
             new LazyVector(
-                starts.length, columns.get(i).type().physical(), () -> columns()[column]);
+                starts.length, columns.get(i).type().physical(), () -> getOrParseColumns()[column]);
       }
       return lazy;
     }
 
-    Vector[] columns() {
+    Vector[] getOrParseColumns() {
       Vector[] result = parsedColumns;
       if (result == null) {
         try {

@@ -46,7 +46,7 @@ public final class TextValueWriter {
   public TextValueWriter(TextLayout layout, OutputStream out) {
     this.out = out;
     this.layout = layout;
-    this.nullSequence = Objects.requireNonNullElse(layout.nullSequence(), new byte[0]);
+    this.nullSequence = Objects.requireNonNullElse(layout.nullMarkerBytes(), new byte[0]);
   }
 
   /** Writes the value of one field, without the field separator. */

@@ -50,13 +50,13 @@ final class TimestampFormats {
       if (pattern.equals("millis")) {
         withMillis = true;
       } else if (!pattern.isEmpty()) {
-        formatters.add(formatter(pattern));
+        formatters.add(formatterFor(pattern));
       }
     }
     this.acceptsEpochMillis = withMillis;
   }
 
-  private static DateTimeFormatter formatter(String pattern) {
+  private static DateTimeFormatter formatterFor(String pattern) {
     try {
       return switch (pattern) {
         case "iso8601" -> DateTimeFormatter.ISO_INSTANT;

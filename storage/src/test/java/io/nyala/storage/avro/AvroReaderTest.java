@@ -172,7 +172,7 @@ class AvroReaderTest {
                 """
                 {"type": "record", "name": "r", "fields": [{"name": "s", "type": "string"}]}
                 """);
-    String text = "x".repeat(BytesBuilder.LIMIT / 20);
+    String text = "x".repeat(BytesBuilder.MAX_BYTES / 20);
     try (DataFileWriter<GenericRecord> writer =
         new DataFileWriter<>(new GenericDatumWriter<>(schema))) {
       writer.setCodec(CodecFactory.zstandardCodec(1));

@@ -31,7 +31,7 @@ class BatchLimitsTest {
 
   @Test
   void stringsOfADictionaryAndOfSeveralPagesAreLimited() {
-    assertExceedsLimit(() -> SelectedValues.of(longStrings(1), new int[2_048], 2_048));
+    assertExceedsLimit(() -> SelectedValues.copyOf(longStrings(1), new int[2_048], 2_048));
     assertExceedsLimit(
         () -> VectorPieces.concatenate(List.of(longStrings(1_024), longStrings(1_024))));
   }

@@ -88,7 +88,7 @@ class EarlierWriteTest {
   private void create(TableName name, List<Column> keys) {
     storage
         .catalogEditor()
-        .as("ann")
+        .asUser("ann")
         .createTable(
             orcTable(name, "ann", Optional.empty(), columns("a", DataType.BIGINT), keys), false);
   }
@@ -103,7 +103,7 @@ class EarlierWriteTest {
     return coordinator
         .writeTransactions()
         .begin(
-            List.of(new WriteTransactions.Target(table, queryId, overwrite, List.of(taken))),
+            List.of(new WriteTransactionService.Target(table, queryId, overwrite, List.of(taken))),
             user,
             new CancellationToken(),
             0);
@@ -252,17 +252,18 @@ class EarlierWriteTest {
     try (CoordinatorStorage failing =
         coordinator("two", true, failAt("storage.commit.before-moves"))) {
       QuerySnapshot snapshot = failing.catalog().openSnapshot();
-      List<WriteTransactions.Target> targets =
+      List<WriteTransactionService.Target> targets =
           Stream.of(TABLE, other)
               .map(name -> snapshot.table(name).orElseThrow())
               .map(
                   table ->
-                      new WriteTransactions.Target(table, "earlier-" + table.name().table(), false))
+                      new WriteTransactionService.Target(
+                          table, "earlier-" + table.name().table(), false))
               .toList();
       WriteTransaction write =
           failing.writeTransactions().begin(targets, "ann", new CancellationToken(), 0);
-      WriteTransaction.Output nothing =
-          new WriteTransaction.Output(new SinkReport(List.of(), List.of()), "");
+      WriteTransaction.TargetOutput nothing =
+          new WriteTransaction.TargetOutput(new SinkReport(List.of(), List.of()), "");
       assertThatThrownBy(() -> write.commit(List.of(nothing, nothing)))
           .hasMessageContaining("injected");
     }
@@ -281,9 +282,10 @@ class EarlierWriteTest {
   @Test
   void aWriteThatCannotBeginLeavesNoLock() {
     TableSnapshot unreachable =
-        DirectoryTarget.of(
+        DirectoryTarget.asTableSnapshot(
             "nowhere:/d", StorageFormats.orc(Map.of()), columns("a", DataType.BIGINT));
-    WriteTransactions.Target target = new WriteTransactions.Target(unreachable, "q", true);
+    WriteTransactionService.Target target =
+        new WriteTransactionService.Target(unreachable, "q", true);
     assertThatThrownBy(
             () ->
                 storage

@@ -27,7 +27,7 @@ import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.Rows;
 import io.nyala.storage.StorageFixture;
 import io.nyala.storage.TestMemory;
-import io.nyala.storage.acid.TransactionalFiles;
+import io.nyala.storage.acid.TransactionalFileFinder;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
@@ -231,7 +231,10 @@ class S3WriteTest {
         List.of("base_0000002_v0000007", "base_0000003_v0000009", "_tmp.nyala-compaction-9/rows")) {
       bucket().create(new Path(location, name + "/bucket_00000")).close();
     }
-    assertThat(new TransactionalFiles(storage.hdfs(), file -> 0).listPartition(location).toString())
+    assertThat(
+            new TransactionalFileFinder(storage.hdfs(), file -> 0)
+                .listPartition(location)
+                .toString())
         .contains("base_0000002_v0000007")
         .doesNotContain("base_0000003");
   }
@@ -240,7 +243,10 @@ class S3WriteTest {
   void anEmptyStagingDirectoryDoesNotHideTheResultOfACompaction() throws IOException {
     bucket().create(new Path(location, "base_0000003_v0000009/bucket_00000")).close();
     bucket().mkdirs(new Path(location, "_tmp.nyala-compaction-9/rows"));
-    assertThat(new TransactionalFiles(storage.hdfs(), file -> 0).listPartition(location).toString())
+    assertThat(
+            new TransactionalFileFinder(storage.hdfs(), file -> 0)
+                .listPartition(location)
+                .toString())
         .contains("base_0000003_v0000009");
   }
 
@@ -251,7 +257,8 @@ class S3WriteTest {
       out.write(7);
     }
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
-    var target = new WriteTransactions.Target(table, "load", false, List.of(source.toString()));
+    var target =
+        new WriteTransactionService.Target(table, "load", false, List.of(source.toString()));
     WriteTransaction write =
         storage.writeTransactions().begin(List.of(target), "", new CancellationToken(), 1_000);
     write.stageLoadDataFiles();

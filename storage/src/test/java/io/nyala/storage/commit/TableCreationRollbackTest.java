@@ -76,7 +76,7 @@ class TableCreationRollbackTest {
       boolean created =
           storage
               .catalogEditor()
-              .as(user)
+              .asUser(user)
               .createTable(
                   orcTable(
                       TABLE,

@@ -115,7 +115,7 @@ class UserWriteTest {
   private void create(String user, TableName name, List<Column> keys, Optional<String> location) {
     storage
         .catalogEditor()
-        .as(user)
+        .asUser(user)
         .createTable(orcTable(name, user, location, STORED, keys), false);
   }
 
@@ -127,7 +127,7 @@ class UserWriteTest {
         coordinator
             .writeTransactions()
             .begin(
-                List.of(new WriteTransactions.Target(table, queryId, overwrite)),
+                List.of(new WriteTransactionService.Target(table, queryId, overwrite)),
                 user,
                 new CancellationToken(),
                 1_000);
@@ -509,7 +509,7 @@ class UserWriteTest {
               .writeTransactions()
               .begin(
                   List.of(
-                      new WriteTransactions.Target(
+                      new WriteTransactionService.Target(
                           table, "q", false, List.of("guarded:" + source))),
                   "ann",
                   new CancellationToken(),
@@ -561,7 +561,7 @@ class UserWriteTest {
             hadoop, settings("600000", "0", false), "two", "nyala", FaultPoints.NONE)) {
       assertThat(late.catalog().metastore().table(TABLE)).isPresent();
       storage.tableEditor().setLocation(TABLE, "ann", "guarded:" + moved);
-      late.catalogEditor().as("ann").dropTable(TABLE, true);
+      late.catalogEditor().asUser("ann").dropTable(TABLE, true);
     }
     assertThat(before).exists();
     assertThat(moved).doesNotExist();
@@ -576,7 +576,7 @@ class UserWriteTest {
     try (CoordinatorStorage trashing = coordinator(hadoop, "one", FaultPoints.NONE)) {
       create("ann", List.of());
       insert(storage, "ann", false, List.of(List.of(1L)));
-      trashing.catalogEditor().as("ann").dropTable(TABLE, false);
+      trashing.catalogEditor().asUser("ann").dropTable(TABLE, false);
     } finally {
       GuardedFiles.reopen("ann", home);
     }
@@ -593,7 +593,7 @@ class UserWriteTest {
     Path home = Path.of(System.getProperty("user.home"));
     try (CoordinatorStorage trashing = coordinator(hadoop, "one", FaultPoints.NONE)) {
       GuardedFiles.failRemovals(true);
-      trashing.catalogEditor().as("ann").dropTable(TABLE, purge);
+      trashing.catalogEditor().asUser("ann").dropTable(TABLE, purge);
       trashing.recover();
       assertThat(warehouse.toFile().list())
           .singleElement()
@@ -613,7 +613,7 @@ class UserWriteTest {
   void whatCannotBeLookedThroughIsNotNamed() throws IOException {
     Path closed = Files.createDirectories(directory.resolve("secret/closed"));
     GuardedFiles.forbid("bob", closed);
-    HdfsAccess files = new HdfsAccess(GuardedFiles.cluster()).as("bob");
+    HdfsAccess files = new HdfsAccess(GuardedFiles.cluster()).asUser("bob");
     assertThatThrownBy(() -> files.findBelow("guarded:" + closed.getParent(), path -> false))
         .hasMessageContaining("permission in HDFS")
         .hasMessageNotContaining("secret");
@@ -642,7 +642,7 @@ class UserWriteTest {
                   refused
                       .writeTransactions()
                       .begin(
-                          List.of(new WriteTransactions.Target(table, "q", false, taken)),
+                          List.of(new WriteTransactionService.Target(table, "q", false, taken)),
                           "bob",
                           new CancellationToken(),
                           1_000))
@@ -658,13 +658,13 @@ class UserWriteTest {
   /** The service removes directories of its own only. */
   @Test
   void aTableThatIsCalledAsTheServicesDirectoryStays() throws IOException {
-    Path place = warehouse.resolve(WriteTransactions.STAGING_DIRECTORY_NAME);
+    Path place = warehouse.resolve(WriteTransactionService.STAGING_DIRECTORY_NAME);
     create("ann", TABLE, List.of(), Optional.of("guarded:" + place));
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
     storage
         .writeTransactions()
         .begin(
-            List.of(new WriteTransactions.Target(table, "q", false)),
+            List.of(new WriteTransactionService.Target(table, "q", false)),
             "ann",
             new CancellationToken(),
             1_000)
@@ -681,7 +681,7 @@ class UserWriteTest {
       failing
           .writeTransactions()
           .begin(
-              List.of(new WriteTransactions.Target(table, "q", false)),
+              List.of(new WriteTransactionService.Target(table, "q", false)),
               "ann",
               new CancellationToken(),
               1_000)
@@ -698,18 +698,18 @@ class UserWriteTest {
     insert(storage, "ann", false, List.of(List.of(1L, "x"), List.of(2L, "y")));
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
     GuardedFiles.close("bob", warehouse);
-    assertDenied(() -> storage.catalogEditor().as("bob").dropPartitions(table, List.of("k=x")));
-    assertDenied(() -> storage.catalogEditor().as("bob").dropTable(TABLE, true));
+    assertDenied(() -> storage.catalogEditor().asUser("bob").dropPartitions(table, List.of("k=x")));
+    assertDenied(() -> storage.catalogEditor().asUser("bob").dropTable(TABLE, true));
     assertThat(files("ann")).hasSize(2);
-    storage.catalogEditor().as("ann").dropPartitions(table, List.of("k=x"));
+    storage.catalogEditor().asUser("ann").dropPartitions(table, List.of("k=x"));
     assertThat(warehouse.resolve("t/k=x")).doesNotExist();
     assertThat(files("ann")).hasSize(1);
     metastore.refuseDrops(true);
-    assertThatThrownBy(() -> storage.catalogEditor().as("ann").dropTable(TABLE, true))
+    assertThatThrownBy(() -> storage.catalogEditor().asUser("ann").dropTable(TABLE, true))
         .hasMessageContaining("refused");
     assertThat(files("ann")).hasSize(1);
     metastore.refuseDrops(false);
-    storage.catalogEditor().as("ann").dropTable(TABLE, true);
+    storage.catalogEditor().asUser("ann").dropTable(TABLE, true);
     assertThat(warehouse).isEmptyDirectory();
     assertThat(metastore.deleted()).isEmpty();
   }
@@ -721,7 +721,7 @@ class UserWriteTest {
     String value = "x".repeat(250);
     insert(storage, "ann", false, List.of(List.of(1L, value)));
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
-    storage.catalogEditor().as("ann").dropPartitions(table, List.of("k=" + value));
+    storage.catalogEditor().asUser("ann").dropPartitions(table, List.of("k=" + value));
     assertThat(warehouse.resolve("t")).isEmptyDirectory();
   }
 
@@ -731,10 +731,11 @@ class UserWriteTest {
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
     GuardedFiles.close("bob", warehouse.resolve("t"));
     List<NewPartition> added = List.of(new NewPartition(List.of("x"), Optional.empty()));
-    assertDenied(() -> storage.catalogEditor().as("bob").addPartitions(table, added, false));
-    storage.catalogEditor().as("ann").addPartitions(table, added, false);
+    assertDenied(() -> storage.catalogEditor().asUser("bob").addPartitions(table, added, false));
+    storage.catalogEditor().asUser("ann").addPartitions(table, added, false);
     assertThat(GuardedFiles.maker(warehouse.resolve("t/k=x"))).isEqualTo("ann");
-    assertThatThrownBy(() -> storage.catalogEditor().as("ann").addPartitions(table, added, false))
+    assertThatThrownBy(
+            () -> storage.catalogEditor().asUser("ann").addPartitions(table, added, false))
         .hasMessageContaining("already exists");
     assertThat(warehouse.resolve("t/k=x")).isDirectory();
   }

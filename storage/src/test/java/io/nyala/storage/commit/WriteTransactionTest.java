@@ -371,7 +371,7 @@ class WriteTransactionTest {
     return coordinator
         .writeTransactions()
         .begin(
-            List.of(new WriteTransactions.Target(table, queryId, false, files)),
+            List.of(new WriteTransactionService.Target(table, queryId, false, files)),
             "",
             new CancellationToken(),
             1_000);
@@ -487,11 +487,11 @@ class WriteTransactionTest {
     create(List.of());
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
     String out = directory.resolve("out").toUri().toString();
-    TableSnapshot plain = DirectoryTarget.of(out, table.storage(), STORED);
+    TableSnapshot plain = DirectoryTarget.asTableSnapshot(out, table.storage(), STORED);
     try (CoordinatorStorage failing =
         coordinator("one", failAt("storage.commit.before-moves", 1))) {
       WriteTransaction write = begin(failing, table, plain);
-      List<WriteTransaction.Output> outputs = staged(write);
+      List<WriteTransaction.TargetOutput> outputs = staged(write);
       assertThatThrownBy(() -> write.commit(outputs)).hasMessageContaining("injected");
     }
     assertThat(FileUtil.fullyDelete(directory.resolve("out").toFile())).isTrue();
@@ -507,20 +507,21 @@ class WriteTransactionTest {
         .writeTransactions()
         .begin(
             List.of(
-                new WriteTransactions.Target(table, "q", false),
-                new WriteTransactions.Target(plain, "q-2", true)),
+                new WriteTransactionService.Target(table, "q", false),
+                new WriteTransactionService.Target(plain, "q-2", true)),
             "",
             new CancellationToken(),
             1_000);
   }
 
-  private static List<WriteTransaction.Output> staged(WriteTransaction write) throws IOException {
-    List<WriteTransaction.Output> outputs = new ArrayList<>();
+  private static List<WriteTransaction.TargetOutput> staged(WriteTransaction write)
+      throws IOException {
+    List<WriteTransaction.TargetOutput> outputs = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       Path staged = Path.of(java.net.URI.create(write.stagingLocation(i))).resolve("x");
       Files.writeString(staged, "x");
       outputs.add(
-          new WriteTransaction.Output(
+          new WriteTransaction.TargetOutput(
               new SinkReport(List.of(taken(staged.toString(), "q.x")), List.of()), ""));
     }
     return outputs;
@@ -566,7 +567,7 @@ class WriteTransactionTest {
     create(List.of());
     StorageFormat format = StorageFormats.orc(Map.of());
     String out = directory.resolve("out").toUri().toString();
-    TableSnapshot plain = DirectoryTarget.of(out, format, STORED);
+    TableSnapshot plain = DirectoryTarget.asTableSnapshot(out, format, STORED);
     PartitionSnapshot whole = new PartitionSnapshot("", List.of(), out, format, Map.of());
     assertThat(storage.catalog().openSnapshot().files(plain, List.of(whole)).get(0)).isEmpty();
     Files.createDirectories(directory.resolve("out"));
@@ -588,7 +589,7 @@ class WriteTransactionTest {
       throws IOException {
     StorageFormat format = StorageFormats.orc(Map.of());
     String out = directory.resolve("out").toUri().toString();
-    TableSnapshot plain = DirectoryTarget.of(out, format, STORED);
+    TableSnapshot plain = DirectoryTarget.asTableSnapshot(out, format, STORED);
     Files.createDirectories(directory.resolve("out"));
     Files.writeString(directory.resolve("out/old"), "old");
     assertThat(filesAt(out, format)).containsExactly("old");
@@ -664,20 +665,20 @@ class WriteTransactionTest {
   /** One file with one row into the partition k=1 per target. */
   private void write(TableSnapshot table, List<String> names, Boolean... overwrite)
       throws IOException {
-    List<WriteTransactions.Target> targets = new ArrayList<>();
+    List<WriteTransactionService.Target> targets = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
-      targets.add(new WriteTransactions.Target(table, names.get(i), overwrite[i]));
+      targets.add(new WriteTransactionService.Target(table, names.get(i), overwrite[i]));
     }
     WriteTransaction write =
         storage.writeTransactions().begin(targets, "", new CancellationToken(), 1_000);
-    List<WriteTransaction.Output> outputs = new ArrayList<>();
+    List<WriteTransaction.TargetOutput> outputs = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
       Path staged = Path.of(java.net.URI.create(write.stagingLocation(i))).resolve("x");
       Files.writeString(staged, "x");
       WrittenFile file =
           new WrittenFile(
               staged.toString(), "k=1", List.of("1"), names.get(i), OptionalInt.empty(), 1, 1);
-      outputs.add(new WriteTransaction.Output(new SinkReport(List.of(file), List.of()), ""));
+      outputs.add(new WriteTransaction.TargetOutput(new SinkReport(List.of(file), List.of()), ""));
     }
     write.commit(outputs);
   }
@@ -709,10 +710,10 @@ class WriteTransactionTest {
     create(List.of());
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
     String out = directory.resolve("out").toUri().toString();
-    TableSnapshot plain = DirectoryTarget.of(out, table.storage(), STORED);
+    TableSnapshot plain = DirectoryTarget.asTableSnapshot(out, table.storage(), STORED);
     try (CoordinatorStorage failing = coordinator("one", failAt(point, 1))) {
       WriteTransaction write = begin(failing, table, plain);
-      List<WriteTransaction.Output> outputs = staged(write);
+      List<WriteTransaction.TargetOutput> outputs = staged(write);
       assertThatThrownBy(() -> write.commit(outputs)).hasMessageContaining("injected");
     }
     storage.writeTransactions().recover();

@@ -150,7 +150,7 @@ final class CompactionWorkersTest {
   }
 
   private Table stored() {
-    StorageDescriptor descriptor = StorageFormats.descriptor(table.table().storage());
+    StorageDescriptor descriptor = StorageFormats.toStorageDescriptor(table.table().storage());
     descriptor.setCols(MetastoreObjects.toFieldSchemas(EventFixture.COLUMNS));
     descriptor.setLocation(table.table().location());
     Table stored = new Table();

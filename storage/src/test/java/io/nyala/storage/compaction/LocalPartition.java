@@ -10,15 +10,15 @@ import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.BatchSourceFactory;
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
 import io.nyala.storage.StorageFixture;
 import io.nyala.storage.TestMemory;
-import io.nyala.storage.acid.TransactionalFiles;
-import io.nyala.storage.acid.TransactionalFiles.PartitionListing;
-import io.nyala.storage.acid.VersionedFile;
+import io.nyala.storage.acid.TransactionalDataFile;
+import io.nyala.storage.acid.TransactionalFileFinder;
+import io.nyala.storage.acid.TransactionalFileFinder.PartitionListing;
 import io.nyala.storage.acid.VisibleDirectories;
 import io.nyala.storage.acid.VisibleWrites;
 import io.nyala.storage.acid.WriteDirectory;
@@ -151,15 +151,15 @@ record LocalPartition(Path directory, TableSnapshot table) {
       if (plan.action() == Action.MAJOR || plan.action() == Action.MINOR) {
         CompactionOutput output = new CompactionOutput(context, plan, transaction);
         output.write();
-        output.publish();
+        output.renameToFinalNames();
       }
       return plan;
     }
   }
 
-  private static TransactionalFiles files() {
+  private static TransactionalFileFinder files() {
     io.nyala.storage.orc.OrcRowCounts counts = new io.nyala.storage.orc.OrcRowCounts();
-    return new TransactionalFiles(HDFS, file -> counts.rowCount(HDFS, file));
+    return new TransactionalFileFinder(HDFS, file -> counts.rowCount(HDFS, file));
   }
 
   /** Deletes what the metastore's cleaner deletes after a compaction has been committed. */
@@ -192,7 +192,8 @@ record LocalPartition(Path directory, TableSnapshot table) {
     if (full) {
       Column id = VirtualColumn.ROW__ID.column();
       output.add(
-          new ScanColumn(id.name(), id.type(), ScanColumn.Origin.VIRTUAL, 0, ReadParts.WHOLE));
+          new ScanColumn(
+              id.name(), id.type(), ScanColumn.Origin.VIRTUAL, 0, NestedColumnSelection.WHOLE));
     }
     output.addAll(StorageFixture.scan(table.columns(), Map.of()).outputColumns());
     ScanSpec scan =
@@ -200,7 +201,8 @@ record LocalPartition(Path directory, TableSnapshot table) {
     BatchSourceFactory sources =
         new HdfsBatchSourceFactory(HADOOP, StorageFixture.config(), Runnable::run);
     List<List<Object>> rows = new ArrayList<>();
-    for (VersionedFile found : files().find(table.location(), visible, full, full).orElseThrow()) {
+    for (TransactionalDataFile found :
+        files().findVisibleFiles(table.location(), visible, full, full).orElseThrow()) {
       DataFile file = found.file();
       Split split =
           new Split(
@@ -216,7 +218,7 @@ record LocalPartition(Path directory, TableSnapshot table) {
               List.of(),
               List.of(),
               OptionalInt.empty(),
-              found.versions());
+              found.rowVisibility());
       if (file.length() > 0) {
         rows.addAll(StorageFixture.read(sources, scan, split, 500, 1));
       }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class DecodedColumnCacheTest {
   private static final FileVersion FILE = new FileVersion("/f", 5, 1000, 1, "");
   private static final PackedColumn COLUMN =
-      new PackedColumn(List.of(PackedColumn.pack(new LongVector(4096, null, new long[4096]))));
+      new PackedColumn(List.of(PackedColumn.packPage(new LongVector(4096, null, new long[4096]))));
   private static final long SIZE = COLUMN.bytes();
 
   /** Reads a column as a scan does; whether it was there. */

@@ -142,14 +142,15 @@ class OtherFileSystemsTest {
   @ValueSource(
       strings = {"har:///a.har", "har://hdfs-cluster/a.har", "webhdfs://cluster/a", "hdfs://b/a"})
   void registeredTablesInAnHdfsStayReachable(String location) {
-    assertThat(new KnownFileSystems(site(), CONFIG).serverMayOpen(new Path(location))).isTrue();
+    assertThat(new KnownFileSystems(site(), CONFIG).isOpenableByServer(new Path(location)))
+        .isTrue();
   }
 
   @Test
   void underImpersonationAnObjectStoreNeedsTheOperatorsConsent() {
     Configuration site = site();
     site.set(HdfsAccess.IMPERSONATION_KEY, "true");
-    HdfsAccess alice = new HdfsAccess(site, CONFIG).as("alice");
+    HdfsAccess alice = new HdfsAccess(site, CONFIG).asUser("alice");
     for (String location : List.of("s3a://pond/a", AZURE + "/a", "viewfs://View/cold/a")) {
       assertThatThrownBy(() -> alice.statusOrNull(new Path(location)))
           .hasMessageContaining(FileSystemConfig.SHARED_CREDENTIALS_KEY_NAME);

@@ -113,9 +113,9 @@ final class FileCleanupTest {
     for (String file : List.of("data/orphan", "nested/a", "_hidden/a")) {
       write("warehouse/t/" + file + ".parquet");
     }
-    edit.fileCleanup().deleteOrphans(Instant.parse("2000-01-01T00:00:00Z"));
+    edit.fileCleanup().deleteOrphanFiles(Instant.parse("2000-01-01T00:00:00Z"));
     assertThat(lab.files(".parquet")).contains("data/orphan.parquet");
-    edit.fileCleanup().deleteOrphans(FUTURE);
+    edit.fileCleanup().deleteOrphanFiles(FUTURE);
     assertThat(lab.files(".parquet"))
         .containsExactly(
             "_hidden/a.parquet", "data/branch.parquet", "data/old.parquet", "nested/a.parquet");
@@ -126,13 +126,13 @@ final class FileCleanupTest {
   @Test
   void nothingIsDeletedWithoutGarbageCollectionOrInASharedLocation() {
     lab.create(Map.of("external.table.purge", "false"));
-    assertThatThrownBy(() -> edit.fileCleanup().deleteOrphans(FUTURE))
+    assertThatThrownBy(() -> edit.fileCleanup().deleteOrphanFiles(FUTURE))
         .hasMessageContaining("gc.enabled");
-    assertThatThrownBy(() -> edit.fileCleanup().expireByTableProperties())
+    assertThatThrownBy(() -> edit.fileCleanup().expireSnapshotsByRetentionProperties())
         .hasMessageContaining("gc.enabled");
     edit.definitionEdits().changeProperties(Map.of("gc.enabled", "true"));
     createPlainTable("warehouse/t");
-    assertThatThrownBy(() -> edit.fileCleanup().deleteOrphans(FUTURE))
+    assertThatThrownBy(() -> edit.fileCleanup().deleteOrphanFiles(FUTURE))
         .hasMessageContaining("same location");
   }
 

@@ -341,7 +341,8 @@ final class IcebergEvolutionTest {
   void metadataAndManifestsOfOtherDirectoriesAreRefused() throws IOException {
     Table table = create(TWO);
     append(table, FileFormat.ORC, List.of(List.of(1, 2)));
-    String metadata = registered(table, Map.of()).parameters().get(IcebergTables.METADATA_LOCATION);
+    String metadata =
+        registered(table, Map.of()).parameters().get(IcebergTables.METADATA_LOCATION_PARAMETER);
     Path own = Files.createDirectories(directory.resolve("own"));
     assertThatThrownBy(
             () ->

@@ -50,7 +50,7 @@ final class IcebergLab {
   static TableSnapshot table(String location, String metadata, Map<String, String> more) {
     Map<String, String> parameters = new HashMap<>(more);
     parameters.put("table_type", "ICEBERG");
-    parameters.put(IcebergTables.METADATA_LOCATION, metadata);
+    parameters.put(IcebergTables.METADATA_LOCATION_PARAMETER, metadata);
     return new TableSnapshot(
         new TableName("default", "t"),
         TableKind.EXTERNAL_TABLE,
@@ -66,7 +66,7 @@ final class IcebergLab {
   }
 
   IcebergSnapshot open(TableSnapshot table, TableVersion version) {
-    return tables.open("", table, version);
+    return tables.openSnapshot("", table, version);
   }
 
   /** Returns a scan of the named columns, or of all if there are no names. */
@@ -87,7 +87,7 @@ final class IcebergLab {
 
   /** Reads the manifests, but does not look for the data files. */
   List<FileScanTask> planTasks(IcebergSnapshot snapshot, ScanSpec scan) {
-    return tables.planTasks(snapshot, IcebergTables.filterOf(snapshot, List.of(scan)));
+    return tables.planFileScanTasks(snapshot, IcebergTables.filterOf(snapshot, List.of(scan)));
   }
 
   /** Reads each file in three splits where that is allowed. */

@@ -114,7 +114,7 @@ final class LargeManifestsTest {
         lab.open(
             IcebergLab.table(
                 table.location(),
-                catalog.parameters().get(IcebergTables.METADATA_LOCATION),
+                catalog.parameters().get(IcebergTables.METADATA_LOCATION_PARAMETER),
                 Map.of()),
             TableVersion.CURRENT);
     int files = lab.planTasks(snapshot, IcebergLab.scan(snapshot, List.of(conditions))).size();

@@ -43,11 +43,11 @@ final class MarkLogTest {
 
   @Test
   void onlyOneWriterAddsANumberEvenAfterItsFileWasDeleted() {
-    assertThat(log.append("t", version(1, "first"))).isTrue();
-    assertThat(log.append("t", version(1, "second"))).isFalse();
+    assertThat(log.tryAppend("t", version(1, "first"))).isTrue();
+    assertThat(log.tryAppend("t", version(1, "second"))).isFalse();
     assertThat(log.current("t")).isEqualTo(version(1, "first"));
-    assertThat(log.append("t", version(2, "third"))).isTrue();
-    assertThat(log.append("t", version(1, "paused"))).isFalse();
+    assertThat(log.tryAppend("t", version(2, "third"))).isTrue();
+    assertThat(log.tryAppend("t", version(1, "paused"))).isFalse();
 
     assertThat(log.current("t")).isEqualTo(version(2, "third"));
     assertThat(directory.resolve("marks/t").toFile().list((parent, name) -> !name.startsWith(".")))
@@ -61,7 +61,7 @@ final class MarkLogTest {
     Files.write(file, bytes);
     Writer writer = new Writer(new TableName("d", "t"), "q", "one", 7, 8);
     assertThat(log.current("t"))
-        .isEqualTo(version(1, "a").claimedBy(new Claim("c", writer, Map.of("m", "b"))));
+        .isEqualTo(version(1, "a").withClaim(new Claim("c", writer, Map.of("m", "b"))));
 
     bytes[bytes.length - 1]++;
     Files.write(file, bytes);

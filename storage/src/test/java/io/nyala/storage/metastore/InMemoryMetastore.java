@@ -293,7 +293,7 @@ public final class InMemoryMetastore implements AutoCloseable {
         table(partition.getDbName(), partition.getTableName()).getPartitionKeys().stream()
             .map(FieldSchema::getName)
             .toList();
-    return PartitionNames.name(keys, partition.getValues());
+    return PartitionNames.buildName(keys, partition.getValues());
   }
 
   @Override

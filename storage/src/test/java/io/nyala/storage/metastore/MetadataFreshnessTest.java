@@ -27,7 +27,7 @@ class MetadataFreshnessTest {
         new MetadataFreshness(0, HOUR, nanos -> lastPoll.get() - nanos >= 0);
     long loaded = System.nanoTime() - HOUR;
     assertThat(freshness.isCurrent(loaded)).isTrue();
-    assertThat(freshness.isRecent(loaded)).isFalse();
+    assertThat(freshness.isWithinMaxAge(loaded)).isFalse();
     lastPoll.set(System.nanoTime() - 2 * HOUR);
     assertThat(freshness.isCurrent(loaded)).isFalse();
   }
@@ -43,11 +43,11 @@ class MetadataFreshnessTest {
     while (System.nanoTime() == loaded) {
       Thread.onSpinWait();
     }
-    freshness.distrustOlderEntries();
+    freshness.distrustExistingEntries();
     assertThat(freshness.isCurrent(loaded)).isFalse();
     lastPoll.set(System.nanoTime());
     assertThat(freshness.isCurrent(loaded)).isTrue();
-    assertThat(freshness.isRecent(loaded)).isFalse();
+    assertThat(freshness.isWithinMaxAge(loaded)).isFalse();
   }
 
   @ParameterizedTest
@@ -68,12 +68,13 @@ class MetadataFreshnessTest {
           assertThat(System.nanoTime() - deadline).as("the first poll").isNegative();
           Thread.onSpinWait();
         }
-        assertThat(catalog.maxDelayMillis()).isEqualTo(listener.isEmpty() ? 3_600_000 : 7_200_000);
+        assertThat(catalog.maxStalenessMillis())
+            .isEqualTo(listener.isEmpty() ? 3_600_000 : 7_200_000);
         assertThat(catalog.table(NAME)).isPresent();
         assertThat(catalog.tableSummaries("default")).map(TableSummary::name).contains(NAME);
         drop(client);
         assertThat(catalog.table(NAME)).as("from the cache").isPresent();
-        catalog.catchUp();
+        catalog.catchUpWithChanges();
         assertThat(catalog.tableSummaries("default")).isEmpty();
         assertThat(catalog.table(NAME)).isEmpty();
       }
@@ -86,7 +87,7 @@ class MetadataFreshnessTest {
     table.setTableName(NAME.table());
     table.setTableType("EXTERNAL_TABLE");
     table.setSd(new StorageDescriptor());
-    client.callOnce(
+    client.callAtMostOnce(
         "create",
         c -> {
           c.create_table(table);
@@ -95,7 +96,7 @@ class MetadataFreshnessTest {
   }
 
   private static void drop(MetastoreClient client) {
-    client.callOnce(
+    client.callAtMostOnce(
         "drop",
         c -> {
           c.drop_table_with_environment_context("default", "t", false, new EnvironmentContext());

@@ -45,7 +45,7 @@ class MetastoreCatalogTest {
         MetastoreCatalog catalog = new MetastoreCatalog(client, StorageFixture.config())) {
       create(client, new FieldSchema("day", "string", ""));
       TableSnapshot table = catalog.table(NAME).orElseThrow();
-      assertThatThrownBy(() -> MetastoreObjects.partition(table, new Partition()))
+      assertThatThrownBy(() -> MetastoreObjects.toPartitionSnapshot(table, new Partition()))
           .hasMessage("Partitions of default.t are being dropped; try again");
     }
   }
@@ -57,7 +57,7 @@ class MetastoreCatalogTest {
     table.setTableType("EXTERNAL_TABLE");
     table.setSd(new StorageDescriptor());
     table.setPartitionKeys(List.of(partitionColumns));
-    client.callOnce(
+    client.callAtMostOnce(
         "table",
         c -> {
           c.create_table(table);

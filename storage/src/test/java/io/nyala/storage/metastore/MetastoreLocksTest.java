@@ -118,11 +118,11 @@ class MetastoreLocksTest {
       for (String owner : List.of("nyala one", "nyala two", "hive one")) {
         String[] names = owner.split(" ", -1);
         OpenTxnRequest request = new OpenTxnRequest(1, names[0], names[1]);
-        var unused = client.callOnce("open transaction", c -> c.open_txns(request));
+        var unused = client.callAtMostOnce("open transaction", c -> c.open_txns(request));
       }
       readers.begin().close(); // A query can arrive before recovery has run.
       restarted.releaseLocksOfPreviousRun();
-      assertThat(new MetastoreTransactions(client, "nyala", "one").list())
+      assertThat(new MetastoreTransactions(client, "nyala", "one").listUncommitted())
           .map(open -> open.user() + " " + open.host() + " " + open.state())
           .containsExactly(
               "nyala one ABORTED", "nyala two OPEN", "hive one OPEN", "nyala one OPEN");

@@ -50,7 +50,7 @@ class TableListingsTest {
     table.setTableName(name);
     table.setTableType("EXTERNAL_TABLE");
     table.setSd(new StorageDescriptor());
-    client.callOnce(
+    client.callAtMostOnce(
         "table " + name,
         c -> {
           c.create_table(table);
@@ -112,7 +112,7 @@ class TableListingsTest {
           client.callIdempotent(
               "table", c -> c.get_table_req(new GetTableRequest("default", "a")).getTable());
       renamed.setTableName("c");
-      client.callOnce(
+      client.callAtMostOnce(
           "table",
           c -> {
             c.alter_table_with_environment_context(

@@ -47,7 +47,7 @@ class LongListsTest {
       List<StripeColumn> children,
       TestMemory memory) {
     RawStream stream = new RawStream(bytes.size());
-    stream.add(0, ByteBuffer.wrap(bytes.toByteArray()));
+    stream.addPart(0, ByteBuffer.wrap(bytes.toByteArray()));
     return new StripeColumn(
         column,
         ColumnEncoding.newBuilder().setKind(ColumnEncoding.Kind.DIRECT).build(),
@@ -77,7 +77,7 @@ class LongListsTest {
     StoredColumn list =
         new StoredColumn(new DataType.ArrayType(DataType.BIGINT), type, -1, List.of(element));
     StripeColumn below = column(element, Kind.DATA, elements, List.of(), memory);
-    return column(list, Kind.LENGTH, lengths, List.of(below), memory).decoder();
+    return column(list, Kind.LENGTH, lengths, List.of(below), memory).newDecoder();
   }
 
   @Test

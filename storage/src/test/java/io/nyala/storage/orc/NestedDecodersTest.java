@@ -18,7 +18,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.BatchSource;
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
@@ -69,7 +69,7 @@ class NestedDecodersTest {
   private Path write(List<Column> columns, RandomValues values, Random random, boolean plain)
       throws IOException {
     List<DataType> types = columns.stream().map(Column::type).toList();
-    TypeDescription schema = OrcSchemas.table(columns);
+    TypeDescription schema = OrcSchemas.tableSchema(columns);
     CompressionKind[] kinds = {
       CompressionKind.NONE,
       CompressionKind.ZSTD,
@@ -217,17 +217,17 @@ class NestedDecodersTest {
   }
 
   /** Of unions the planner asks for nothing but all. */
-  private static ReadParts parts(DataType type, Random random) {
+  private static NestedColumnSelection parts(DataType type, Random random) {
     if (!type.isNested() || type instanceof UnionType || random.nextInt(4) == 0) {
-      return ReadParts.WHOLE;
+      return NestedColumnSelection.WHOLE;
     }
-    Map<Integer, ReadParts> children = new TreeMap<>();
+    Map<Integer, NestedColumnSelection> children = new TreeMap<>();
     for (int i = 0; i < type.children().size(); i++) {
       if (random.nextBoolean()) {
         children.put(i, parts(type.children().get(i), random));
       }
     }
-    return new ReadParts(false, children);
+    return new NestedColumnSelection(false, children);
   }
 
   /** The table's types as they may have become since: with other fields, wider, or quite others. */

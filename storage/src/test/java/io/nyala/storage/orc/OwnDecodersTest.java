@@ -171,7 +171,7 @@ class OwnDecodersTest {
       boolean utc)
       throws IOException {
     Path path = directory.resolve("f.orc");
-    TypeDescription schema = OrcSchemas.table(COLUMNS);
+    TypeDescription schema = OrcSchemas.tableSchema(COLUMNS);
     OrcFile.WriterOptions options =
         OrcFile.writerOptions(hadoop())
             .setSchema(schema)

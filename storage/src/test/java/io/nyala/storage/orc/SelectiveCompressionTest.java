@@ -28,7 +28,8 @@ class SelectiveCompressionTest {
     OrcFile.WriterOptions options =
         OrcFile.writerOptions(hadoop()).setSchema(TypeDescription.createLong()).compress(kind);
     var file = new FSDataOutputStream(OutputStream.nullOutputStream(), null);
-    StreamOptions stream = SelectiveCompression.writer(file, options).getStreamOptions();
+    StreamOptions stream =
+        SelectiveCompression.createPhysicalWriter(file, options).getStreamOptions();
     // what is compressed may begin in one buffer and end in the next
     return stream
         .getCodec()

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pages of the codec LZ4 as Hadoop's own classes compress them. */
 class CodecsTest {
-  private static final PageDecompressor LZ4 = Codecs.decompressor(CompressionCodecName.LZ4);
+  private static final PageDecompressor LZ4 = ParquetCodecs.decompressor(CompressionCodecName.LZ4);
 
   private static final int CHUNK = 256 << 10;
 

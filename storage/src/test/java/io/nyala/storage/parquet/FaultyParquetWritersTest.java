@@ -328,15 +328,18 @@ class FaultyParquetWritersTest {
 
   @Test
   void writersAreKnownByTheirVersions() {
-    WriterFaults none = new WriterFaults(false, false, false, false);
-    assertThat(WriterFaults.of(null)).isEqualTo(none);
-    assertThat(WriterFaults.of("")).isEqualTo(none);
-    assertThat(WriterFaults.of("parquet-mr version 1.10.0 (build 1)")).isEqualTo(none);
-    assertThat(WriterFaults.of("parquet-mr version 1.9.0").nullCountsTooLow()).isTrue();
-    assertThat(WriterFaults.of("parquet-mr").nullCountsTooLow()).isTrue();
-    assertThat(WriterFaults.of("parquet-cpp version 1.5.1-SNAPSHOT").wrongDecimalBounds()).isTrue();
-    assertThat(WriterFaults.of("parquet-go version latest").wrongDecimalBounds()).isTrue();
-    assertThat(WriterFaults.of("parquet-rs version 99999999999.0 (build 1)").wrongStringBounds())
+    WriterStatisticsBugs none = new WriterStatisticsBugs(false, false, false, false);
+    assertThat(WriterStatisticsBugs.of(null)).isEqualTo(none);
+    assertThat(WriterStatisticsBugs.of("")).isEqualTo(none);
+    assertThat(WriterStatisticsBugs.of("parquet-mr version 1.10.0 (build 1)")).isEqualTo(none);
+    assertThat(WriterStatisticsBugs.of("parquet-mr version 1.9.0").nullCountsTooLow()).isTrue();
+    assertThat(WriterStatisticsBugs.of("parquet-mr").nullCountsTooLow()).isTrue();
+    assertThat(WriterStatisticsBugs.of("parquet-cpp version 1.5.1-SNAPSHOT").wrongDecimalBounds())
+        .isTrue();
+    assertThat(WriterStatisticsBugs.of("parquet-go version latest").wrongDecimalBounds()).isTrue();
+    assertThat(
+            WriterStatisticsBugs.of("parquet-rs version 99999999999.0 (build 1)")
+                .wrongStringBounds())
         .isTrue();
   }
 }

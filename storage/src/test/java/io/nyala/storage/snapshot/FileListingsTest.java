@@ -67,7 +67,7 @@ class FileListingsTest {
     assertThat(patient.files("", TABLE, location, PendingCommits.NONE)).hasSize(1);
     Path unused = Files.writeString(directory.resolve("b"), "2\n");
     assertThat(patient.files("", TABLE, location, PendingCommits.NONE)).hasSize(1);
-    patient.catchUp();
+    patient.forceRevalidation();
     assertThat(patient.files("", TABLE, location, PendingCommits.NONE)).hasSize(2);
   }
 }

@@ -185,7 +185,8 @@ class UserFilesTest {
         .hasMessageContaining(".hosts");
     assertThatThrownBy(
             () ->
-                hdfs.as(GuardedFiles.STRANGER).statusOrNull(new org.apache.hadoop.fs.Path("/tmp")))
+                hdfs.asUser(GuardedFiles.STRANGER)
+                    .statusOrNull(new org.apache.hadoop.fs.Path("/tmp")))
         .hasMessageContaining("cannot be impersonated by this server in HDFS");
     Configuration local = hadoop();
     local.set(HdfsAccess.IMPERSONATION_KEY, "true");
@@ -201,10 +202,10 @@ class UserFilesTest {
     HdfsAccess hdfs = new HdfsAccess(GuardedFiles.cluster());
     org.apache.hadoop.fs.Path place = new org.apache.hadoop.fs.Path("/");
     for (String name : List.of("hdfs@EXAMPLE.COM", "hdfs/host", " hdfs", "a b")) {
-      assertThatThrownBy(() -> hdfs.as(name).statusOrNull(place)).hasMessageContaining(name);
+      assertThatThrownBy(() -> hdfs.asUser(name).statusOrNull(place)).hasMessageContaining(name);
     }
     assertThatThrownBy(
-            () -> hdfs.as("ann").statusOrNull(new org.apache.hadoop.fs.Path("file:///etc")))
+            () -> hdfs.asUser("ann").statusOrNull(new org.apache.hadoop.fs.Path("file:///etc")))
         .hasMessageContaining("scheme file:");
   }
 }

@@ -26,7 +26,7 @@ class SketchesTest {
   private static DistinctSketch sevens(long from, long to) {
     DistinctSketch sketch = new DistinctSketch();
     for (long i = from; i < to; i++) {
-      sketch.add(Murmur3.hash64(i * 7));
+      sketch.addHash(Murmur3.hash64(i * 7));
     }
     return sketch;
   }
@@ -56,7 +56,7 @@ class SketchesTest {
     for (int count : new int[] {50, 20_000}) {
       DistinctSketch fine = new DistinctSketch(14);
       for (long i = 0; i < count; i++) {
-        fine.add(Murmur3.hash64(i * 7));
+        fine.addHash(Murmur3.hash64(i * 7));
       }
       DistinctSketch merged = fine.merge(new DistinctSketch());
       assertThat(DistinctSketchCodec.encode(merged))
@@ -94,7 +94,7 @@ class SketchesTest {
     for (int i = 0; i < 200_000; i++) {
       sketch.add((i * 7_919) % 200_000);
     }
-    double[] quarters = sketch.quantiles(4);
+    double[] quarters = sketch.bucketBoundaries(4);
     for (int i = 0; i <= 4; i++) {
       assertThat(quarters[i]).isCloseTo(i * 50_000, within(4_000.0));
     }
@@ -106,15 +106,15 @@ class SketchesTest {
   void histogramsAreThoseOfHive() throws IOException {
     QuantileSketch hive =
         Objects.requireNonNull(QuantileSketch.decode(resource("hive-histogram-10000.bin")));
-    assertThat(hive.count()).isEqualTo(10_000);
-    assertThat(hive.quantiles(2)[1]).isCloseTo(5_000, within(200.0));
+    assertThat(hive.valueCount()).isEqualTo(10_000);
+    assertThat(hive.bucketBoundaries(2)[1]).isCloseTo(5_000, within(200.0));
     QuantileSketch more = new QuantileSketch(QuantileSketch.DEFAULT_K);
     for (int i = -10_000; i < 0; i++) {
       more.add(i);
     }
     QuantileSketch merged = Objects.requireNonNull(hive.merge(more));
-    assertThat(merged.count()).isEqualTo(20_000);
-    assertThat(merged.quantiles(2)[1]).isCloseTo(0, within(400.0));
+    assertThat(merged.valueCount()).isEqualTo(20_000);
+    assertThat(merged.bucketBoundaries(2)[1]).isCloseTo(0, within(400.0));
     byte[] bytes = merged.encode();
     assertThat(Objects.requireNonNull(QuantileSketch.decode(bytes)).encode()).isEqualTo(bytes);
   }
@@ -127,8 +127,8 @@ class SketchesTest {
         sketch.add(-i);
       }
       QuantileSketch read = Objects.requireNonNull(QuantileSketch.decode(sketch.encode()));
-      assertThat(read.quantiles(2)).isEqualTo(sketch.quantiles(2));
-      assertThat(read.count()).isEqualTo(count);
+      assertThat(read.bucketBoundaries(2)).isEqualTo(sketch.bucketBoundaries(2));
+      assertThat(read.valueCount()).isEqualTo(count);
     }
   }
 
@@ -146,7 +146,7 @@ class SketchesTest {
     DistinctSketch expected = new DistinctSketch();
     for (String text : new String[] {"-0.01", "123456789012345678901.25"}) {
       double nearest = new BigDecimal(text).doubleValue();
-      expected.add(Murmur3.hash64(Double.doubleToLongBits(nearest)));
+      expected.addHash(Murmur3.hash64(Double.doubleToLongBits(nearest)));
     }
     DecimalGatherer gatherer = new DecimalGatherer(0, 2);
     BigInteger wide = new BigInteger("12345678901234567890125");

@@ -61,7 +61,7 @@ public final class ColumnarFile {
         switch (format) {
           case PARQUET ->
               FileSchemaTypes.ofParquet(
-                  file, ParquetReaders.fields(storage.fileSystem(), split), console);
+                  file, ParquetReaders.readFileFields(storage.fileSystem(), split), console);
           case AVRO -> FileSchemaTypes.ofAvro(file, console);
           default -> orcRowType();
         };
@@ -95,7 +95,7 @@ public final class ColumnarFile {
         for (int position = 0; position < batch.size(); position++) {
           @Nullable Object[] row = new Object[columns.size()];
           for (int i = 0; i < row.length; i++) {
-            row[i] = Literals.value(batch.column(i), position, columns.get(i).type());
+            row[i] = Literals.readValue(batch.column(i), position, columns.get(i).type());
           }
           visitor.accept(row);
         }

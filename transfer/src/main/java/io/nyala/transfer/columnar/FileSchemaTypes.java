@@ -95,7 +95,9 @@ final class FileSchemaTypes {
               .map(column -> column.getPrimitiveType())
               .iterator();
       return ofParquet(
-          new FileField("", FileField.NO_ID, FileField.Shape.STRUCT, fields), leaves, console);
+          new FileField("", FileField.NO_FIELD_ID, FileField.Shape.STRUCT, fields),
+          leaves,
+          console);
     }
   }
 

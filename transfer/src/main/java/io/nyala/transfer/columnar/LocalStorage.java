@@ -75,7 +75,7 @@ record LocalStorage(Configuration hadoop, FileSystem fileSystem, StorageConfig c
     }
 
     @Override
-    public MemoryContext child(String name) {
+    public MemoryContext createChild(String name) {
       return new HeapMemoryContext();
     }
 

@@ -48,7 +48,7 @@ final class ExportCommand implements Callable<Integer> {
   private Path path = Path.of("");
 
   @ArgGroup(multiplicity = "1")
-  private Origin tableOrQuery = new Origin();
+  private TableOrQueryOptions tableOrQuery = new TableOrQueryOptions();
 
   @Option(
       names = "--format",
@@ -89,7 +89,7 @@ final class ExportCommand implements Callable<Integer> {
   boolean showsHelp;
 
   /** Where the rows come from. Exactly one of the options is given. */
-  static final class Origin {
+  static final class TableOrQueryOptions {
     @Option(names = "--table", paramLabel = "<db.table>", description = "Table or view to export.")
     @Nullable String table;
 
@@ -110,7 +110,7 @@ final class ExportCommand implements Callable<Integer> {
         return Files.readString(queryFile).replaceFirst("^\ufeff", "");
       }
       return table != null
-          ? "SELECT * FROM " + QuotedSql.table(table)
+          ? "SELECT * FROM " + QuotedSql.quoteTableName(table)
           : Objects.requireNonNull(query);
     }
   }
@@ -123,7 +123,7 @@ final class ExportCommand implements Callable<Integer> {
   public Integer call() throws IOException, SQLException, InterruptedException {
     TransferFormat chosen =
         Optional.ofNullable(format)
-            .or(() -> TransferFormat.ofName(path))
+            .or(() -> TransferFormat.fromFileName(path))
             .orElseThrow(
                 () ->
                     new TransferException(
@@ -139,7 +139,7 @@ final class ExportCommand implements Callable<Integer> {
         export.setTimeZone(timeZone);
       }
       long count = export.writeTo(file);
-      console.print("Exported " + Printable.count(count, "row") + " to " + path + ".");
+      console.print("Exported " + Printable.countWithNoun(count, "row") + " to " + path + ".");
     }
     return CommandLine.ExitCode.OK;
   }

@@ -67,13 +67,13 @@ final class HdfsHealthCommand implements Callable<Integer> {
   public Integer call() throws IOException, SQLException, InterruptedException {
     String scope =
         table != null
-            ? " FOR " + QuotedSql.table(table)
-            : login.database().map(name -> " IN " + QuotedSql.name(name)).orElse("");
+            ? " FOR " + QuotedSql.quoteTableName(table)
+            : login.database().map(name -> " IN " + QuotedSql.quoteName(name)).orElse("");
     try (Connection connection = login.connect();
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery("SHOW HDFS HEALTH" + scope)) {
       HealthReport report = HealthReport.read(rows);
-      (printsJson ? report.json() : report.text(listsHealthy || table != null))
+      (printsJson ? report.toJsonLines() : report.toTextLines(listsHealthy || table != null))
           .forEach(console::print);
       return report.hasProblems() ? EXIT_PROBLEMS_FOUND : CommandLine.ExitCode.OK;
     }

@@ -68,7 +68,7 @@ final class HdfsPlanCommand implements Callable<Integer> {
             ? Optional.empty()
             : Optional.of(readClusterFigures());
     CapacityPlan plan = new CapacityPlan(planOptions, cluster);
-    (printsJson ? plan.json() : plan.text()).forEach(console::print);
+    (printsJson ? plan.toJsonLines() : plan.toTextLines()).forEach(console::print);
     return CommandLine.ExitCode.OK;
   }
 

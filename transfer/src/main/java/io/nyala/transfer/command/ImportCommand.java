@@ -128,12 +128,12 @@ final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, SQLException, InterruptedException {
     String name = table != null ? table : tableNameOf(paths.get(0));
-    String quotedName = QuotedSql.table(name);
+    String quotedName = QuotedSql.quoteTableName(name);
     ImportPlan.ColumnChoices choices = columnChoices();
     try (ImportFiles files = new ImportFiles(readOptions);
         Connection connection = isDryRun && !login.hasServerOption() ? null : login.connect()) {
       TableLoader loader = connection == null ? null : new TableLoader(connection, quotedName);
-      List<Column> existing = loader == null ? List.of() : loader.describe();
+      List<Column> existing = loader == null ? List.of() : loader.describeColumns();
       if (!existing.isEmpty() && table == null) {
         throw new TransferException(
             "The table "
@@ -146,7 +146,7 @@ final class ImportCommand implements Callable<Integer> {
       }
       paths.forEach(path -> files.add(path, console));
       ImportPlan plan = new ImportPlan(files, existing, choices);
-      noteUnfilledColumns(existing, plan.columns());
+      noteColumnsMissingFromFiles(existing, plan.columns());
       RowPreview preview = new RowPreview(plan.columns(), previewRows);
       Consumer<@Nullable Object[]> rowChecker =
           rowChecker(
@@ -154,12 +154,12 @@ final class ImportCommand implements Callable<Integer> {
               preview,
               loader == null || existing.isEmpty()
                   ? TargetLimits.ofNewTable(storedAs)
-                  : loader.limits());
+                  : loader.readStorageLimits());
       if (isDryRun || loader == null) {
         plan.read(rowChecker);
         preview.lines().forEach(console::print);
         console.print(
-            Printable.count(preview.rowCount(), "row")
+            Printable.countWithNoun(preview.rowCount(), "row")
                 + " for the table "
                 + name
                 + ". This was a dry run: nothing was imported.");
@@ -168,7 +168,7 @@ final class ImportCommand implements Callable<Integer> {
       Path converted = files.newScratchPath();
       writeOrcFile(plan, converted, rowChecker);
       preview.lines().forEach(console::print);
-      String rows = Printable.count(preview.rowCount(), "row");
+      String rows = Printable.countWithNoun(preview.rowCount(), "row");
       confirm(name, rows, existing.isEmpty());
       loader.upload(converted, plan.columns(), console.progress());
       console.print(commit(loader, name, rows, existing));
@@ -205,7 +205,7 @@ final class ImportCommand implements Callable<Integer> {
         parsed, skippedColumns.stream().map(ColumnNames::normalize).collect(Collectors.toSet()));
   }
 
-  private void noteUnfilledColumns(List<Column> existing, List<Column> filled) {
+  private void noteColumnsMissingFromFiles(List<Column> existing, List<Column> filled) {
     for (Column column : existing) {
       if (!filled.contains(column)) {
         console.note(

@@ -21,16 +21,16 @@ final class CellClassifier {
   private CellClassifier() {}
 
   /** Returns whether the cell looks like a number, a date or a boolean. */
-  static boolean isTyped(@Nullable Cell cell) {
+  static boolean isTypedValue(@Nullable Cell cell) {
     if (cell == null) {
       return false;
     }
-    String text = cell.stripped();
+    String text = cell.strippedText();
     boolean mayBeNumber = cell.kind() != Cell.Kind.TEXT;
     return (mayBeNumber
             && (isBoolean(text)
-                || !numbers(cell).isEmpty()
-                || WrittenNumber.parseSpecial(text) != null))
+                || !parseNumberWithEachMark(cell).isEmpty()
+                || WrittenNumber.parseNanOrInfinity(text) != null))
         || WrittenDate.parse(text) != null;
   }
 
@@ -39,7 +39,7 @@ final class CellClassifier {
    * value.
    */
   static boolean isWord(@Nullable Cell cell) {
-    return cell != null && !cell.isMissingValue() && !isTyped(cell);
+    return cell != null && !cell.isMissingValue() && !isTypedValue(cell);
   }
 
   static boolean isBoolean(String text) {
@@ -47,14 +47,14 @@ final class CellClassifier {
   }
 
   static boolean hasOnlyWords(RawRow row) {
-    return row.cells().stream().noneMatch(CellClassifier::isTyped);
+    return row.cells().stream().noneMatch(CellClassifier::isTypedValue);
   }
 
   /**
    * Parses the cell as a number with each decimal mark (point and comma), and returns the
    * successful results.
    */
-  static Map<DecimalMark, BigDecimal> numbers(Cell cell) {
+  static Map<DecimalMark, BigDecimal> parseNumberWithEachMark(Cell cell) {
     Map<DecimalMark, BigDecimal> numbers = new EnumMap<>(DecimalMark.class);
     for (DecimalMark mark : DecimalMark.values()) {
       WrittenNumber number = WrittenNumber.parse(cell, mark);
@@ -72,7 +72,7 @@ final class CellClassifier {
     for (int column = 0; column < width; column++) {
       int balance = 0;
       for (RawRow row : rows) {
-        balance += isTyped(row.cell(column)) ? 1 : isWord(row.cell(column)) ? -1 : 0;
+        balance += isTypedValue(row.cell(column)) ? 1 : isWord(row.cell(column)) ? -1 : 0;
       }
       if (balance > 0) {
         columns.add(column);

@@ -15,7 +15,7 @@ final class ColumnProfile {
   final DateProfile dates = new DateProfile();
 
   /** The number of values. Blank cells and markers for a missing value are not counted. */
-  long count;
+  long valueCount;
 
   /** The number of values that the file puts in quotes or declares as text. */
   long quotedCount;
@@ -44,18 +44,20 @@ final class ColumnProfile {
     isEmpty = false;
     if (cell.isMissingValue()) {
       firstNullWord =
-          cell.stripped().isEmpty() ? firstNullWord : ExampleValue.first(firstNullWord, line, cell);
+          cell.strippedText().isEmpty()
+              ? firstNullWord
+              : ExampleValue.keepFirst(firstNullWord, line, cell);
       return;
     }
-    count++;
-    firstValue = ExampleValue.first(firstValue, line, cell);
+    valueCount++;
+    firstValue = ExampleValue.keepFirst(firstValue, line, cell);
     quotedCount += cell.kind() == Cell.Kind.TEXT || cell.kind() == Cell.Kind.QUOTED ? 1 : 0;
     nestedCount += cell.kind() == Cell.Kind.NESTED ? 1 : 0;
-    String text = cell.stripped();
+    String text = cell.strippedText();
     if (CellClassifier.isBoolean(text)) {
       booleanCount++;
     } else {
-      firstNonBoolean = ExampleValue.first(firstNonBoolean, line, cell);
+      firstNonBoolean = ExampleValue.keepFirst(firstNonBoolean, line, cell);
     }
     WrittenNumber point = WrittenNumber.parse(cell, DecimalMark.POINT);
     boolean isSameWithComma =
@@ -64,12 +66,12 @@ final class ColumnProfile {
     numbersWithPoint.add(line, cell, point);
     numbersWithComma.add(line, cell, comma);
     if (point != null && comma != null && point.value().compareTo(comma.value()) != 0) {
-      firstAmbiguousNumber = ExampleValue.first(firstAmbiguousNumber, line, cell);
+      firstAmbiguousNumber = ExampleValue.keepFirst(firstAmbiguousNumber, line, cell);
     }
     dates.add(line, cell, point == null && comma == null ? WrittenDate.parse(text) : null);
   }
 
-  NumberProfile numbers(DecimalMark mark) {
+  NumberProfile numberProfile(DecimalMark mark) {
     return mark == DecimalMark.POINT ? numbersWithPoint : numbersWithComma;
   }
 
@@ -77,19 +79,19 @@ final class ColumnProfile {
    * Returns the decimal mark (point or comma) with which the most values parse as numbers. Returns
    * both marks if there is a tie.
    */
-  List<DecimalMark> possibleMarks() {
+  List<DecimalMark> bestDecimalMarks() {
     long most = Math.max(numbersWithPoint.count(), numbersWithComma.count());
     return Arrays.stream(DecimalMark.values())
-        .filter(mark -> numbers(mark).count() == most)
+        .filter(mark -> numberProfile(mark).count() == most)
         .toList();
   }
 
   boolean hasOnlyNumbers() {
-    NumberProfile best = numbers(possibleMarks().get(0));
+    NumberProfile best = numberProfile(bestDecimalMarks().get(0));
     return best.count() > 0 && best.firstInvalidValue() == null;
   }
 
   boolean hasOnlyDates() {
-    return dates.count > 0 && dates.firstNonDate == null;
+    return dates.dateCount > 0 && dates.firstNonDate == null;
   }
 }

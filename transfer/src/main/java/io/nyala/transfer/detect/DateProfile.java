@@ -19,10 +19,10 @@ final class DateProfile {
   private static final int ASSUMED_CENTURY_START = 2000;
 
   /** For each order of day, month and year, the first value that is invalid in that order. */
-  final Map<DateOrder, ExampleValue> firstInvalidValue = new EnumMap<>(DateOrder.class);
+  final Map<DateOrder, ExampleValue> firstInvalidValueByOrder = new EnumMap<>(DateOrder.class);
 
   /** The number of values that have the form of a date. */
-  long count;
+  long dateCount;
 
   /** The first value that is not a date in any order. */
   @Nullable ExampleValue firstNonDate;
@@ -39,7 +39,7 @@ final class DateProfile {
    * Whether some date is written in a form that does not show the order of day, month and year,
    * such as 01/02/2024 or 01-02-24.
    */
-  boolean hasUnknownForm;
+  boolean hasAmbiguousForm;
 
   /**
    * Adds a value.
@@ -48,38 +48,39 @@ final class DateProfile {
    */
   void add(long line, Cell cell, @Nullable WrittenDate date) {
     if (date == null) {
-      firstNonDate = ExampleValue.first(firstNonDate, line, cell);
+      firstNonDate = ExampleValue.keepFirst(firstNonDate, line, cell);
       return;
     }
-    count++;
+    dateCount++;
     boolean exists = false;
     for (DateOrder order : DateOrder.values()) {
       if (date.toDate(order, ASSUMED_CENTURY_START) == null) {
-        firstInvalidValue.put(order, ExampleValue.first(firstInvalidValue.get(order), line, cell));
+        firstInvalidValueByOrder.put(
+            order, ExampleValue.keepFirst(firstInvalidValueByOrder.get(order), line, cell));
       } else {
         exists = true;
       }
     }
-    firstNonDate = exists ? firstNonDate : ExampleValue.first(firstNonDate, line, cell);
+    firstNonDate = exists ? firstNonDate : ExampleValue.keepFirst(firstNonDate, line, cell);
     if (date.dependsOnOrder()) {
-      firstDependingOnOrder = ExampleValue.first(firstDependingOnOrder, line, cell);
+      firstDependingOnOrder = ExampleValue.keepFirst(firstDependingOnOrder, line, cell);
     }
     if (date.hasShortYear()) {
-      firstWithShortYear = ExampleValue.first(firstWithShortYear, line, cell);
+      firstWithShortYear = ExampleValue.keepFirst(firstWithShortYear, line, cell);
     }
     if (date.zone() != null) {
-      firstWithZone = ExampleValue.first(firstWithZone, line, cell);
+      firstWithZone = ExampleValue.keepFirst(firstWithZone, line, cell);
     } else {
-      firstWithoutZone = ExampleValue.first(firstWithoutZone, line, cell);
+      firstWithoutZone = ExampleValue.keepFirst(firstWithoutZone, line, cell);
     }
     hasTime |= date.time() != null;
-    hasUnknownForm |= date.form() == WrittenDate.Form.UNKNOWN;
+    hasAmbiguousForm |= date.form() == WrittenDate.Form.UNKNOWN;
   }
 
   /** Returns the orders of day, month and year in which all dates of the column are valid. */
   List<DateOrder> possibleOrders() {
     return Arrays.stream(DateOrder.values())
-        .filter(order -> !firstInvalidValue.containsKey(order))
+        .filter(order -> !firstInvalidValueByOrder.containsKey(order))
         .toList();
   }
 

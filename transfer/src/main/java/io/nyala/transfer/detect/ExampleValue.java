@@ -10,7 +10,7 @@ record ExampleValue(long line, String text) {
    * Keeps the first example that is seen. Returns {@code earlier} if it is not null, and otherwise
    * a new example for the given cell and line.
    */
-  static ExampleValue first(@Nullable ExampleValue earlier, long line, Cell cell) {
+  static ExampleValue keepFirst(@Nullable ExampleValue earlier, long line, Cell cell) {
     return earlier != null ? earlier : new ExampleValue(line, cell.text());
   }
 

@@ -63,7 +63,8 @@ final class ExtraRowRules {
     this.typedColumnIndexes =
         CellClassifier.typedColumns(sample.size() > 1 ? sample.subList(1, sample.size()) : sample);
     this.hasFixedFieldCount = grid.hasFixedFieldCount();
-    this.headerCellCount = header != null ? header.filledCount() : sample.get(0).filledCount();
+    this.headerCellCount =
+        header != null ? header.filledCellCount() : sample.get(0).filledCellCount();
     this.console = console;
     this.extraRowsOption = options.extraRows;
     // In a very short table, the rows below the first row may all be totals or notes. The first row
@@ -79,19 +80,19 @@ final class ExtraRowRules {
   }
 
   /** Returns whether to skip the first row below the header, because it lists units such as kg. */
-  boolean skipsFirstRow(RawRow row) {
+  boolean shouldSkipAsUnitsRow(RawRow row) {
     // A row of units leaves the text columns empty. If a text column is filled, words such as n/a
     // are therefore missing values and not units.
     boolean hasText = textColumns.stream().anyMatch(column -> row.cell(column) != null);
     boolean hasUnit = false;
     for (int column : typedColumnIndexes) {
       Cell cell = row.cell(column);
-      if (CellClassifier.isTyped(cell)) {
+      if (CellClassifier.isTypedValue(cell)) {
         return false;
       }
       hasUnit |=
           CellClassifier.isWord(cell)
-              && !(hasText && MISSING_VALUE_WORD.matcher(cell.stripped()).matches());
+              && !(hasText && MISSING_VALUE_WORD.matcher(cell.strippedText()).matches());
     }
     return hasUnit && header != null && decideToSkip(row, "units or more column names", false);
   }
@@ -100,7 +101,7 @@ final class ExtraRowRules {
    * Returns whether to skip a row because it repeats the header. Also warns the user about the
    * first row that looks like a subtotal.
    */
-  boolean skipsInnerRow(RawRow row) {
+  boolean shouldSkipAsRepeatedHeader(RawRow row) {
     if (header != null && headerCellCount > 1 && row.cells().equals(header.cells())) {
       if (skipsRepeatedHeaders == null) {
         skipsRepeatedHeaders =
@@ -152,14 +153,14 @@ final class ExtraRowRules {
 
   private boolean beginsFooter(RawRow row, boolean hasSeveralRowsAbove, ColumnSums sums)
       throws IOException {
-    int first = row.firstFilled();
+    int first = row.firstFilledColumn();
     if (hasTotalLabel(row)) {
       // A total that has the same layout as the data rows may be data, as in the result of GROUP BY
       // ROLLUP. Only a total with a different layout is skipped without a question.
       boolean hasOtherLayout =
           typedColumnIndexes.contains(first)
-              || row.filledCount() < headerCellCount
-              || row.followsBlank();
+              || row.filledCellCount() < headerCellCount
+              || row.followsBlankRow();
       return decideToSkip(row, "a total", hasOtherLayout && containsColumnSum(row, sums));
     }
     if (hasOnlyNumbers(row)) {
@@ -167,25 +168,26 @@ final class ExtraRowRules {
           && containsColumnSum(row, sums)
           && decideToSkip(row, "a total", false);
     }
-    boolean isSetOffFromData = row.followsBlank() || typedColumnIndexes.contains(first);
-    boolean isSentence = NOTE_TEXT.matcher(row.cell(first).stripped()).matches();
+    boolean isSetOffFromData = row.followsBlankRow() || typedColumnIndexes.contains(first);
+    boolean isSentence = NOTE_TEXT.matcher(row.cell(first).strippedText()).matches();
     boolean isShort = hasFixedFieldCount && row.cells().size() < headerCellCount;
     boolean isCertain =
         (isSentence && (isSetOffFromData || isShort))
-            || (row.followsBlank() && typedColumnIndexes.contains(first));
+            || (row.followsBlankRow() && typedColumnIndexes.contains(first));
     return (isSetOffFromData || isShort || (isSentence && headerCellCount > 2))
         && decideToSkip(row, "a note", isCertain);
   }
 
   private boolean isNote(RawRow row) {
-    Cell first = row.cell(row.firstFilled());
-    int filled = row.filledCount();
+    Cell first = row.cell(row.firstFilledColumn());
+    int filled = row.filledCellCount();
     return CellClassifier.isWord(first)
-        && (filled == 1 || (filled == 2 && headerCellCount > 2 && first.stripped().endsWith(":")));
+        && (filled == 1
+            || (filled == 2 && headerCellCount > 2 && first.strippedText().endsWith(":")));
   }
 
   private boolean hasTotalLabel(RawRow row) {
-    String label = row.cell(row.firstFilled()).text();
+    String label = row.cell(row.firstFilledColumn()).text();
     return !typedColumnIndexes.isEmpty()
         && label.length() < 20
         && LABEL_OF_TOTALS_ROW.matcher(label.strip()).matches();
@@ -194,7 +196,8 @@ final class ExtraRowRules {
   private boolean hasOnlyNumbers(RawRow row) {
     return !textColumns.isEmpty()
         && row.cells().stream()
-            .allMatch(cell -> cell == null || !CellClassifier.numbers(cell).isEmpty())
+            .allMatch(
+                cell -> cell == null || !CellClassifier.parseNumberWithEachMark(cell).isEmpty())
         && textColumns.stream().allMatch(column -> row.cell(column) == null);
   }
 
@@ -207,7 +210,7 @@ final class ExtraRowRules {
     for (int column = 0; column < row.usedWidth(); column++) {
       Cell cell = row.cell(column);
       for (Map.Entry<DecimalMark, BigDecimal> number :
-          CellClassifier.numbers(cell == null ? Cell.NULL : cell).entrySet()) {
+          CellClassifier.parseNumberWithEachMark(cell == null ? Cell.NULL : cell).entrySet()) {
         double value = number.getValue().doubleValue();
         double tolerance = number.getValue().ulp().doubleValue() / 2 + Math.abs(value) * 1e-9;
         if (value != 0 && Math.abs(sums.get(number.getKey())[column] - value) <= tolerance) {

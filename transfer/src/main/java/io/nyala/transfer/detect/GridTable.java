@@ -76,7 +76,7 @@ public final class GridTable implements CellTable {
     this.header = index == HeaderFinder.NO_HEADER ? null : sample.get(index);
     List<RawRow> body = sample.subList(index + 1, sample.size());
     this.extraRowRules = new ExtraRowRules(header, body, grid, options, console);
-    boolean hasUnits = !body.isEmpty() && extraRowRules.skipsFirstRow(body.get(0));
+    boolean hasUnits = !body.isEmpty() && extraRowRules.shouldSkipAsUnitsRow(body.get(0));
     this.lineAboveData = hasUnits ? body.get(0).line() : header == null ? 0 : header.line();
   }
 
@@ -139,7 +139,7 @@ public final class GridTable implements CellTable {
             int column = i;
             Cell cell = row.cell(column);
             if (cell != null && total.cell(column) != null) {
-              CellClassifier.numbers(cell)
+              CellClassifier.parseNumberWithEachMark(cell)
                   .forEach((mark, number) -> sums.get(mark)[column] += number.doubleValue());
             }
           }
@@ -148,12 +148,12 @@ public final class GridTable implements CellTable {
   }
 
   private void visitIfDataRow(RawRow row, Consumer<RawRow> visitor) {
-    if (extraRowRules.skipsInnerRow(row)) {
+    if (extraRowRules.shouldSkipAsRepeatedHeader(row)) {
       return;
     }
     firstRow = firstRow == null ? row : firstRow;
     if (grid.hasFixedFieldCount()) {
-      requireWidth(row, header == null ? firstRow : header, firstRow);
+      requireFieldCount(row, header == null ? firstRow : header, firstRow);
     }
     visitor.accept(row);
   }
@@ -161,17 +161,17 @@ public final class GridTable implements CellTable {
   /**
    * Refuses a row with too many or too few fields, because its values may be in the wrong columns.
    */
-  private void requireWidth(RawRow row, RawRow names, RawRow first) {
+  private void requireFieldCount(RawRow row, RawRow names, RawRow first) {
     int count = row.cells().size();
     if (row.usedWidth() > names.cells().size()) {
-      throw widthError(
+      throw fieldCountError(
           row,
           names,
           "Put quotes around values that contain the separator, or give --separator or"
               + " --header-line");
     }
     if (!options.allowsRaggedRows && (count < names.usedWidth() || count != first.cells().size())) {
-      throw widthError(
+      throw fieldCountError(
           row,
           count < names.usedWidth() ? names : first,
           "Correct the file, or skip this row with --skip-line "
@@ -181,12 +181,12 @@ public final class GridTable implements CellTable {
     }
   }
 
-  private TransferException widthError(RawRow row, RawRow model, String advice) {
+  private TransferException fieldCountError(RawRow row, RawRow model, String advice) {
     return console.error(
         "The row in "
             + row.describe()
             + " has "
-            + Printable.count(row.cells().size(), "field")
+            + Printable.countWithNoun(row.cells().size(), "field")
             + ", but line "
             + model.line()
             + " has "

@@ -22,7 +22,7 @@ final class HeaderFinder {
   private HeaderFinder(List<RawRow> rows, ConsolePrompter console) {
     this.rows = rows;
     this.console = console;
-    this.maxFilledCellsPerRow = rows.stream().mapToInt(RawRow::filledCount).max().orElseThrow();
+    this.maxFilledCellsPerRow = rows.stream().mapToInt(RawRow::filledCellCount).max().orElseThrow();
   }
 
   /**
@@ -42,7 +42,7 @@ final class HeaderFinder {
     while (isColumnGroupHeading(header)) {
       header++;
     }
-    boolean hasRowAbove = header > 0 && !rows.get(header).followsBlank();
+    boolean hasRowAbove = header > 0 && !rows.get(header).followsBlankRow();
     if (looksLikeData(header)) {
       List<Integer> candidates =
           header > 0 ? List.of(header, header - 1, NO_HEADER) : List.of(header, NO_HEADER);
@@ -59,7 +59,7 @@ final class HeaderFinder {
     for (int i = header + 1;
         maxFilledCellsPerRow <= 2 && i < Math.min(rows.size(), MAX_PREAMBLE_ROWS);
         i++) {
-      if (rows.get(i).followsBlank()
+      if (rows.get(i).followsBlankRow()
           && CellClassifier.hasOnlyWords(rows.get(i))
           && hasTextInColumnOfTypedValues(i)) {
         return askForHeader("Either of two lines may hold the column names", List.of(header, i));
@@ -69,7 +69,7 @@ final class HeaderFinder {
   }
 
   private boolean isTitle(int index) {
-    int filled = rows.get(index).filledCount();
+    int filled = rows.get(index).filledCellCount();
     return filled < maxFilledCellsPerRow
         && (filled <= 2 || filled * 2 <= maxFilledCellsPerRow)
         && !isHeaderWithUnnamedFirstColumn(index);
@@ -82,8 +82,8 @@ final class HeaderFinder {
   private boolean isHeaderWithUnnamedFirstColumn(int index) {
     RawRow row = rows.get(index);
     return index + 1 < rows.size()
-        && row.filledCount() == maxFilledCellsPerRow - 1
-        && row.firstFilled() == rows.get(index + 1).firstFilled() + 1
+        && row.filledCellCount() == maxFilledCellsPerRow - 1
+        && row.firstFilledColumn() == rows.get(index + 1).firstFilledColumn() + 1
         && !hasTextInColumnOfTypedValues(index + 1);
   }
 
@@ -93,7 +93,7 @@ final class HeaderFinder {
    */
   private boolean isColumnGroupHeading(int index) {
     return index + 1 < rows.size()
-        && rows.get(index).filledCount() < rows.get(index + 1).filledCount()
+        && rows.get(index).filledCellCount() < rows.get(index + 1).filledCellCount()
         && CellClassifier.hasOnlyWords(rows.get(index + 1))
         && !isHeaderWithUnnamedFirstColumn(index);
   }
@@ -122,7 +122,7 @@ final class HeaderFinder {
     int typed = 0;
     int words = 0;
     for (int column : CellClassifier.typedColumns(rowsBelow(index))) {
-      typed += CellClassifier.isTyped(row.cell(column)) ? 1 : 0;
+      typed += CellClassifier.isTypedValue(row.cell(column)) ? 1 : 0;
       words += CellClassifier.isWord(row.cell(column)) ? 1 : 0;
     }
     return typed > 0 && typed >= words;

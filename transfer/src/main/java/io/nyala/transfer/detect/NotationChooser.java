@@ -30,17 +30,17 @@ final class NotationChooser {
    * The first year of the 100-year range in which two-digit years lie; null until an option or the
    * user has given it.
    */
-  private @Nullable Integer firstYear;
+  private @Nullable Integer centuryWindowStart;
 
   NotationChooser(List<ColumnProfile> columns, ReadOptions options, ConsolePrompter console) {
     this.columns = columns;
     this.options = options;
     this.console = console;
-    this.firstYear = options.firstYear;
+    this.centuryWindowStart = options.centuryWindowStart;
   }
 
-  DecimalMark decimalMark(String name, ColumnProfile column) {
-    List<DecimalMark> possible = column.possibleMarks();
+  DecimalMark chooseDecimalMark(String name, ColumnProfile column) {
+    List<DecimalMark> possible = column.bestDecimalMarks();
     ExampleValue example = column.firstAmbiguousNumber;
     if (example == null) {
       return possible.get(0);
@@ -53,8 +53,8 @@ final class NotationChooser {
     }
     Set<DecimalMark> others = EnumSet.noneOf(DecimalMark.class);
     for (ColumnProfile other : columns) {
-      if (other.hasOnlyNumbers() && other.possibleMarks().size() == 1) {
-        others.addAll(other.possibleMarks());
+      if (other.hasOnlyNumbers() && other.bestDecimalMarks().size() == 1) {
+        others.addAll(other.bestDecimalMarks());
       }
     }
     if (others.size() == 1) {
@@ -88,14 +88,16 @@ final class NotationChooser {
   }
 
   private static String plainNumber(ExampleValue example, DecimalMark mark) {
-    return CellClassifier.numbers(Cell.bare(example.text())).get(mark).toPlainString();
+    return CellClassifier.parseNumberWithEachMark(Cell.withoutTypeHint(example.text()))
+        .get(mark)
+        .toPlainString();
   }
 
   private static String optionValue(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  DateOrder dateOrder(String name, DateProfile dates) {
+  DateOrder chooseDateOrder(String name, DateProfile dates) {
     List<DateOrder> possible = dates.possibleOrders();
     ExampleValue example = dates.firstDependingOnOrder;
     if (example == null) {
@@ -109,9 +111,9 @@ final class NotationChooser {
           "Column "
               + name
               + " has no order of day and month that fits both "
-              + dates.firstInvalidValue.get(DateOrder.DMY)
+              + dates.firstInvalidValueByOrder.get(DateOrder.DMY)
               + " and "
-              + dates.firstInvalidValue.get(DateOrder.MDY)
+              + dates.firstInvalidValueByOrder.get(DateOrder.MDY)
               + ". Correct the file, or add --type "
               + name
               + "=string");
@@ -123,18 +125,18 @@ final class NotationChooser {
           "Column "
               + name
               + ": "
-              + dates.firstInvalidValue.get(DateOrder.DMY)
+              + dates.firstInvalidValueByOrder.get(DateOrder.DMY)
               + " is not a date with the day first, and the only order that fits all dates has"
               + " the year first."
               + " Correct the value, or add --date-order ymd");
     }
-    if (possible.size() == 1 || (!dates.hasUnknownForm && possible.contains(DateOrder.DMY))) {
+    if (possible.size() == 1 || (!dates.hasAmbiguousForm && possible.contains(DateOrder.DMY))) {
       return possible.get(0);
     }
     Set<DateOrder> others = EnumSet.noneOf(DateOrder.class);
     for (ColumnProfile other : columns) {
       if (other.hasOnlyDates()
-          && other.dates.hasUnknownForm
+          && other.dates.hasAmbiguousForm
           && other.dates.possibleOrders().size() == 1) {
         others.addAll(other.dates.possibleOrders());
       }
@@ -177,9 +179,9 @@ final class NotationChooser {
    * Returns the first year of the 100-year range in which two-digit years lie. Asks the user if the
    * column has such years and the range is not known yet.
    */
-  int firstYear(String name, DateProfile dates) {
-    if (firstYear == null && dates.firstWithShortYear != null) {
-      firstYear =
+  int centuryWindowStart(String name, DateProfile dates) {
+    if (centuryWindowStart == null && dates.firstWithShortYear != null) {
+      centuryWindowStart =
           console.ask(
               "Column " + name + ": the century of " + dates.firstWithShortYear + " is ambiguous",
               Stream.of(2000, 1950, 1930, 1900)
@@ -189,6 +191,6 @@ final class NotationChooser {
                               year + " to " + (year + 99), "--first-year " + year, year))
                   .toList());
     }
-    return firstYear == null ? WrittenDate.NO_FIRST_YEAR : firstYear;
+    return centuryWindowStart == null ? WrittenDate.UNKNOWN_CENTURY : centuryWindowStart;
   }
 }

@@ -43,7 +43,8 @@ final class NumberProfile {
    */
   void add(long line, Cell cell, @Nullable WrittenNumber number) {
     if (number == null) {
-      if (firstInvalidValue == null && WrittenNumber.parseSpecial(cell.stripped()) == null) {
+      if (firstInvalidValue == null
+          && WrittenNumber.parseNanOrInfinity(cell.strippedText()) == null) {
         firstInvalidValue = new ExampleValue(line, cell.text());
       }
       hasNanOrInfinity = true;
@@ -52,11 +53,11 @@ final class NumberProfile {
     count++;
     hasCellThatFileDeclaresAsNumber |= cell.kind() == Cell.Kind.NUMBER;
     firstValueByForm.put(
-        number.form(), ExampleValue.first(firstValueByForm.get(number.form()), line, cell));
+        number.form(), ExampleValue.keepFirst(firstValueByForm.get(number.form()), line, cell));
     if (currency.isEmpty()) {
       currency = number.currency();
     } else if (!number.currency().isEmpty() && !number.currency().equals(currency)) {
-      firstValueWithOtherCurrency = ExampleValue.first(firstValueWithOtherCurrency, line, cell);
+      firstValueWithOtherCurrency = ExampleValue.keepFirst(firstValueWithOtherCurrency, line, cell);
     }
     BigDecimal value = number.value();
     int digits = value.precision() - value.scale();
@@ -92,7 +93,7 @@ final class NumberProfile {
   }
 
   /** Returns why a column of numbers should stay text; null if there is no reason. */
-  @Nullable String reasonForText() {
+  @Nullable String reasonToKeepAsText() {
     if (firstValueByForm.containsKey(WrittenNumber.Form.CODE)) {
       return "a numeric type would drop the leading characters of "
           + firstValueByForm.get(WrittenNumber.Form.CODE);

@@ -53,7 +53,7 @@ public final class TableProfile {
   public void add(RawRow row) {
     rowCount++;
     for (int i = 0; i < row.cells().size(); i++) {
-      Cell cell = cell(row, i);
+      Cell cell = cellOrNull(row, i);
       if (cell != null) {
         column(i).add(row.line(), cell);
         fileDistinguishesText |= cell.kind() == Cell.Kind.TEXT && !cell.text().isEmpty();
@@ -65,11 +65,11 @@ public final class TableProfile {
    * Returns a cell of a row; null if the cell is empty, or if the option {@code --null} declares
    * its text to mean NULL.
    */
-  public @Nullable Cell cell(RawRow row, int column) {
+  public @Nullable Cell cellOrNull(RawRow row, int column) {
     Cell cell = row.cell(column);
     return cell != null
             && !options.nullTexts.isEmpty()
-            && options.nullTexts.contains(cell.stripped())
+            && options.nullTexts.contains(cell.strippedText())
         ? null
         : cell;
   }
@@ -86,7 +86,7 @@ public final class TableProfile {
   }
 
   /** Returns the number of columns, counting up to the last column that has a value. */
-  public int width() {
+  public int columnCount() {
     return columns.size();
   }
 
@@ -97,17 +97,17 @@ public final class TableProfile {
   /** Returns the type for a column; VOID if it has no values. May ask the user. */
   public DataType proposeType(int index, String name) {
     ColumnProfile column = column(index);
-    if (column.count == 0) {
+    if (column.valueCount == 0) {
       return DataType.VOID;
     }
-    boolean isMarkedText = fileDistinguishesText && column.quotedCount == column.count;
+    boolean isMarkedText = fileDistinguishesText && column.quotedCount == column.valueCount;
     if (column.hasOnlyDates()) {
       return dateType(name, column.dates);
     }
     if (isMarkedText && (column.hasOnlyNumbers() || column.firstNonBoolean == null)) {
       DataType type =
           column.hasOnlyNumbers()
-              ? column.numbers(column.possibleMarks().get(0)).type()
+              ? column.numberProfile(column.bestDecimalMarks().get(0)).type()
               : DataType.BOOLEAN;
       return keepAsText(
           name,
@@ -127,7 +127,7 @@ public final class TableProfile {
   /** Returns whether DOUBLE keeps all digits of a column of numbers. */
   public boolean fitsDouble(int index, String name) {
     ColumnProfile column = column(index);
-    return column.numbers(notationChooser.decimalMark(name, column)).fitsDouble();
+    return column.numberProfile(notationChooser.chooseDecimalMark(name, column)).fitsDouble();
   }
 
   private DataType dateType(String name, DateProfile dates) {
@@ -144,11 +144,13 @@ public final class TableProfile {
     // A column of codes, such as postal codes, stays text with either decimal mark, so the user is
     // not asked for the mark.
     boolean isCode =
-        column.possibleMarks().stream()
-            .allMatch(mark -> column.numbers(mark).reasonForText() != null);
+        column.bestDecimalMarks().stream()
+            .allMatch(mark -> column.numberProfile(mark).reasonToKeepAsText() != null);
     NumberProfile numbers =
-        column.numbers(
-            isCode ? column.possibleMarks().get(0) : notationChooser.decimalMark(name, column));
+        column.numberProfile(
+            isCode
+                ? column.bestDecimalMarks().get(0)
+                : notationChooser.chooseDecimalMark(name, column));
     if (numbers.firstInvalidValue() != null) {
       throw console.error(
           "Column "
@@ -158,8 +160,8 @@ public final class TableProfile {
               + " does not have the decimal mark of --decimal. Leave the option out");
     }
     DataType type = numbers.type();
-    if (type == null || numbers.reasonForText() != null) {
-      return keepAsText(name, numbers.reasonForText(), typeOptionAdvice(name, type));
+    if (type == null || numbers.reasonToKeepAsText() != null) {
+      return keepAsText(name, numbers.reasonToKeepAsText(), typeOptionAdvice(name, type));
     }
     if (numbers.integerDigits() == DIGITS_OF_SPREADSHEET_DAY_NUMBER
         && DATE_COLUMN_NAME.matcher(name).matches()) {
@@ -182,7 +184,7 @@ public final class TableProfile {
   }
 
   private void explainWhyText(String name, ColumnProfile column) {
-    NumberProfile numbers = column.numbers(column.possibleMarks().get(0));
+    NumberProfile numbers = column.numberProfile(column.bestDecimalMarks().get(0));
     String advice = ". Correct the value, or use --null or --skip-line";
     if (column.nestedCount > 0) {
       console.note(
@@ -190,16 +192,16 @@ public final class TableProfile {
               + name
               + " has arrays or objects, which become JSON text. Use --type to give it a "
               + "nested type");
-    } else if (numbers.count() * 2 >= column.count && column.quotedCount < column.count) {
+    } else if (numbers.count() * 2 >= column.valueCount && column.quotedCount < column.valueCount) {
       keepAsText(name, numbers.firstInvalidValue() + " is not a number like the others", advice);
-    } else if (column.dates.count * 2 >= column.count) {
+    } else if (column.dates.dateCount * 2 >= column.valueCount) {
       keepAsText(name, column.dates.firstNonDate + " is not a valid date", advice);
-    } else if (column.booleanCount * 2 >= column.count) {
+    } else if (column.booleanCount * 2 >= column.valueCount) {
       keepAsText(name, column.firstNonBoolean + " is neither true nor false", advice);
     } else if (column.firstValue != null
         && NUMBER_WITH_UNIT.matcher(column.firstValue.text()).matches()) {
       keepAsText(name, column.firstValue + " has a unit", "");
-    } else if (numbers.count() * 2 >= column.count && !fileDistinguishesText) {
+    } else if (numbers.count() * 2 >= column.valueCount && !fileDistinguishesText) {
       keepAsText(name, numbers.firstInvalidValue() + " is not a number like the others", advice);
     }
   }
@@ -215,20 +217,20 @@ public final class TableProfile {
    *
    * @param isTypeGiven whether the user gave the type for this column with an option
    */
-  public Notation notation(int index, String name, DataType type, boolean isTypeGiven) {
+  public Notation chooseNotation(int index, String name, DataType type, boolean isTypeGiven) {
     ColumnProfile column = column(index);
     if (column.firstNullWord != null && !type.isCharacter()) {
       console.note(
           "Column " + name + ": values such as " + column.firstNullWord + " are read as NULL");
     }
     if (type.isNumeric()) {
-      DecimalMark mark = notationChooser.decimalMark(name, column);
-      String currency = column.numbers(mark).currency();
+      DecimalMark mark = notationChooser.chooseDecimalMark(name, column);
+      String currency = column.numberProfile(mark).currency();
       if (!currency.isEmpty()) {
         console.note(
             "Column " + name + ": the amounts are imported without the currency sign " + currency);
       }
-      return new Notation(mark, currency, DateOrder.YMD, WrittenDate.NO_FIRST_YEAR, false);
+      return new Notation(mark, currency, DateOrder.YMD, WrittenDate.UNKNOWN_CENTURY, false);
     }
     if (type.kind() != TypeKind.DATE
         && type.kind() != TypeKind.TIMESTAMP
@@ -249,10 +251,10 @@ public final class TableProfile {
               + " are read in UTC");
     }
     return new Notation(
-        isTypeGiven ? notationChooser.decimalMark(name, column) : DecimalMark.POINT,
+        isTypeGiven ? notationChooser.chooseDecimalMark(name, column) : DecimalMark.POINT,
         "",
-        notationChooser.dateOrder(name, dates),
-        notationChooser.firstYear(name, dates),
+        notationChooser.chooseDateOrder(name, dates),
+        notationChooser.centuryWindowStart(name, dates),
         isTypeGiven);
   }
 }

@@ -41,12 +41,12 @@ public final class ByteSize implements ITypeConverter<Double> {
     while (power < PREFIXES.length() && bytes >= 999.95 * Math.pow(1000, power)) {
       power++;
     }
-    return number(bytes / Math.pow(1000, power))
+    return formatNumber(bytes / Math.pow(1000, power))
         + (power == 0 ? " B" : " " + PREFIXES.charAt(power - 1) + "B");
   }
 
   /** Returns a number with at most four significant digits. */
-  static String number(double value) {
+  static String formatNumber(double value) {
     return BigDecimal.valueOf(value).round(new MathContext(4)).stripTrailingZeros().toPlainString();
   }
 }

@@ -1,8 +1,8 @@
 package io.nyala.transfer.hdfs;
 
-import static io.nyala.transfer.Printable.count;
+import static io.nyala.transfer.Printable.countWithNoun;
 import static io.nyala.transfer.hdfs.ByteSize.format;
-import static io.nyala.transfer.hdfs.ByteSize.number;
+import static io.nyala.transfer.hdfs.ByteSize.formatNumber;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.nyala.transfer.TransferException;
@@ -73,12 +73,12 @@ public final class CapacityPlan {
     long dataNodes = planDisks(data);
     long blocks = planNameNode(data, dataNodes);
     planDataNodeHeap(blocks, dataNodes);
-    long journalNodes = 2L * planOptions.journalFailures + 1;
+    long journalNodes = 2L * planOptions.toleratedJournalNodeFailures + 1;
     addCountStep(
         "journalNodes",
         "JournalNodes",
         "2 × failures + 1, because a majority must be alive",
-        "2 × " + planOptions.journalFailures + " + 1",
+        "2 × " + planOptions.toleratedJournalNodeFailures + " + 1",
         (double) journalNodes);
   }
 
@@ -96,7 +96,7 @@ public final class CapacityPlan {
           format((double) figures.usedBytes()) + " ÷ " + figures.replication(),
           today);
     }
-    String title = "Data after " + count(planOptions.months, "month");
+    String title = "Data after " + countWithNoun(planOptions.months, "month");
     double factor = 1 + planOptions.growth.percent() / 100;
     return factor > 1
         ? addSizeStep(
@@ -126,14 +126,14 @@ public final class CapacityPlan {
             "compression × replication × data ÷ (1 − intermediate share) × 1.2 for headroom",
             String.format(
                 "%s × %s × %s ÷ (1 − %s) × 1.2",
-                number(planOptions.compression),
+                formatNumber(planOptions.compressionRatio),
                 replication,
                 format(data),
-                number(planOptions.intermediate)),
-            planOptions.compression
+                formatNumber(planOptions.intermediateDataShare)),
+            planOptions.compressionRatio
                 * replication
                 * data
-                / (1 - planOptions.intermediate)
+                / (1 - planOptions.intermediateDataShare)
                 * DISK_HEADROOM_FACTOR);
     long nodes =
         addCountStep(
@@ -168,8 +168,12 @@ public final class CapacityPlan {
             "files",
             "Files",
             "compression × data ÷ average size of a file",
-            number(planOptions.compression) + " × " + format(data) + " ÷ " + format(fileBytes),
-            planOptions.compression * data / fileBytes);
+            formatNumber(planOptions.compressionRatio)
+                + " × "
+                + format(data)
+                + " ÷ "
+                + format(fileBytes),
+            planOptions.compressionRatio * data / fileBytes);
     double capacity = dataNodes * diskBytesPerNode();
     long blocks =
         addCountStep(
@@ -244,22 +248,22 @@ public final class CapacityPlan {
   }
 
   /** Returns the plan as text: the result, the comparison with the cluster, and the steps. */
-  public List<String> text() {
+  public List<String> toTextLines() {
     List<String> lines = new ArrayList<>();
     lines.add("The cluster needs:");
     lines.add(
         String.format(
             "  %s with %s of %s and %s of heap each; %s in all",
-            count(stepResult("dataNodes"), "DataNode"),
-            count(planOptions.disksPerNode, "disk"),
+            countWithNoun(stepResult("dataNodes"), "DataNode"),
+            countWithNoun(planOptions.disksPerNode, "disk"),
             format(planOptions.diskBytes),
             format((double) stepResult("dataNodeHeapBytes")),
-            count(stepResult("disks"), "disk")));
+            countWithNoun(stepResult("disks"), "disk")));
     lines.add(
         "  2 NameNodes, active and standby, on equal machines with "
             + format((double) stepResult("nameNodeHeapBytes"))
             + " of heap each");
-    lines.add("  " + count(stepResult("journalNodes"), "JournalNode"));
+    lines.add("  " + countWithNoun(stepResult("journalNodes"), "JournalNode"));
     lines.add(
         replication > 1
             ? "  2 or more racks, so that each block has a replica in another rack"
@@ -280,10 +284,12 @@ public final class CapacityPlan {
             "The existing cluster has %s of disk space, of which blocks use %s%s%s.",
             format((double) figures.capacityBytes()),
             format((double) figures.usedBytes()),
-            figures.dataNodes() == null ? "" : "; " + count(figures.dataNodes(), "DataNode"),
+            figures.dataNodes() == null
+                ? ""
+                : "; " + countWithNoun(figures.dataNodes(), "DataNode"),
             figures.journalNodes() == null
                 ? ""
-                : "; " + count(figures.journalNodes(), "JournalNode")));
+                : "; " + countWithNoun(figures.journalNodes(), "JournalNode")));
     long lacking = lackingBytes(figures);
     lines.add(
         lacking == 0
@@ -293,7 +299,7 @@ public final class CapacityPlan {
                 format((double) stepResult("storageBytes")),
                 format((double) figures.capacityBytes()),
                 format((double) lacking),
-                count(dataNodesToAdd(figures), "DataNode")));
+                countWithNoun(dataNodesToAdd(figures), "DataNode")));
   }
 
   private long lackingBytes(ClusterFigures figures) {
@@ -305,7 +311,7 @@ public final class CapacityPlan {
   }
 
   /** Returns the plan as the lines of a JSON document. */
-  public List<String> json() {
+  public List<String> toJsonLines() {
     return JsonDocument.lines(
         json -> {
           json.writeObjectFieldStart("plan");

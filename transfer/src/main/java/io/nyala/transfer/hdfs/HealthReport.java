@@ -1,6 +1,6 @@
 package io.nyala.transfer.hdfs;
 
-import static io.nyala.transfer.Printable.count;
+import static io.nyala.transfer.Printable.countWithNoun;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
@@ -94,7 +94,7 @@ public final class HealthReport {
    *
    * @param includesHealthy whether tables without findings are listed
    */
-  public List<String> text(boolean includesHealthy) {
+  public List<String> toTextLines(boolean includesHealthy) {
     List<String> lines = new ArrayList<>();
     for (Table table : tables) {
       if (includesHealthy || !table.findings().isEmpty()) {
@@ -111,7 +111,7 @@ public final class HealthReport {
             : String.format(
                 Locale.ROOT,
                 "%s: %,d healthy, %,d with problems, %,d unchecked or partly checked.",
-                count(tables.size(), "table"),
+                countWithNoun(tables.size(), "table"),
                 healthy,
                 withProblems,
                 tables.size() - healthy - withProblems));
@@ -124,9 +124,9 @@ public final class HealthReport {
     }
     return table.fullName()
         + ": "
-        + count(table.files(), "file")
+        + countWithNoun(table.files(), "file")
         + ", "
-        + count(Objects.requireNonNull(table.blocks()), "block")
+        + countWithNoun(Objects.requireNonNull(table.blocks()), "block")
         + ", "
         + ByteSize.format((double) Objects.requireNonNull(table.bytes()))
         + (table.findings().isEmpty() ? "; healthy" : "");
@@ -149,7 +149,7 @@ public final class HealthReport {
   }
 
   /** Returns the report as the lines of a JSON document, which includes the healthy tables. */
-  public List<String> json() {
+  public List<String> toJsonLines() {
     return JsonDocument.lines(
         json -> {
           json.writeArrayFieldStart("tables");

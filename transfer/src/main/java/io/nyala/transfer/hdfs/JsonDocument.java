@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /** Writes one JSON object as lines of ASCII text. */
 final class JsonDocument {
   /** Writes the members of the object. */
-  interface Members {
+  interface MemberWriter {
     void write(JsonGenerator json) throws IOException;
   }
 
   private JsonDocument() {}
 
-  static List<String> lines(Members members) {
+  static List<String> lines(MemberWriter members) {
     StringWriter text = new StringWriter();
     JsonFactory factory = JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
     try (JsonGenerator json = factory.createGenerator(text).useDefaultPrettyPrinter()) {

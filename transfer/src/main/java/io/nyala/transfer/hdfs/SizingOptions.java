@@ -40,14 +40,14 @@ public final class SizingOptions {
       names = "--compression",
       paramLabel = "<ratio>",
       description = "Stored size divided by the size in --data, such as 0.3 (default: 1).")
-  double compression = 1;
+  double compressionRatio = 1;
 
   @Option(
       names = "--intermediate",
       paramLabel = "<share>",
       description =
           "Fraction of the disk space for intermediate data, such as spill files (default: 0.25).")
-  double intermediate = 0.25;
+  double intermediateDataShare = 0.25;
 
   @Option(
       names = "--disks",
@@ -80,7 +80,7 @@ public final class SizingOptions {
       names = "--journal-failures",
       paramLabel = "<number>",
       description = "JournalNodes that may fail at the same time (default: 1).")
-  int journalFailures = 1;
+  int toleratedJournalNodeFailures = 1;
 
   /** The growth per month, either in bytes or as a percentage. The unused value is 0. */
   record Growth(double bytes, double percent) {}
@@ -117,11 +117,11 @@ public final class SizingOptions {
   public void validate() {
     requireWithin("--months", months, 0, 600);
     requireWithin("--replication", replication == null ? 1 : replication, 1, 512);
-    requireWithin("--compression", compression, 0.001, 10);
-    requireWithin("--intermediate", intermediate, 0, 0.9);
+    requireWithin("--compression", compressionRatio, 0.001, 10);
+    requireWithin("--intermediate", intermediateDataShare, 0, 0.9);
     requireWithin("--disks", disksPerNode, 1, 1000);
-    requireWithin("--journal-failures", journalFailures, 1, 10);
-    if (compression != 1 && dataBytes == null) {
+    requireWithin("--journal-failures", toleratedJournalNodeFailures, 1, 10);
+    if (compressionRatio != 1 && dataBytes == null) {
       throw new IllegalArgumentException(
           "--compression needs --data, because the cluster's data is already compressed");
     }
@@ -130,7 +130,11 @@ public final class SizingOptions {
   private static void requireWithin(String option, double value, double min, double max) {
     if (!(value >= min && value <= max)) {
       throw new IllegalArgumentException(
-          option + " must be between " + ByteSize.number(min) + " and " + ByteSize.number(max));
+          option
+              + " must be between "
+              + ByteSize.formatNumber(min)
+              + " and "
+              + ByteSize.formatNumber(max));
     }
   }
 }

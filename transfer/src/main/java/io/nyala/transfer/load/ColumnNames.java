@@ -46,7 +46,7 @@ public final class ColumnNames {
   }
 
   /** Returns a distinct name for each heading. A number is appended to a repeated name. */
-  static List<String> distinct(List<String> headings) {
+  static List<String> toDistinctNames(List<String> headings) {
     List<String> wanted = headings.stream().map(ColumnNames::normalize).toList();
     Set<String> reserved = new HashSet<>(wanted);
     Set<String> names = new LinkedHashSet<>();
@@ -67,7 +67,8 @@ public final class ColumnNames {
   static DataType normalizeFields(DataType type) {
     List<DataType> children = type.children().stream().map(ColumnNames::normalizeFields).toList();
     if (type instanceof StructType struct) {
-      List<String> names = distinct(struct.fields().stream().map(StructType.Field::name).toList());
+      List<String> names =
+          toDistinctNames(struct.fields().stream().map(StructType.Field::name).toList());
       return new StructType(
           IntStream.range(0, names.size())
               .mapToObj(i -> new StructType.Field(names.get(i), children.get(i)))

@@ -31,18 +31,18 @@ final class FileWithSchema implements IncomingFile {
   FileWithSchema(ColumnarFile file, ConsolePrompter console) {
     this.file = file;
     this.console = console;
-    this.names = ColumnNames.distinct(file.columns().stream().map(Column::name).toList());
+    this.names = ColumnNames.toDistinctNames(file.columns().stream().map(Column::name).toList());
     this.types =
         file.columns().stream().map(column -> ColumnNames.normalizeFields(column.type())).toList();
   }
 
   @Override
-  public ConsolePrompter dialogue() {
+  public ConsolePrompter fileConsole() {
     return console;
   }
 
   @Override
-  public List<String> names() {
+  public List<String> columnNames() {
     return names;
   }
 
@@ -62,14 +62,15 @@ final class FileWithSchema implements IncomingFile {
   }
 
   @Override
-  public void read(List<Mapping> mappings, int rowLength, Consumer<@Nullable Object[]> visitor)
+  public void read(
+      List<ColumnMapping> mappings, int rowLength, Consumer<@Nullable Object[]> visitor)
       throws IOException {
     rowNumber = 0;
     file.read(
         values -> {
           rowNumber++;
           @Nullable Object[] row = new Object[rowLength];
-          for (Mapping mapping : mappings) {
+          for (ColumnMapping mapping : mappings) {
             Object value = values[mapping.source()];
             DataType type = types.get(mapping.source());
             row[mapping.target()] =
@@ -85,13 +86,13 @@ final class FileWithSchema implements IncomingFile {
    * Converts a value to another type. Some programs write their strings as bytes. Conversions
    * between text and bytes therefore use UTF-8, as CAST does.
    */
-  private @Nullable Object convertValue(Object value, DataType type, Mapping mapping) {
+  private @Nullable Object convertValue(Object value, DataType type, ColumnMapping mapping) {
     if (value instanceof String text && mapping.type().equals(DataType.BINARY)) {
       return new ByteString(text.getBytes(StandardCharsets.UTF_8));
     }
     Cell cell = ValueText.toCell(type, value);
     try {
-      return CellConverter.convertStandard(
+      return CellConverter.convertInStandardNotation(
           value instanceof ByteString bytes ? Cell.ofText(decode(bytes)) : cell, mapping.type());
     } catch (IllegalArgumentException e) {
       throw typeMismatchError(cell.text(), mapping, "row", rowNumber, e);

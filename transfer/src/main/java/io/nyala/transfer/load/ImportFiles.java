@@ -46,7 +46,7 @@ public final class ImportFiles implements Closeable {
    * read to infer one. May ask the user.
    */
   public void add(Path path, ConsolePrompter general) {
-    ConsolePrompter console = general.about(path.toString());
+    ConsolePrompter console = general.forFile(path.toString());
     runReadStep(console, () -> files.add(open(new InputFile(path, console), console)));
   }
 
@@ -54,12 +54,12 @@ public final class ImportFiles implements Closeable {
     TransferFormat format = options.format != null ? options.format : file.detectFormat();
     if (format.hasSchema()) {
       return new FileWithSchema(
-          new ColumnarFile(file.uncompressed(scratch), format, console), console);
+          new ColumnarFile(file.uncompressedFile(scratch), format, console), console);
     }
     CellTable table =
         switch (format) {
           case JSON, JSONL -> new JsonRows(file, format, options);
-          case XLSX -> new GridTable(openWorkbook(file).sheet(options), options, console);
+          case XLSX -> new GridTable(openWorkbook(file).chooseSheet(options), options, console);
           case XLS -> new GridTable(XlsGrid.open(file, options), options, console);
           default -> new GridTable(new CsvGrid(file, format, options), options, console);
         };
@@ -67,7 +67,7 @@ public final class ImportFiles implements Closeable {
   }
 
   private XlsxWorkbook openWorkbook(InputFile file) throws IOException {
-    XlsxWorkbook workbook = new XlsxWorkbook(file.uncompressed(scratch), file.dialogue());
+    XlsxWorkbook workbook = new XlsxWorkbook(file.uncompressedFile(scratch), file.fileConsole());
     workbooks.add(workbook);
     return workbook;
   }

@@ -47,7 +47,7 @@ public final class ImportPlan {
     this.sources = files.sources();
     this.choices = choices;
     Set<String> names = new LinkedHashSet<>();
-    sources.forEach(source -> names.addAll(source.names()));
+    sources.forEach(source -> names.addAll(source.columnNames()));
     for (String name :
         Stream.concat(choices.types().keySet().stream(), choices.skipped().stream()).toList()) {
       if (!names.contains(name)) {
@@ -69,9 +69,9 @@ public final class ImportPlan {
               ? new Column(name, typeForNewColumn(name), "")
               : existingColumn(name, table));
       for (IncomingFile source : sources) {
-        if (!source.names().contains(name)) {
+        if (!source.columnNames().contains(name)) {
           source
-              .dialogue()
+              .fileConsole()
               .note("The file has no column " + name + ". Its rows get NULL in that column");
         }
       }
@@ -84,7 +84,7 @@ public final class ImportPlan {
     }
     DataType type = DataType.VOID;
     for (IncomingFile source : sources) {
-      int index = source.names().indexOf(name);
+      int index = source.columnNames().indexOf(name);
       DataType proposed = index < 0 ? DataType.VOID : source.proposeType(index);
       DataType common = commonType(type, proposed);
       if (common.isCharacter()
@@ -92,7 +92,7 @@ public final class ImportPlan {
           && proposed.kind() != TypeKind.VOID
           && !type.equals(proposed)) {
         source
-            .dialogue()
+            .fileConsole()
             .note(
                 "Column "
                     + name
@@ -116,10 +116,10 @@ public final class ImportPlan {
    */
   private boolean fitsDouble(String name) {
     for (IncomingFile source : sources) {
-      int index = source.names().indexOf(name);
+      int index = source.columnNames().indexOf(name);
       if (index >= 0 && !source.fitsDouble(index)) {
         source
-            .dialogue()
+            .fileConsole()
             .note(
                 "Column "
                     + name
@@ -190,18 +190,18 @@ public final class ImportPlan {
   public void read(Consumer<@Nullable Object[]> visitor) {
     List<String> names = List.copyOf(columns.keySet());
     for (IncomingFile source : sources) {
-      List<IncomingFile.Mapping> mappings = new ArrayList<>();
+      List<IncomingFile.ColumnMapping> mappings = new ArrayList<>();
       for (int target = 0; target < names.size(); target++) {
         String name = names.get(target);
-        int index = source.names().indexOf(name);
+        int index = source.columnNames().indexOf(name);
         if (index >= 0) {
           mappings.add(
-              new IncomingFile.Mapping(
+              new IncomingFile.ColumnMapping(
                   index, target, columns.get(name).type(), choices.types().containsKey(name)));
         }
       }
       ImportFiles.runReadStep(
-          source.dialogue(), () -> source.read(mappings, names.size(), visitor));
+          source.fileConsole(), () -> source.read(mappings, names.size(), visitor));
     }
   }
 }

@@ -18,17 +18,17 @@ interface IncomingFile {
   /**
    * Maps a column of the file to a column of the target table.
    *
-   * @param source the column's position in {@link #names}
+   * @param source the column's position in {@link #columnNames}
    * @param target the column's position in the rows that {@link #read} produces
    * @param isTypeGiven whether the user gave the type with an option
    */
-  record Mapping(int source, int target, DataType type, boolean isTypeGiven) {}
+  record ColumnMapping(int source, int target, DataType type, boolean isTypeGiven) {}
 
   /** Returns the console that prints notes and asks questions about this file. */
-  ConsolePrompter dialogue();
+  ConsolePrompter fileConsole();
 
   /** Returns the distinct, normalized names of the columns. */
-  List<String> names();
+  List<String> columnNames();
 
   /**
    * Returns a type that holds all values of a column; VOID if the column has no values. May ask the
@@ -40,12 +40,12 @@ interface IncomingFile {
   boolean fitsDouble(int column);
 
   /** Passes each row to the visitor, as a new array of the given length. May ask the user. */
-  void read(List<Mapping> mappings, int rowLength, Consumer<@Nullable Object[]> visitor)
+  void read(List<ColumnMapping> mappings, int rowLength, Consumer<@Nullable Object[]> visitor)
       throws IOException;
 
   /** Converts a cell, or fails with a message that says where the cell is in the file. */
   default @Nullable Object convert(
-      @Nullable Cell cell, Mapping mapping, Notation notation, String unit, long position) {
+      @Nullable Cell cell, ColumnMapping mapping, Notation notation, String unit, long position) {
     try {
       return CellConverter.convert(cell, mapping.type(), notation);
     } catch (IllegalArgumentException e) {
@@ -58,11 +58,11 @@ interface IncomingFile {
    * "row") and {@code position} locate the value in the file.
    */
   default TransferException typeMismatchError(
-      String text, Mapping mapping, String unit, long position, IllegalArgumentException e) {
-    return dialogue()
+      String text, ColumnMapping mapping, String unit, long position, IllegalArgumentException e) {
+    return fileConsole()
         .error(
             "Column "
-                + names().get(mapping.source())
+                + columnNames().get(mapping.source())
                 + " has the type "
                 + mapping.type()
                 + ", but "

@@ -42,8 +42,8 @@ final class SchemalessFile implements IncomingFile {
     table.read(profile::add);
     List<String> headings = new ArrayList<>(table.headings());
     boolean hasHeader = !headings.isEmpty();
-    headings.addAll(Collections.nCopies(Math.max(0, profile.width() - headings.size()), ""));
-    List<String> all = ColumnNames.distinct(headings);
+    headings.addAll(Collections.nCopies(Math.max(0, profile.columnCount() - headings.size()), ""));
+    List<String> all = ColumnNames.toDistinctNames(headings);
     for (int i = 0; i < all.size(); i++) {
       String heading = headings.get(i);
       if (heading.isBlank() && profile.isEmpty(i)) {
@@ -69,12 +69,12 @@ final class SchemalessFile implements IncomingFile {
   }
 
   @Override
-  public ConsolePrompter dialogue() {
+  public ConsolePrompter fileConsole() {
     return console;
   }
 
   @Override
-  public List<String> names() {
+  public List<String> columnNames() {
     return names;
   }
 
@@ -89,13 +89,14 @@ final class SchemalessFile implements IncomingFile {
   }
 
   @Override
-  public void read(List<Mapping> mappings, int rowLength, Consumer<@Nullable Object[]> visitor)
+  public void read(
+      List<ColumnMapping> mappings, int rowLength, Consumer<@Nullable Object[]> visitor)
       throws IOException {
     List<Notation> notations = new ArrayList<>();
-    for (Mapping mapping : mappings) {
+    for (ColumnMapping mapping : mappings) {
       int column = mapping.source();
       notations.add(
-          profile.notation(
+          profile.chooseNotation(
               fileColumnIndexes.get(column),
               names.get(column),
               mapping.type(),
@@ -106,8 +107,8 @@ final class SchemalessFile implements IncomingFile {
         raw -> {
           @Nullable Object[] row = new Object[rowLength];
           for (int i = 0; i < mappings.size(); i++) {
-            Mapping mapping = mappings.get(i);
-            Cell cell = profile.cell(raw, fileColumnIndexes.get(mapping.source()));
+            ColumnMapping mapping = mappings.get(i);
+            Cell cell = profile.cellOrNull(raw, fileColumnIndexes.get(mapping.source()));
             row[mapping.target()] = convert(cell, mapping, notations.get(i), "line", raw.line());
           }
           rowCount[0]++;

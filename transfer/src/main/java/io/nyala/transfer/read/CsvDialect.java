@@ -10,9 +10,9 @@ import java.util.List;
 /**
  * How a CSV file separates and quotes its fields.
  *
- * @param hasSpaceBeforeQuotes whether spaces may stand between a separator and a quote
+ * @param allowsSpacesAroundQuotes whether spaces may stand between a separator and a quote
  */
-record CsvDialect(char separator, boolean hasQuotes, boolean hasSpaceBeforeQuotes) {
+record CsvDialect(char separator, boolean hasQuotes, boolean allowsSpacesAroundQuotes) {
   /**
    * The separator for a file with a single column. The parser always needs a separator, so it gets
    * a Unicode noncharacter, which does not occur in text and thus never splits a line. {@link
@@ -34,7 +34,7 @@ record CsvDialect(char separator, boolean hasQuotes, boolean hasSpaceBeforeQuote
    *
    * @param isStrict whether a quote that is never closed is an error
    */
-  CsvReader<Fields> parse(Reader text, boolean isStrict) {
+  CsvReader<Fields> newParser(Reader text, boolean isStrict) {
     return CsvReader.builder()
         .fieldSeparator(separator)
         .quoteCharacter(hasQuotes ? '"' : NO_QUOTE)
@@ -42,7 +42,7 @@ record CsvDialect(char separator, boolean hasQuotes, boolean hasSpaceBeforeQuote
         .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
         .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
         .allowUnclosedQuote(!isStrict)
-        .trimWhitespacesAroundQuotes(hasSpaceBeforeQuotes)
+        .trimWhitespacesAroundQuotes(allowsSpacesAroundQuotes)
         .build(new FieldCollector(), text);
   }
 

@@ -58,9 +58,10 @@ public final class CsvGrid implements CellGrid {
       separator = separatorLine.group(1).charAt(0);
     } else {
       char expected = format == TransferFormat.TSV ? '\t' : ',';
-      separator = SeparatorDetector.detect(sample, expected, !options.hasNoQuotes, file.dialogue());
+      separator =
+          SeparatorDetector.detect(sample, expected, !options.hasNoQuotes, file.fileConsole());
     }
-    this.dialect = SeparatorDetector.dialect(sample, separator, !options.hasNoQuotes);
+    this.dialect = SeparatorDetector.detectDialect(sample, separator, !options.hasNoQuotes);
     this.quotesEverything = quotesEverything(sample, dialect);
   }
 
@@ -76,7 +77,7 @@ public final class CsvGrid implements CellGrid {
   }
 
   private static boolean quotesEverything(String sample, CsvDialect dialect) throws IOException {
-    try (CsvReader<CsvDialect.Fields> rows = dialect.parse(new StringReader(sample), false)) {
+    try (CsvReader<CsvDialect.Fields> rows = dialect.newParser(new StringReader(sample), false)) {
       for (CsvDialect.Fields row : rows) {
         for (int i = 0; i < row.texts().size(); i++) {
           if (!row.areQuoted().get(i) && !row.texts().get(i).isBlank()) {
@@ -103,7 +104,7 @@ public final class CsvGrid implements CellGrid {
     try (Reader text = file.openText(encoding)) {
       long unused = text.skip(separatorLineLength);
       boolean followsBlank = false;
-      for (CsvDialect.Fields fields : dialect.parse(text, true)) {
+      for (CsvDialect.Fields fields : dialect.newParser(text, true)) {
         long line = fields.line() + linesBefore;
         nextLine = line + 1;
         List<@Nullable Cell> cells = new ArrayList<>(fields.texts().size());
@@ -117,7 +118,7 @@ public final class CsvGrid implements CellGrid {
           }
         }
         RawRow row = new RawRow(line, cells, followsBlank);
-        followsBlank = row.firstFilled() < 0;
+        followsBlank = row.firstFilledColumn() < 0;
         if (!followsBlank && !visitor.test(row)) {
           return;
         }
@@ -135,7 +136,7 @@ public final class CsvGrid implements CellGrid {
 
   private TransferException syntaxError(long line, CsvParseException e) {
     Throwable cause = e.getCause() == null ? e : e.getCause();
-    return file.dialogue()
+    return file.fileConsole()
         .error(
             "The row in line "
                 + line
@@ -151,13 +152,13 @@ public final class CsvGrid implements CellGrid {
       return Cell.NULL;
     }
     String text = options.keepsSpaces ? field : stripped;
-    return text.isEmpty() || text.equals(END_OF_FILE) ? null : Cell.bare(text);
+    return text.isEmpty() || text.equals(END_OF_FILE) ? null : Cell.withoutTypeHint(text);
   }
 
   private @Nullable Cell quotedCell(String field) {
-    String text = options.keepsApostrophes ? field : FormulaGuard.remove(field);
+    String text = options.keepsApostrophes ? field : FormulaGuard.removeApostrophe(field);
     if (text.length() < field.length()) {
-      file.dialogue()
+      file.fileConsole()
           .note(
               "The leading apostrophe in text such as '=1+2 is removed; it only keeps"
                   + " spreadsheets from running the text as a formula. Use --no-formula-guard to"

@@ -40,22 +40,22 @@ final class EncodingDetector {
 
   private EncodingDetector(InputFile file) {
     this.file = file;
-    this.console = file.dialogue();
+    this.console = file.fileConsole();
   }
 
   /** Returns an encoding in which every byte of the file is valid. */
   static Charset detect(InputFile file, @Nullable Charset given) throws IOException {
     EncodingDetector detector = new EncodingDetector(file);
-    Charset encoding = given != null ? given : unicodeEncoding(file.head());
+    Charset encoding = given != null ? given : detectUnicodeEncoding(file.firstBytes());
     if (encoding == null) {
-      if (detector.firstInvalidLine(UTF_8) == 0) {
+      if (detector.firstInvalidLineNumber(UTF_8) == 0) {
         return UTF_8;
       }
       encoding = detector.chooseCodePage();
     }
-    long line = detector.firstInvalidLine(encoding);
+    long line = detector.firstInvalidLineNumber(encoding);
     if (line > 0) {
-      throw file.dialogue()
+      throw file.fileConsole()
           .error(
               "Line "
                   + line
@@ -71,7 +71,7 @@ final class EncodingDetector {
    * the encoding. UTF-16 without such a mark is recognized by the zero bytes in its ASCII
    * characters.
    */
-  private static @Nullable Charset unicodeEncoding(byte[] head) {
+  private static @Nullable Charset detectUnicodeEncoding(byte[] head) {
     String start = new String(head, StandardCharsets.ISO_8859_1);
     if (start.startsWith("\377\376\0\0") || start.startsWith("\0\0\376\377")) {
       return Charset.forName("UTF-32");
@@ -94,7 +94,7 @@ final class EncodingDetector {
   }
 
   /** Returns the first line with bytes that the encoding does not allow; 0 if there is none. */
-  private long firstInvalidLine(Charset encoding) throws IOException {
+  private long firstInvalidLineNumber(Charset encoding) throws IOException {
     CharsetDecoder decoder = encoding.newDecoder();
     ByteBuffer bytes = ByteBuffer.allocate(1 << 16);
     CharBuffer text = CharBuffer.allocate(1 << 17);
@@ -147,23 +147,23 @@ final class EncodingDetector {
       // Greek and Asian words. A pair of bytes that could be a UTF-8 sequence is not accepted
       // either.
       boolean mayBeUtf8 = current < 0xE0 && after >= 0x80 && after < 0xC0;
-      return !mayBeUtf8 && (isLetter(before) || isLetter(after));
+      return !mayBeUtf8 && (isAsciiLetter(before) || isAsciiLetter(after));
     }
     if (c == '’' || c == '£') {
       return c == '’'
-          ? isLetter(before) && after < 0x80
-          : !isLetter(before) && !isLetter(after) && after < 0x80;
+          ? isAsciiLetter(before) && after < 0x80
+          : !isAsciiLetter(before) && !isAsciiLetter(after) && after < 0x80;
     }
     // In the code pages of DOS and the Macintosh, the bytes of these signs are letters. A sign is
     // therefore accepted only outside a word.
-    boolean isUnit = (c == '°' || c == 'µ' || c == '\u00a0') && !isLetter(before);
+    boolean isUnit = (c == '°' || c == 'µ' || c == '\u00a0') && !isAsciiLetter(before);
     return COMMON_SIGNS.indexOf(c) >= 0
         && before < 0x80
         && after < 0x80
-        && (isUnit || (!isLetter(before) && !isLetter(after)));
+        && (isUnit || (!isAsciiLetter(before) && !isAsciiLetter(after)));
   }
 
-  private static boolean isLetter(int c) {
+  private static boolean isAsciiLetter(int c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
   }
 

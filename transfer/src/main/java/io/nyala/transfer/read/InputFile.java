@@ -24,7 +24,7 @@ public final class InputFile {
   private final Path path;
   private final ConsolePrompter console;
   private final boolean isCompressed;
-  private final byte[] head;
+  private final byte[] firstBytes;
 
   /**
    * Reads the beginning of the file.
@@ -44,26 +44,26 @@ public final class InputFile {
       isCompressed = in.read() == 0x1F && in.read() == 0x8B;
     }
     try (InputStream in = open()) {
-      head = in.readNBytes(HEAD_BYTES);
+      firstBytes = in.readNBytes(HEAD_BYTES);
     }
-    if (head.length == 0) {
+    if (firstBytes.length == 0) {
       throw console.error("The file is empty");
     }
   }
 
   /** Returns the console that prints notes and asks questions about this file. */
-  public ConsolePrompter dialogue() {
+  public ConsolePrompter fileConsole() {
     return console;
   }
 
   /** Returns the first bytes of the uncompressed content. */
-  byte[] head() {
-    return head.clone();
+  byte[] firstBytes() {
+    return firstBytes.clone();
   }
 
   /** Opens a stream of the uncompressed content. */
   InputStream open() throws IOException {
-    InputStream in = console.progress().open("Reading", path);
+    InputStream in = console.progress().openWithProgress("Reading", path);
     try {
       return new BufferedInputStream(
           isCompressed ? new GZIPInputStream(in, BUFFER_BYTES) : in, BUFFER_BYTES);
@@ -92,7 +92,7 @@ public final class InputFile {
   }
 
   /** Returns a file with the uncompressed content, for readers that need random access. */
-  public Path uncompressed(ScratchDirectory scratch) throws IOException {
+  public Path uncompressedFile(ScratchDirectory scratch) throws IOException {
     if (!isCompressed) {
       return path;
     }
@@ -108,7 +108,7 @@ public final class InputFile {
    * extension, which is often wrong.
    */
   public TransferFormat detectFormat() {
-    String start = new String(head, StandardCharsets.ISO_8859_1);
+    String start = new String(firstBytes, StandardCharsets.ISO_8859_1);
     // Signatures are checked only in binary content. Otherwise a CSV header such as "ORCID,name"
     // would be mistaken for the signature "ORC".
     if (start.chars().anyMatch(c -> c < '\t')) {
@@ -125,7 +125,7 @@ public final class InputFile {
         }
       }
     }
-    Optional<TransferFormat> named = TransferFormat.ofName(path);
+    Optional<TransferFormat> named = TransferFormat.fromFileName(path);
     if (named.isPresent() && (named.get().isText() || named.get().hasSchema())) {
       return named.get();
     }

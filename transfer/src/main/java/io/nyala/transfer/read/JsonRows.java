@@ -52,7 +52,7 @@ public final class JsonRows implements CellTable {
 
   public JsonRows(InputFile file, TransferFormat format, ReadOptions options) throws IOException {
     this.file = file;
-    this.console = file.dialogue();
+    this.console = file.fileConsole();
     this.skippedLines = options.skippedLines;
     this.encoding = EncodingDetector.detect(file, options.encoding);
     if (options.jsonKey != null) {
@@ -118,7 +118,7 @@ public final class JsonRows implements CellTable {
         if (keyOfRowArray.equals(KEY_FOR_ROWS_AT_TOP_LEVEL)) {
           readRows(json, visitor);
         } else {
-          readMember(json, visitor);
+          readRowsFromMember(json, visitor);
         }
       }
     } catch (JsonProcessingException e) {
@@ -126,7 +126,7 @@ public final class JsonRows implements CellTable {
     }
   }
 
-  private void readMember(JsonParser json, Consumer<RawRow> visitor) throws IOException {
+  private void readRowsFromMember(JsonParser json, Consumer<RawRow> visitor) throws IOException {
     long line = json.currentTokenLocation().getLineNr();
     boolean isFound = false;
     if (json.hasToken(JsonToken.START_OBJECT)) {
@@ -203,7 +203,7 @@ public final class JsonRows implements CellTable {
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Cell(Cell.Kind.NUMBER, json.getText());
       case START_ARRAY, START_OBJECT ->
           new Cell(Cell.Kind.NESTED, requireValidUnicode(nestedText(json), json));
-      default -> Cell.bare(json.getText());
+      default -> Cell.withoutTypeHint(json.getText());
     };
   }
 

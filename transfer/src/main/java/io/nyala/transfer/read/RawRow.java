@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param line the line on which the row begins, or the row's number in a sheet; counted from 1
  * @param cells the fields, with null for each empty one
- * @param followsBlank whether an empty row stands directly above this row
+ * @param followsBlankRow whether an empty row stands directly above this row
  */
-public record RawRow(long line, List<@Nullable Cell> cells, boolean followsBlank) {
+public record RawRow(long line, List<@Nullable Cell> cells, boolean followsBlankRow) {
   /** Returns the cell in a column; null if the cell is empty or beyond the end of the row. */
   public @Nullable Cell cell(int column) {
     return column < cells.size() ? cells.get(column) : null;
   }
 
   /** Returns the number of cells that are not empty. */
-  public int filledCount() {
+  public int filledCellCount() {
     int count = 0;
     for (Cell cell : cells) {
       count += cell == null ? 0 : 1;
@@ -31,7 +31,7 @@ public record RawRow(long line, List<@Nullable Cell> cells, boolean followsBlank
   }
 
   /** Returns the first column that is not empty; -1 if there is none. */
-  public int firstFilled() {
+  public int firstFilledColumn() {
     for (int i = 0; i < cells.size(); i++) {
       if (cells.get(i) != null) {
         return i;

@@ -118,7 +118,7 @@ public final class ReadOptions {
       names = "--first-year",
       paramLabel = "<year>",
       description = "First year of the 100-year range in which two-digit years are read.")
-  public @Nullable Integer firstYear;
+  public @Nullable Integer centuryWindowStart;
 
   /** Reads the value of {@code --separator}. */
   public static final class SeparatorConverter implements CommandLine.ITypeConverter<Character> {

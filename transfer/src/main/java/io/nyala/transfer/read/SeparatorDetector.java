@@ -41,7 +41,7 @@ final class SeparatorDetector {
       throws IOException {
     List<SeparatorScore> fits = new ArrayList<>();
     for (char candidate : CANDIDATES) {
-      fits.add(scoreSeparator(sample, dialect(sample, candidate, hasQuotes)));
+      fits.add(scoreSeparator(sample, detectDialect(sample, candidate, hasQuotes)));
     }
     int mostRows = fits.stream().mapToInt(SeparatorScore::rowCount).max().orElseThrow();
     fits.removeIf(fit -> fit.rowCount() < mostRows);
@@ -61,7 +61,7 @@ final class SeparatorDetector {
             .map(
                 fit ->
                     new ConsolePrompter.Choice<>(
-                        Printable.count(fit.fieldCount(), "column"),
+                        Printable.countWithNoun(fit.fieldCount(), "column"),
                         "--separator "
                             + (fit.separator() == '\t' ? "tab" : "'" + fit.separator() + "'"),
                         fit.separator()))
@@ -69,7 +69,7 @@ final class SeparatorDetector {
   }
 
   /** Returns the dialect of a file with the given separator. */
-  static CsvDialect dialect(String sample, char separator, boolean hasQuotes) {
+  static CsvDialect detectDialect(String sample, char separator, boolean hasQuotes) {
     String at = Pattern.quote(String.valueOf(separator));
     boolean hasSpaces =
         hasQuotes
@@ -83,7 +83,7 @@ final class SeparatorDetector {
     Map<Integer, Integer> rowsByFieldCount = new HashMap<>();
     int filledRows = 0;
     boolean splitsFirstRow = false;
-    try (CsvReader<CsvDialect.Fields> rows = dialect.parse(new StringReader(sample), false)) {
+    try (CsvReader<CsvDialect.Fields> rows = dialect.newParser(new StringReader(sample), false)) {
       for (Iterator<CsvDialect.Fields> all = rows.iterator();
           all.hasNext() && filledRows < SAMPLE_ROWS; ) {
         List<String> fields = all.next().texts();

@@ -79,25 +79,26 @@ final class SheetCells {
    *
    * @param countsFrom1904 whether the workbook counts days from 1904 instead of 1900
    */
-  static Cell number(double value, NumberStyle style, boolean countsFrom1904) {
+  static Cell numberCell(double value, NumberStyle style, boolean countsFrom1904) {
     boolean isDate = style.kind() != NumberStyle.Kind.NUMBER && value >= 0 && value < 2_958_466;
     if (isDate && style.kind() == NumberStyle.Kind.TIME) {
       long millis = Math.round(value * MILLIS_PER_DAY);
       String withinHour =
           ValueText.of(LocalDate.EPOCH.atStartOfDay().plusNanos(millis % 3_600_000 * 1_000_000))
               .substring(13);
-      return Cell.bare(String.format(Locale.ROOT, "%02d%s", millis / 3_600_000, withinHour));
+      return Cell.withoutTypeHint(
+          String.format(Locale.ROOT, "%02d%s", millis / 3_600_000, withinHour));
     }
     if (isDate) {
       LocalDateTime time = DateUtil.getLocalDateTime(value, countsFrom1904);
       boolean isDay =
           style.kind() == NumberStyle.Kind.DATE && time.toLocalTime().equals(LocalTime.MIDNIGHT);
-      return Cell.bare(isDay ? time.toLocalDate().toString() : ValueText.of(time));
+      return Cell.withoutTypeHint(isDay ? time.toLocalDate().toString() : ValueText.of(time));
     }
     BigDecimal number = BigDecimal.valueOf(value).stripTrailingZeros();
     String text = Math.abs(number.scale()) > 30 ? number.toString() : number.toPlainString();
     if (number.scale() <= 0 && number.signum() >= 0 && text.length() < style.minimumDigits()) {
-      return Cell.bare("0".repeat(style.minimumDigits() - text.length()) + text);
+      return Cell.withoutTypeHint("0".repeat(style.minimumDigits() - text.length()) + text);
     }
     return new Cell(Cell.Kind.NUMBER, text);
   }
@@ -106,8 +107,8 @@ final class SheetCells {
    * Returns the cell for a spreadsheet error value, such as #DIV/0!. The error #N/A marks a missing
    * value and becomes NULL.
    */
-  static Cell error(String name) {
-    return name.equals("#N/A") ? Cell.NULL : Cell.bare(name);
+  static Cell errorCell(String name) {
+    return name.equals("#N/A") ? Cell.NULL : Cell.withoutTypeHint(name);
   }
 
   /**
@@ -117,7 +118,7 @@ final class SheetCells {
    *
    * @param sheets all sheets by name
    */
-  static CellGrid choose(
+  static CellGrid chooseSheet(
       Map<String, CellGrid> sheets,
       Set<String> hidden,
       @Nullable String given,
@@ -143,7 +144,7 @@ final class SheetCells {
       if (!rows.isEmpty()) {
         filled.add(sheet.getKey());
         boolean isTable =
-            rows.size() >= 10 || rows.stream().filter(row -> row.filledCount() > 1).count() > 1;
+            rows.size() >= 10 || rows.stream().filter(row -> row.filledCellCount() > 1).count() > 1;
         if (isTable && !hidden.contains(sheet.getKey())) {
           tables.add(sheet.getKey());
         }

@@ -46,10 +46,10 @@ public final class XlsGrid implements CellGrid {
         }
       }
     } catch (EncryptedDocumentException e) {
-      throw file.dialogue()
+      throw file.fileConsole()
           .error("The workbook is protected by a password. Save it without a password");
     }
-    return SheetCells.choose(sheets, hidden, options.sheet, file.dialogue());
+    return SheetCells.chooseSheet(sheets, hidden, options.sheet, file.fileConsole());
   }
 
   @Override
@@ -67,7 +67,7 @@ public final class XlsGrid implements CellGrid {
         cells.add(stored.getCell(column) == null ? null : toCell(stored.getCell(column)));
       }
       RawRow row = new RawRow(index + 1L, cells, index > lastFilledLine);
-      if (row.firstFilled() >= 0) {
+      if (row.firstFilledColumn() >= 0) {
         lastFilledLine = row.line();
         if (!visitor.test(row)) {
           return;
@@ -79,13 +79,14 @@ public final class XlsGrid implements CellGrid {
   private @Nullable Cell toCell(HSSFCell cell) {
     boolean isFormula = cell.getCellType() == CellType.FORMULA;
     return switch (isFormula ? cell.getCachedFormulaResultType() : cell.getCellType()) {
-      case NUMERIC -> SheetCells.number(cell.getNumericCellValue(), style(cell), countsFrom1904);
+      case NUMERIC ->
+          SheetCells.numberCell(cell.getNumericCellValue(), style(cell), countsFrom1904);
       case STRING ->
           isFormula && cell.getStringCellValue().isEmpty()
               ? null
               : Cell.ofText(cell.getStringCellValue());
-      case BOOLEAN -> Cell.bare(Boolean.toString(cell.getBooleanCellValue()));
-      case ERROR -> SheetCells.error(FormulaError.forInt(cell.getErrorCellValue()).getString());
+      case BOOLEAN -> Cell.withoutTypeHint(Boolean.toString(cell.getBooleanCellValue()));
+      case ERROR -> SheetCells.errorCell(FormulaError.forInt(cell.getErrorCellValue()).getString());
       default -> null;
     };
   }

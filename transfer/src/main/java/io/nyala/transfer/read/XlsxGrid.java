@@ -48,7 +48,7 @@ final class XlsxGrid implements CellGrid {
     // The visitor may call read() again, so each call keeps its position in a new object.
     XlsxGrid pass = new XlsxGrid(workbook, reader, sheetRelationshipId, console);
     try {
-      XlsxWorkbook.visit(
+      XlsxWorkbook.visitElements(
           reader.getSheet(sheetRelationshipId), xml -> pass.visitElement(xml, visitor));
     } catch (InvalidFormatException e) {
       throw new IOException(e.getMessage(), e);
@@ -69,7 +69,7 @@ final class XlsxGrid implements CellGrid {
     console.progress().show("Reading", currentRowNumber, 0);
     RawRow row =
         new RawRow(currentRowNumber, readCells(xml), currentRowNumber > lastNonEmptyRowNumber + 1);
-    if (row.firstFilled() < 0) {
+    if (row.firstFilledColumn() < 0) {
       return true;
     }
     lastNonEmptyRowNumber = currentRowNumber;
@@ -131,10 +131,10 @@ final class XlsxGrid implements CellGrid {
       case "s" -> Cell.ofText(workbook.sharedString(Integer.parseInt(value)));
       case "inlineStr" -> Cell.ofText(value);
       case "str" -> Cell.ofText(XlsxWorkbook.unescape(value));
-      case "b" -> Cell.bare(Boolean.toString(value.equals("1") || value.equals("true")));
-      case "e" -> SheetCells.error(value);
-      case "d" -> Cell.bare(value);
-      default -> workbook.number(Double.parseDouble(value), style);
+      case "b" -> Cell.withoutTypeHint(Boolean.toString(value.equals("1") || value.equals("true")));
+      case "e" -> SheetCells.errorCell(value);
+      case "d" -> Cell.withoutTypeHint(value);
+      default -> workbook.numberCell(Double.parseDouble(value), style);
     };
   }
 }

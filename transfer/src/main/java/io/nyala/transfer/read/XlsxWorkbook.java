@@ -66,12 +66,12 @@ public final class XlsxWorkbook implements Closeable {
   }
 
   /** Returns the sheet to import. */
-  public CellGrid sheet(ReadOptions options) throws IOException {
+  public CellGrid chooseSheet(ReadOptions options) throws IOException {
     Map<String, CellGrid> sheets = new LinkedHashMap<>();
     Set<String> hidden = new HashSet<>();
     try {
       XSSFReader reader = new XSSFReader(zipPackage);
-      visit(
+      visitElements(
           reader.getWorkbookData(),
           xml -> {
             if (xml.getLocalName().equals("workbookPr")) {
@@ -91,7 +91,7 @@ public final class XlsxWorkbook implements Closeable {
     }
     for (PackagePart part :
         zipPackage.getPartsByContentType(XSSFRelation.SHARED_STRINGS.getContentType())) {
-      visit(
+      visitElements(
           part.getInputStream(),
           xml -> !xml.getLocalName().equals("si") || sharedStrings.add(readText(xml)));
     }
@@ -99,12 +99,12 @@ public final class XlsxWorkbook implements Closeable {
         zipPackage.getPartsByContentType(XSSFRelation.STYLES.getContentType())) {
       readStyles(part.getInputStream());
     }
-    return SheetCells.choose(sheets, hidden, options.sheet, console);
+    return SheetCells.chooseSheet(sheets, hidden, options.sheet, console);
   }
 
   private void readStyles(InputStream part) throws IOException {
     Map<Integer, String> formats = new HashMap<>();
-    visit(
+    visitElements(
         part,
         xml -> {
           if (xml.getLocalName().equals("numFmt")) {
@@ -129,8 +129,8 @@ public final class XlsxWorkbook implements Closeable {
     return sharedStrings.get(index);
   }
 
-  Cell number(double value, int style) {
-    return SheetCells.number(
+  Cell numberCell(double value, int style) {
+    return SheetCells.numberCell(
         value,
         style < styles.size() ? styles.get(style) : SheetCells.NumberStyle.GENERAL,
         countsFrom1904);
@@ -140,7 +140,7 @@ public final class XlsxWorkbook implements Closeable {
    * Passes the XML elements of one file of the ZIP container (a "part") to the visitor, and closes
    * the stream.
    */
-  static void visit(InputStream part, ElementVisitor visitor) throws IOException {
+  static void visitElements(InputStream part, ElementVisitor visitor) throws IOException {
     try (part) {
       XMLStreamReader xml = XMLHelper.newXMLInputFactory().createXMLStreamReader(part);
       boolean shouldContinue = true;

@@ -99,7 +99,7 @@ public final class QueryExport {
    * query cannot be used as a subquery.
    */
   private List<Column> describeQuery() throws SQLException {
-    String table = QuotedSql.temporaryTable();
+    String table = QuotedSql.newTemporaryTableName();
     try (Statement statement = connection.createStatement()) {
       statement.execute(
           "CREATE TEMPORARY TABLE "
@@ -113,7 +113,7 @@ public final class QueryExport {
       }
       throw e;
     }
-    return new TableLoader(connection, table).describe();
+    return new TableLoader(connection, table).describeColumns();
   }
 
   /**
@@ -155,8 +155,8 @@ public final class QueryExport {
               result.getObject(index, LocalDateTime.class), CellConverter::toTimestamp);
       case TIMESTAMPLOCALTZ ->
           convertIfNotNull(result.getObject(index, ZonedDateTime.class), QueryExport::toInstant);
-      case ARRAY -> CellConverter.fromTree(result.getObject(index, List.class), type);
-      case MAP, STRUCT -> CellConverter.fromTree(result.getObject(index, Map.class), type);
+      case ARRAY -> CellConverter.convertTree(result.getObject(index, List.class), type);
+      case MAP, STRUCT -> CellConverter.convertTree(result.getObject(index, Map.class), type);
       default -> result.getString(index);
     };
   }

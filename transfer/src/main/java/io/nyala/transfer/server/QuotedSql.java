@@ -29,12 +29,12 @@ public final class QuotedSql {
   private QuotedSql() {}
 
   /** Quotes the name of a database or column. */
-  public static String name(String name) {
+  public static String quoteName(String name) {
     return "`" + name.replace("`", "``") + "`";
   }
 
   /** Quotes a table's name as the user typed it, such as {@code sales.orders}. */
-  public static String table(String typed) {
+  public static String quoteTableName(String typed) {
     Matcher parts = TABLE_NAME_PATTERN.matcher(typed);
     if (!parts.matches()) {
       throw new TransferException(
@@ -43,14 +43,14 @@ public final class QuotedSql {
     }
     return Stream.of(parts.group(1), parts.group(2), parts.group(3))
         .filter(Objects::nonNull)
-        .map(part -> part.startsWith("`") ? part : name(part))
+        .map(part -> part.startsWith("`") ? part : quoteName(part))
         .collect(Collectors.joining("."));
   }
 
-  static String type(DataType type) {
+  static String typeToSql(DataType type) {
     if (type instanceof StructType struct) {
       return struct.fields().stream()
-          .map(field -> name(field.name()) + ":" + type(field.type()))
+          .map(field -> quoteName(field.name()) + ":" + typeToSql(field.type()))
           .collect(Collectors.joining(",", "struct<", ">"));
     }
     if (!type.isNested()) {
@@ -58,14 +58,15 @@ public final class QuotedSql {
     }
     List<DataType> parts = type instanceof UnionType union ? union.members() : type.children();
     String keyword = type.hiveName().substring(0, type.hiveName().indexOf('<') + 1);
-    return parts.stream().map(QuotedSql::type).collect(Collectors.joining(",", keyword, ">"));
+    return parts.stream().map(QuotedSql::typeToSql).collect(Collectors.joining(",", keyword, ">"));
   }
 
   /**
    * Returns a new name for a temporary table. The name is in the database {@code default}, where
    * every user may create temporary tables.
    */
-  static String temporaryTable() {
-    return "`default`." + name("nyala_transfer_" + UUID.randomUUID().toString().replace("-", ""));
+  static String newTemporaryTableName() {
+    return "`default`."
+        + quoteName("nyala_transfer_" + UUID.randomUUID().toString().replace("-", ""));
   }
 }

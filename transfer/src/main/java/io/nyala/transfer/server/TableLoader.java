@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public final class TableLoader {
   private static final String NO_SUCH_TABLE_SQL_STATE = "42S02";
-  private static final int CHECK_TIMEOUT_SECONDS = 10;
+  private static final int CONNECTION_CHECK_TIMEOUT_SECONDS = 10;
 
   /** How a new table is stored. */
   public enum NewTableFormat {
@@ -42,13 +42,13 @@ public final class TableLoader {
 
   private final Connection connection;
   private final String table;
-  private final String stagingTable = QuotedSql.temporaryTable();
+  private final String stagingTable = QuotedSql.newTemporaryTableName();
   private List<Column> stagedColumns = List.of();
 
   /**
    * Creates a loader.
    *
-   * @param table the name of the target table, already quoted by {@link QuotedSql#table}
+   * @param table the name of the target table, already quoted by {@link QuotedSql#quoteTableName}
    */
   public TableLoader(Connection connection, String table) {
     this.connection = connection;
@@ -56,7 +56,7 @@ public final class TableLoader {
   }
 
   /** Returns the table's columns, including partition columns; empty if there is no such table. */
-  public List<Column> describe() throws SQLException {
+  public List<Column> describeColumns() throws SQLException {
     List<Column> columns = new ArrayList<>();
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery("DESCRIBE " + table)) {
@@ -77,7 +77,7 @@ public final class TableLoader {
    * Returns the limits on the values that the table's file format can store unchanged. The table
    * must exist.
    */
-  public TargetLimits limits() throws SQLException {
+  public TargetLimits readStorageLimits() throws SQLException {
     List<List<String>> description = new ArrayList<>();
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery("DESCRIBE FORMATTED " + table)) {
@@ -99,10 +99,14 @@ public final class TableLoader {
         "CREATE TEMPORARY TABLE "
             + stagingTable
             + columns.stream()
-                .map(column -> QuotedSql.name(column.name()) + " " + QuotedSql.type(column.type()))
+                .map(
+                    column ->
+                        QuotedSql.quoteName(column.name())
+                            + " "
+                            + QuotedSql.typeToSql(column.type()))
                 .collect(Collectors.joining(", ", " (", ") STORED AS ORC")));
     try (Statement statement = connection.createStatement();
-        InputStream content = progress.open("Uploading", file)) {
+        InputStream content = progress.openWithProgress("Uploading", file)) {
       statement.unwrap(LocalLoad.class).setContent(content);
       statement.execute("LOAD DATA LOCAL INPATH 'import.orc' INTO TABLE " + stagingTable);
     }
@@ -117,7 +121,7 @@ public final class TableLoader {
   public void append() throws SQLException {
     String names =
         stagedColumns.stream()
-            .map(column -> QuotedSql.name(column.name()))
+            .map(column -> QuotedSql.quoteName(column.name()))
             .collect(Collectors.joining(", "));
     execute("INSERT INTO TABLE " + table + " (" + names + ") SELECT * FROM " + stagingTable);
   }
@@ -129,7 +133,9 @@ public final class TableLoader {
   public void overwrite(List<Column> tableColumns) throws SQLException {
     String values =
         tableColumns.stream()
-            .map(column -> stagedColumns.contains(column) ? QuotedSql.name(column.name()) : "NULL")
+            .map(
+                column ->
+                    stagedColumns.contains(column) ? QuotedSql.quoteName(column.name()) : "NULL")
             .collect(Collectors.joining(", "));
     execute("INSERT OVERWRITE TABLE " + table + " SELECT " + values + " FROM " + stagingTable);
   }
@@ -139,7 +145,7 @@ public final class TableLoader {
    * connection has the same SQLSTATE as other errors.
    */
   public boolean isConnected() throws SQLException {
-    return connection.isValid(CHECK_TIMEOUT_SECONDS);
+    return connection.isValid(CONNECTION_CHECK_TIMEOUT_SECONDS);
   }
 
   private void execute(String sql) throws SQLException {

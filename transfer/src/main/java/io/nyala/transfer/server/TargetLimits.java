@@ -1,12 +1,12 @@
 package io.nyala.transfer.server;
 
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.PartitionNames;
-import io.nyala.storage.text.check.StorableText;
+import io.nyala.storage.text.check.TextStorabilityCheck;
 import io.nyala.transfer.Printable;
 import io.nyala.transfer.TransferException;
 import io.nyala.transfer.value.ValueText;
@@ -32,7 +32,7 @@ public final class TargetLimits {
   private static final int NANOS_PER_MILLI = 1_000_000;
 
   /** Finds the strings that the table cannot store; null if the table can store any string. */
-  private final @Nullable StorableText storableTextRules;
+  private final @Nullable TextStorabilityCheck storableTextRules;
 
   private final Set<String> partitionColumns;
 
@@ -40,7 +40,7 @@ public final class TargetLimits {
   private final int timestampPrecisionNanos;
 
   private TargetLimits(
-      @Nullable StorableText storableTextRules,
+      @Nullable TextStorabilityCheck storableTextRules,
       Set<String> partitionColumns,
       int timestampPrecisionNanos) {
     this.storableTextRules = storableTextRules;
@@ -85,12 +85,12 @@ public final class TargetLimits {
       return new TargetLimits(
           null, Set.of(), "3".equals(tableParameters.get("format-version")) ? 1 : NANOS_PER_MICRO);
     }
-    if (tableParameters.containsKey(RemoteKind.HANDLER_PARAMETER)) {
+    if (tableParameters.containsKey(RemoteTableKind.HANDLER_PARAMETER)) {
       return new TargetLimits(null, Set.of(), 1);
     }
     String serde = classes.getOrDefault("SerDe Library:", "");
     StorageFormat format =
-        StorageFormats.withFileKind(
+        StorageFormats.withRealFileKind(
             new StorageFormat(
                     StorageFormat.Kind.UNSUPPORTED,
                     classes.getOrDefault("InputFormat:", ""),
@@ -104,7 +104,7 @@ public final class TargetLimits {
                 .getOrDefault("avro.schema.literal", "")
                 .contains("timestamp-micros");
     return new TargetLimits(
-        new StorableText(format), partitionColumns, keepsMillis ? NANOS_PER_MILLI : 1);
+        new TextStorabilityCheck(format), partitionColumns, keepsMillis ? NANOS_PER_MILLI : 1);
   }
 
   /**
@@ -147,7 +147,7 @@ public final class TargetLimits {
 
   private void check(Column column, @Nullable Object value, int level) {
     if (value instanceof String text && storableTextRules != null) {
-      String problem = storableTextRules.problem(text, level);
+      String problem = storableTextRules.whyNotStorable(text, level);
       if (problem != null) {
         throw refusalError(column, text, problem);
       }

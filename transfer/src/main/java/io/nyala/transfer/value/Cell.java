@@ -32,7 +32,7 @@ public record Cell(Kind kind, String text) {
     NULL
   }
 
-  public static Cell bare(String text) {
+  public static Cell withoutTypeHint(String text) {
     return new Cell(Kind.BARE, text);
   }
 
@@ -41,7 +41,7 @@ public record Cell(Kind kind, String text) {
   }
 
   /** Returns the text without spaces around it, including no-break spaces. */
-  public String stripped() {
+  public String strippedText() {
     int start = 0;
     int end = text.length();
     while (start < end && isSpace(text.charAt(start))) {
@@ -59,7 +59,7 @@ public record Cell(Kind kind, String text) {
 
   /** Returns whether the cell means NULL in a column of numbers, dates or booleans. */
   public boolean isMissingValue() {
-    String word = stripped();
+    String word = strippedText();
     return word.isEmpty()
         || (kind != Kind.TEXT && (word.equalsIgnoreCase("null") || word.equals("#N/A")));
   }

@@ -66,16 +66,16 @@ public final class CellConverter {
       return null;
     }
     return switch (type.kind()) {
-      case BOOLEAN -> toBoolean(cell.stripped());
-      case TINYINT -> toInteger(number(cell, notation), Byte.SIZE);
-      case SMALLINT -> toInteger(number(cell, notation), Short.SIZE);
-      case INT -> toInteger(number(cell, notation), Integer.SIZE);
-      case BIGINT -> toInteger(number(cell, notation), Long.SIZE);
+      case BOOLEAN -> toBoolean(cell.strippedText());
+      case TINYINT -> toInteger(parseNumber(cell, notation), Byte.SIZE);
+      case SMALLINT -> toInteger(parseNumber(cell, notation), Short.SIZE);
+      case INT -> toInteger(parseNumber(cell, notation), Integer.SIZE);
+      case BIGINT -> toInteger(parseNumber(cell, notation), Long.SIZE);
       case FLOAT, DOUBLE -> toFloatingPoint(cell, type, notation);
-      case DECIMAL -> toDecimal(number(cell, notation), (DecimalType) type);
-      case DATE -> toDate(dateTime(cell, notation));
-      case TIMESTAMP, TIMESTAMPLOCALTZ -> toTimestamp(dateTime(cell, notation));
-      case ARRAY, MAP, STRUCT -> fromTree(JsonTree.parse(cell.text()), type);
+      case DECIMAL -> toDecimal(parseNumber(cell, notation), (DecimalType) type);
+      case DATE -> toDate(parseDateTime(cell, notation));
+      case TIMESTAMP, TIMESTAMPLOCALTZ -> toTimestamp(parseDateTime(cell, notation));
+      case ARRAY, MAP, STRUCT -> convertTree(JsonTree.parse(cell.text()), type);
       default -> throw new IllegalArgumentException("cannot be converted to this type");
     };
   }
@@ -86,13 +86,13 @@ public final class CellConverter {
    *
    * @throws IllegalArgumentException as {@link #convert}
    */
-  public static @Nullable Object fromTree(@Nullable Object tree, DataType type) {
+  public static @Nullable Object convertTree(@Nullable Object tree, DataType type) {
     if (tree == null) {
       return null;
     }
     if (type instanceof ArrayType array && tree instanceof List<?> elements) {
       List<@Nullable Object> values = new ArrayList<>();
-      elements.forEach(element -> values.add(fromTree(element, array.element())));
+      elements.forEach(element -> values.add(convertTree(element, array.element())));
       return values;
     }
     if (type instanceof MapType map && tree instanceof Map<?, ?> entries) {
@@ -106,7 +106,7 @@ public final class CellConverter {
           "has an element or field that is not of the type " + type.hiveName());
     }
     Cell.Kind kind = tree instanceof Number ? Cell.Kind.NUMBER : Cell.Kind.TEXT;
-    return convertStandard(new Cell(kind, tree.toString()), type);
+    return convertInStandardNotation(new Cell(kind, tree.toString()), type);
   }
 
   /**
@@ -115,7 +115,7 @@ public final class CellConverter {
    *
    * @throws IllegalArgumentException as {@link #convert}
    */
-  public static @Nullable Object convertStandard(Cell cell, DataType type) {
+  public static @Nullable Object convertInStandardNotation(Cell cell, DataType type) {
     if (type.isNumeric() && cell.text().indexOf(',') >= 0) {
       throw new IllegalArgumentException(
           "has a comma, which may be a decimal mark or a thousands separator");
@@ -126,14 +126,14 @@ public final class CellConverter {
   private static Map<@Nullable Object, @Nullable Object> toMap(Map<?, ?> entries, MapType type) {
     Map<@Nullable Object, @Nullable Object> values = new LinkedHashMap<>();
     for (Map.Entry<?, ?> entry : entries.entrySet()) {
-      Object key = fromTree(entry.getKey(), type.key());
+      Object key = convertTree(entry.getKey(), type.key());
       if (values.containsKey(key) || (key == null && entry.getKey() != null)) {
         throw new IllegalArgumentException(
             "has the key "
                 + Printable.quoted(String.valueOf(entry.getKey()))
                 + ", which is empty or equal to another key");
       }
-      values.put(key, fromTree(entry.getValue(), type.value()));
+      values.put(key, convertTree(entry.getValue(), type.value()));
     }
     return values;
   }
@@ -149,7 +149,7 @@ public final class CellConverter {
       if (fields[index] != null) {
         throw new IllegalArgumentException("has the field " + Printable.quoted(name) + " twice");
       }
-      fields[index] = fromTree(member.getValue(), type.fields().get(index).type());
+      fields[index] = convertTree(member.getValue(), type.fields().get(index).type());
     }
     return Arrays.asList(fields);
   }
@@ -185,7 +185,7 @@ public final class CellConverter {
     };
   }
 
-  private static BigDecimal number(Cell cell, Notation notation) {
+  private static BigDecimal parseNumber(Cell cell, Notation notation) {
     WrittenNumber number = WrittenNumber.parse(cell, notation.decimalMark());
     if (number == null) {
       throw new IllegalArgumentException(
@@ -214,11 +214,11 @@ public final class CellConverter {
    * representable value. A whole number is refused if it would lose digits.
    */
   private static double toFloatingPoint(Cell cell, DataType type, Notation notation) {
-    Double special = WrittenNumber.parseSpecial(cell.stripped());
+    Double special = WrittenNumber.parseNanOrInfinity(cell.strippedText());
     if (special != null) {
       return special;
     }
-    BigDecimal number = number(cell, notation);
+    BigDecimal number = parseNumber(cell, notation);
     double value =
         type.kind() == TypeKind.FLOAT ? (double) number.floatValue() : number.doubleValue();
     if (Double.isInfinite(value) || (value == 0 && number.signum() != 0)) {
@@ -231,7 +231,7 @@ public final class CellConverter {
             : WrittenNumber.fitsDouble(number))) {
       throw new IllegalArgumentException("has more digits than the type can store");
     }
-    return value == 0 && cell.stripped().startsWith("-") ? -0.0 : value;
+    return value == 0 && cell.strippedText().startsWith("-") ? -0.0 : value;
   }
 
   /**
@@ -258,9 +258,9 @@ public final class CellConverter {
   }
 
   /** Returns the date and time in a cell. A time with a zone is converted to UTC. */
-  private static LocalDateTime dateTime(Cell cell, Notation notation) {
-    WrittenDate written = WrittenDate.parse(cell.stripped());
-    if (written == null && notation.hasSerialDates()) {
+  private static LocalDateTime parseDateTime(Cell cell, Notation notation) {
+    WrittenDate written = WrittenDate.parse(cell.strippedText());
+    if (written == null && notation.acceptsSerialDates()) {
       WrittenNumber serial = WrittenNumber.parse(cell, notation.decimalMark());
       double days = serial == null ? 0 : serial.value().doubleValue();
       if (days >= MIN_SERIAL_DATE && days < MAX_SERIAL_DATE + 1) {
@@ -268,7 +268,9 @@ public final class CellConverter {
       }
     }
     LocalDate date =
-        written == null ? null : written.toDate(notation.dateOrder(), notation.firstYear());
+        written == null
+            ? null
+            : written.toDate(notation.dateOrder(), notation.centuryWindowStart());
     if (written == null || date == null) {
       throw new IllegalArgumentException("is not a valid date");
     }

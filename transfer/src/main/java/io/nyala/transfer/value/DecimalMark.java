@@ -9,10 +9,10 @@ public enum DecimalMark {
   COMMA(',', '.');
 
   final char mark;
-  final char grouping;
+  final char groupingSeparator;
 
-  DecimalMark(char mark, char grouping) {
+  DecimalMark(char mark, char groupingSeparator) {
     this.mark = mark;
-    this.grouping = grouping;
+    this.groupingSeparator = groupingSeparator;
   }
 }

@@ -12,7 +12,7 @@ public final class FormulaGuard {
   private FormulaGuard() {}
 
   /** Returns whether the text begins like a formula, after any apostrophes and spaces. */
-  public static boolean isNeeded(String text) {
+  public static boolean looksLikeFormula(String text) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (FORMULA_STARTS.indexOf(c) >= 0) {
@@ -25,11 +25,11 @@ public final class FormulaGuard {
     return false;
   }
 
-  public static String add(String text) {
-    return isNeeded(text) ? "'" + text : text;
+  public static String addApostropheIfNeeded(String text) {
+    return looksLikeFormula(text) ? "'" + text : text;
   }
 
-  public static String remove(String text) {
-    return text.startsWith("'") && isNeeded(text) ? text.substring(1) : text;
+  public static String removeApostrophe(String text) {
+    return text.startsWith("'") && looksLikeFormula(text) ? text.substring(1) : text;
   }
 }

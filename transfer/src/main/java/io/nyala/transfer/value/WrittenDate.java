@@ -34,7 +34,7 @@ public record WrittenDate(
    * Passed to {@link #toDate} as {@code firstYear} if the century is unknown. Every date with a
    * two-digit year is then invalid.
    */
-  public static final int NO_FIRST_YEAR = -1;
+  public static final int UNKNOWN_CENTURY = -1;
 
   private static final String TIME =
       "(?:(?:T|,? "
@@ -205,7 +205,7 @@ public record WrittenDate(
   }
 
   private @Nullable LocalDate date(int writtenYear, int month, int day, int firstYear) {
-    if (month < 1 || month > 12 || (hasShortYear && firstYear == NO_FIRST_YEAR)) {
+    if (month < 1 || month > 12 || (hasShortYear && firstYear == UNKNOWN_CENTURY)) {
       return null;
     }
     int year = hasShortYear ? firstYear + Math.floorMod(writtenYear - firstYear, 100) : writtenYear;

@@ -42,7 +42,7 @@ public record WrittenNumber(BigDecimal value, String currency, Form form) {
 
   /** Returns the number in a cell; null if the cell holds no number with this decimal mark. */
   public static @Nullable WrittenNumber parse(Cell cell, DecimalMark mark) {
-    String text = cell.stripped();
+    String text = cell.strippedText();
     if (text.isEmpty() || text.length() > MAX_LENGTH || Character.isLetter(text.charAt(0))) {
       return null;
     }
@@ -64,7 +64,7 @@ public record WrittenNumber(BigDecimal value, String currency, Form form) {
    * Parses "NaN", "inf" and "infinity", the last two with an optional sign. Returns null for other
    * text.
    */
-  public static @Nullable Double parseSpecial(String text) {
+  public static @Nullable Double parseNanOrInfinity(String text) {
     return switch (text.length() > 9 ? "" : text.toLowerCase(Locale.ROOT)) {
       case "nan" -> Double.valueOf(Double.NaN);
       case "inf", "+inf", "infinity", "+infinity" -> Double.valueOf(Double.POSITIVE_INFINITY);
@@ -177,7 +177,7 @@ public record WrittenNumber(BigDecimal value, String currency, Form form) {
       first++;
     }
     char grouping = integer.charAt(first);
-    if (grouping != mark.grouping
+    if (grouping != mark.groupingSeparator
         && grouping != '\''
         && grouping != '’'
         && !Character.isSpaceChar(grouping)) {

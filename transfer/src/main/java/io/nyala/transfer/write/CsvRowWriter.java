@@ -57,7 +57,7 @@ final class CsvRowWriter implements RowWriter {
   }
 
   private String withFormulaGuard(String text) {
-    return guardsFormulas ? FormulaGuard.add(text) : text;
+    return guardsFormulas ? FormulaGuard.addApostropheIfNeeded(text) : text;
   }
 
   @Override

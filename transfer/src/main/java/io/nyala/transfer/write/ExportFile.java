@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public record ExportFile(
     Path path, TransferFormat format, boolean overwrites, char separator, boolean guardsFormulas) {
   /** Supplies the rows. */
-  public interface Rows {
+  public interface RowSupplier {
     /** Returns the next row of typed values; null at the end. */
     @Nullable Object @Nullable [] next() throws SQLException;
   }
@@ -54,7 +54,7 @@ public record ExportFile(
     if (!Files.isDirectory(path.toAbsolutePath().getParent())) {
       throw new TransferException("The directory of " + path + " does not exist. Create it first");
     }
-    if (TransferFormat.hasGzipName(path) && !format.isText()) {
+    if (TransferFormat.hasGzipExtension(path) && !format.isText()) {
       throw new TransferException(
           "Only CSV, TSV and JSON can be written with gzip. Remove .gz from " + path);
     }
@@ -65,10 +65,10 @@ public record ExportFile(
   }
 
   /** Writes all rows and returns their number. After an error, an existing file is unchanged. */
-  public long write(List<Column> columns, Rows rows, ConsolePrompter console)
+  public long write(List<Column> columns, RowSupplier rows, ConsolePrompter console)
       throws IOException, SQLException {
     long count = 0;
-    try (ScratchDirectory scratch = ScratchDirectory.beside(path)) {
+    try (ScratchDirectory scratch = ScratchDirectory.createBeside(path)) {
       Path partial = scratch.newPath();
       try (RowWriter writer = open(partial, withDistinctNames(columns, console), console)) {
         for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
@@ -125,7 +125,7 @@ public record ExportFile(
   private OutputStream openStream(Path file) throws IOException {
     OutputStream out = Files.newOutputStream(file);
     return new BufferedOutputStream(
-        TransferFormat.hasGzipName(path) ? new GZIPOutputStream(out) : out);
+        TransferFormat.hasGzipExtension(path) ? new GZIPOutputStream(out) : out);
   }
 
   private static List<Column> withZonedTimestampsAsUtc(

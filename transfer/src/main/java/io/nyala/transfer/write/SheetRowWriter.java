@@ -79,7 +79,7 @@ final class SheetRowWriter implements RowWriter {
     this.formulaGuardStyle = createStyle("General");
     formulaGuardStyle.setQuotePrefixed(true);
     if (columns.size() > limits.getMaxColumns()) {
-      throw tooLargeError(Printable.count(limits.getMaxColumns(), "column"));
+      throw tooLargeError(Printable.countWithNoun(limits.getMaxColumns(), "column"));
     }
     sheet.setDefaultColumnWidth(COLUMN_WIDTH);
     Row header = sheet.createRow(rowCount++);
@@ -104,7 +104,7 @@ final class SheetRowWriter implements RowWriter {
   @Override
   public void write(@Nullable Object[] values) {
     if (rowCount == limits.getMaxRows()) {
-      throw tooLargeError(Printable.count(limits.getMaxRows() - 1L, "row"));
+      throw tooLargeError(Printable.countWithNoun(limits.getMaxRows() - 1L, "row"));
     }
     Row row = sheet.createRow(rowCount++);
     for (int i = 0; i < values.length; i++) {
@@ -157,14 +157,14 @@ final class SheetRowWriter implements RowWriter {
                     match -> String.format(Locale.ROOT, "_x%04X_", (int) match.group().charAt(0)));
     if (stored.length() > limits.getMaxTextLength()) {
       throw tooLargeError(
-          Printable.count(limits.getMaxTextLength(), "character")
+          Printable.countWithNoun(limits.getMaxTextLength(), "character")
               + " in a cell, but column "
               + columns.get(cell.getColumnIndex()).name()
               + " has more in row "
               + cell.getRowIndex());
     }
     cell.setCellValue(stored);
-    if (FormulaGuard.isNeeded(text)) {
+    if (FormulaGuard.looksLikeFormula(text)) {
       cell.setCellStyle(formulaGuardStyle);
     }
   }

@@ -90,9 +90,9 @@ class TransferMainTest {
 
   @Test
   void aTableNameStaysAName() {
-    assertThat(QuotedSql.table("db.t; DROP TABLE x")).isEqualTo("`db`.`t; DROP TABLE x`");
-    assertThat(QuotedSql.table("`a``b`.c")).isEqualTo("`a``b`.`c`");
-    assertThatThrownBy(() -> QuotedSql.table("t` WHERE `x"))
+    assertThat(QuotedSql.quoteTableName("db.t; DROP TABLE x")).isEqualTo("`db`.`t; DROP TABLE x`");
+    assertThat(QuotedSql.quoteTableName("`a``b`.c")).isEqualTo("`a``b`.`c`");
+    assertThatThrownBy(() -> QuotedSql.quoteTableName("t` WHERE `x"))
         .hasMessageContaining("is not the name of a table");
   }
 

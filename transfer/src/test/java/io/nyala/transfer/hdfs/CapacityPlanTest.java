@@ -63,7 +63,7 @@ final class CapacityPlanTest {
     demand.growth = new SizingOptions.Growth(10e12, 0);
     ClusterFigures cluster =
         new ClusterFigures(400_000_000_000_000L, 160_000_000_000_000L, 256_000_000, 2, 5L, null);
-    assertThat(String.join("\n", new CapacityPlan(demand, Optional.of(cluster)).text()))
+    assertThat(String.join("\n", new CapacityPlan(demand, Optional.of(cluster)).toTextLines()))
         .contains(
             "160 TB ÷ 2 = 80 TB",
             "1 × 2 × 200 TB ÷ (1 − 0.25) × 1.2 = 640 TB",

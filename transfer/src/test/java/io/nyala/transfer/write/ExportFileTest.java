@@ -70,7 +70,7 @@ class ExportFileTest {
   }
 
   private static ExportFile target(Path path, boolean overwrites) {
-    TransferFormat format = TransferFormat.ofName(path).orElseThrow();
+    TransferFormat format = TransferFormat.fromFileName(path).orElseThrow();
     return new ExportFile(
         path, format, overwrites, format == TransferFormat.TSV ? '\t' : ',', true);
   }
@@ -201,7 +201,7 @@ class ExportFileTest {
   @Test
   void aFailedExportLeavesTheOldFile() throws IOException {
     Path path = Files.writeString(directory.resolve("a.csv"), "old");
-    ExportFile.Rows failing =
+    ExportFile.RowSupplier failing =
         () -> {
           throw new SQLException("connection lost");
         };

@@ -48,7 +48,7 @@ public interface MessageHandler {
    * @param maxConnections the limit that was reached
    * @return the reply that explains the refusal, or null if there is none
    */
-  default @Nullable ByteBuffer refuse(Peer peer, ByteBuffer message, int maxConnections)
+  default @Nullable ByteBuffer refuseOverLimit(Peer peer, ByteBuffer message, int maxConnections)
       throws Exception {
     return null;
   }

@@ -2,7 +2,7 @@ package io.nyala.transport.framed;
 
 import io.nyala.spi.workload.Claimant;
 import io.nyala.transport.thread.FairThreadPool;
-import io.nyala.transport.wire.TransferMemory;
+import io.nyala.transport.wire.TransferMemoryLimiter;
 import io.nyala.transport.wire.UnauthenticatedConnections;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -21,7 +21,7 @@ record PortResources(
     UnauthenticatedConnections unauthenticatedConnections,
     Executor handshakeThreads,
     FairThreadPool workers,
-    TransferMemory transferMemory,
+    TransferMemoryLimiter transferMemory,
     Semaphore connectionPermits,
     Semaphore administratorPermits) {
 

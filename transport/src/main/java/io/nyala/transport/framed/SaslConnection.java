@@ -20,7 +20,7 @@ import io.nyala.transport.sasl.WeakProtectionException;
 import io.nyala.transport.wire.MalformedFrameException;
 import io.nyala.transport.wire.SaslFrame;
 import io.nyala.transport.wire.SaslFrameDecoder;
-import io.nyala.transport.wire.TransferMemory;
+import io.nyala.transport.wire.TransferMemoryLimiter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -102,10 +102,10 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
    * Accounts for the bytes that are buffered for this connection; null until the client has
    * authenticated. Used only on the event loop.
    */
-  private TransferMemory.@Nullable Transfer bufferedBytesAccount;
+  private TransferMemoryLimiter.@Nullable Transfer bufferedBytesAccount;
 
   /** The size of the reply that is being sent. Used only on the event loop. */
-  private int unsentBytes;
+  private int unsentReplyBytes;
 
   private volatile long lastActivityNanos = System.nanoTime();
 
@@ -169,7 +169,7 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
-    reportHeldBytes(context.channel());
+    reportBufferedBytes(context.channel());
     context.fireChannelReadComplete();
   }
 
@@ -177,14 +177,16 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
    * Tells the port's memory accounting how many bytes are buffered for this connection: queued
    * requests, incomplete frames and the unsent reply. Runs on the event loop.
    */
-  private void reportHeldBytes(Channel channel) {
+  private void reportBufferedBytes(Channel channel) {
     if (bufferedBytesAccount != null) {
       long waitingBytes;
       synchronized (lock) {
         waitingBytes = queuedBytes;
       }
       bufferedBytesAccount.setBytes(
-          channel.isActive() ? waitingBytes + decoder.incompleteBytes() + unsentBytes : 0);
+          channel.isActive()
+              ? waitingBytes + decoder.incompleteFrameBytes() + unsentReplyBytes
+              : 0);
     }
   }
 
@@ -351,7 +353,9 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
     ByteBuffer request = ByteBuffer.wrap(message);
     if (isOverConnectionLimit) {
       wrapAndSendAnswer(
-          channel, current, handler.refuse(currentPeer, request, options.maxConnections()));
+          channel,
+          current,
+          handler.refuseOverLimit(currentPeer, request, options.maxConnections()));
       return;
     }
     handler
@@ -394,21 +398,21 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
 
   /** Sends the reply to a message. Runs on the event loop. */
   private void send(Channel channel, ByteBuffer wire) {
-    unsentBytes = wire.remaining();
-    ByteBuf header = Unpooled.buffer(Integer.BYTES).writeInt(unsentBytes);
+    unsentReplyBytes = wire.remaining();
+    ByteBuf header = Unpooled.buffer(Integer.BYTES).writeInt(unsentReplyBytes);
     channel
         .writeAndFlush(Unpooled.wrappedBuffer(header, Unpooled.wrappedBuffer(wire)))
         .addListener(
             done -> {
               lastActivityNanos = System.nanoTime();
-              unsentBytes = 0;
+              unsentReplyBytes = 0;
               if (!done.isSuccess() || isOverConnectionLimit) {
                 channel.close();
               }
               finishFrame(channel);
-              reportHeldBytes(channel);
+              reportBufferedBytes(channel);
             });
-    reportHeldBytes(channel);
+    reportBufferedBytes(channel);
   }
 
   private void closeAfterError(Channel channel, Throwable error) {
@@ -530,7 +534,7 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
       idle = !isHandlingFrame;
       queuedFrames.clear();
     }
-    reportHeldBytes(context.channel());
+    reportBufferedBytes(context.channel());
     Peer currentPeer = peer;
     if (idle) {
       releaseResources();

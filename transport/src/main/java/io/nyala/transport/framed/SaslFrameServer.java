@@ -21,11 +21,11 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.nyala.spi.workload.SlotLimits;
 import io.nyala.transport.sasl.SaslAcceptor;
+import io.nyala.transport.thread.BoundedThreadPools;
 import io.nyala.transport.thread.FairThreadPool;
-import io.nyala.transport.thread.ThreadPool;
 import io.nyala.transport.tls.ServerTls;
 import io.nyala.transport.wire.SaslFrameDecoder;
-import io.nyala.transport.wire.TransferMemory;
+import io.nyala.transport.wire.TransferMemoryLimiter;
 import io.nyala.transport.wire.UnauthenticatedConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -101,7 +101,7 @@ public final class SaslFrameServer implements AutoCloseable {
         new MultiThreadIoEventLoopGroup(
             2, new DefaultThreadFactory(name + "-io", true), NioIoHandler.newFactory());
     this.handshakePool =
-        ThreadPool.of(
+        BoundedThreadPools.newPool(
             options.handshakeThreads(),
             MAX_QUEUED_HANDSHAKES,
             new DefaultThreadFactory(name + "-handshake", true));
@@ -114,7 +114,7 @@ public final class SaslFrameServer implements AutoCloseable {
             unauthenticatedConnections,
             handshakePool,
             workerPool,
-            TransferMemory.sizedFromHeap(options.maxMessageBytes()),
+            TransferMemoryLimiter.sizedFromHeap(options.maxMessageBytes()),
             new Semaphore(options.maxConnections()),
             new Semaphore(CONNECTIONS_RESERVED_FOR_ADMINS));
     ServerBootstrap bootstrap =
@@ -224,7 +224,7 @@ public final class SaslFrameServer implements AutoCloseable {
    * Returns the number of buffered bytes of the requests and replies that are still being received
    * or sent.
    */
-  public long transferBytes() {
+  public long bufferedTransferBytes() {
     return resources.transferMemory().usedBytes();
   }
 

@@ -16,8 +16,8 @@ import java.time.Duration;
  * @param writeTimeout maximum time to send one reply; a client that does not read in time is
  *     disconnected
  * @param maxConnections maximum number of authenticated connections; any further client gets a
- *     {@linkplain MessageHandler#refuse refusal} in reply to its first message, and is then
- *     disconnected
+ *     {@linkplain MessageHandler#refuseOverLimit refusal} in reply to its first message, and is
+ *     then disconnected
  * @param workerThreads maximum number of requests that run concurrently
  * @param handshakeThreads maximum number of handshake steps that run concurrently
  */

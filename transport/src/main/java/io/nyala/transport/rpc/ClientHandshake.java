@@ -42,7 +42,7 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
 
   private GssapiInitiator.@Nullable Handshake handshake;
   private @Nullable SaslSession session;
-  private @Nullable Hello sentHello;
+  private @Nullable HelloMessage sentHello;
   private boolean hasEnded;
 
   /** Receives the result of the handshake. Called once, on the event loop. */
@@ -70,7 +70,7 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
   @Override
   public void channelActive(ChannelHandlerContext context) {
     if (context.pipeline().get(SslHandler.class) == null) {
-      begin(context);
+      beginKerberosHandshake(context);
     }
     context.fireChannelActive();
   }
@@ -83,7 +83,7 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof SslHandshakeCompletionEvent tls) {
       if (tls.isSuccess()) {
-        begin(context);
+        beginKerberosHandshake(context);
       } else {
         fail(context, tls.cause());
       }
@@ -91,7 +91,7 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
     context.fireUserEventTriggered(event);
   }
 
-  private void begin(ChannelHandlerContext context) {
+  private void beginKerberosHandshake(ChannelHandlerContext context) {
     submit(
         context,
         () -> {
@@ -118,11 +118,11 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
   }
 
   /** A step of the handshake. */
-  private interface Step {
+  private interface HandshakeStep {
     void run() throws IOException, GeneralSecurityException;
   }
 
-  private void submit(ChannelHandlerContext context, Step step) {
+  private void submit(ChannelHandlerContext context, HandshakeStep step) {
     try {
       handshakeExecutor.execute(
           () -> {
@@ -143,10 +143,10 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
     if (current == null) {
       throw new MalformedFrameException("unexpected frame: the handshake has not begun");
     }
-    Hello clientHello = sentHello;
+    HelloMessage clientHello = sentHello;
     if (clientHello != null && session != null) {
       ChannelBinding binding = ChannelBinding.of(context.channel(), true);
-      Hello serverHello = Hello.decrypt(session, binding, frame.payload());
+      HelloMessage serverHello = HelloMessage.decrypt(session, binding, frame.payload());
       Optional<RecordCipher.CipherPair> ciphers =
           binding.isTls()
               ? Optional.empty()
@@ -166,7 +166,7 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
       return;
     }
     SaslSession established = current.session();
-    Hello newHello = Hello.create(channelKind, randomness);
+    HelloMessage newHello = HelloMessage.create(channelKind, randomness);
     session = established;
     sentHello = newHello;
     send(

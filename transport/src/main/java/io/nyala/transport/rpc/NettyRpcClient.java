@@ -66,11 +66,11 @@ final class NettyRpcClient implements RpcClient {
       throw new IllegalArgumentException(
           "invalid method name \"" + method + "\": it must have 1 to 255 characters");
     }
-    if (!options.fitsInRecord(request)) {
+    if (!options.payloadFitsInRecord(request)) {
       return CompletableFuture.failedFuture(
           new NyalaException(
               ErrorCode.BATCH_TOO_LARGE,
-              options.describeTooLarge("The request " + method, request)));
+              options.payloadTooLargeMessage("The request " + method, request)));
     }
     ClientConnection connection;
     synchronized (lock) {

@@ -53,7 +53,7 @@ public final class NettyRpcClientFactory implements RpcClientFactory, AutoClosea
   }
 
   @Override
-  public RpcClient client(RpcAddress address) {
+  public RpcClient createClient(RpcAddress address) {
     NettyRpcClient client =
         new NettyRpcClient(
             address,

@@ -24,7 +24,7 @@ import io.nyala.spi.rpc.RpcHandler;
 import io.nyala.transport.sasl.GssapiAcceptor;
 import io.nyala.transport.sasl.QualityOfProtection;
 import io.nyala.transport.sasl.ServicePrincipal;
-import io.nyala.transport.thread.ThreadPool;
+import io.nyala.transport.thread.BoundedThreadPools;
 import io.nyala.transport.wire.SaslFrameDecoder;
 import io.nyala.transport.wire.UnauthenticatedConnections;
 import java.io.IOException;
@@ -64,7 +64,7 @@ public final class NettyRpcServer implements AutoCloseable {
   private final Optional<RpcTls> tls;
   private final GssapiAcceptor acceptor;
   private final Predicate<String> isAllowedPrincipal;
-  private final BiConsumer<String, String> onRefusedLogin;
+  private final BiConsumer<String, String> refusedLoginListener;
   private final RpcHandler handler;
   private final SecureRandom randomness = new SecureRandom();
   private final EventLoopGroup eventLoops;
@@ -82,14 +82,14 @@ public final class NettyRpcServer implements AutoCloseable {
       Optional<RpcTls> tls,
       GssapiAcceptor acceptor,
       Predicate<String> isAllowedPrincipal,
-      BiConsumer<String, String> onRefusedLogin,
+      BiConsumer<String, String> refusedLoginListener,
       RpcHandler handler)
       throws IOException {
     this.options = options;
     this.tls = tls;
     this.acceptor = acceptor;
     this.isAllowedPrincipal = isAllowedPrincipal;
-    this.onRefusedLogin = onRefusedLogin;
+    this.refusedLoginListener = refusedLoginListener;
     this.handler = handler;
     this.eventLoops =
         new MultiThreadIoEventLoopGroup(
@@ -195,7 +195,7 @@ public final class NettyRpcServer implements AutoCloseable {
                 tls.isPresent(),
                 acceptor,
                 isAllowedPrincipal,
-                onRefusedLogin,
+                refusedLoginListener,
                 randomness,
                 handshakeExecutor,
                 options.connectTimeout(),
@@ -205,7 +205,7 @@ public final class NettyRpcServer implements AutoCloseable {
   private void installCallHandlers(
       ChannelHandlerContext context,
       String principal,
-      Hello hello,
+      HelloMessage hello,
       Optional<RecordCipher.CipherPair> ciphers) {
     unauthenticatedConnections.onAuthenticated(context.channel());
     RpcCaller caller = new RpcCaller(principal, String.valueOf(context.channel().remoteAddress()));
@@ -223,7 +223,7 @@ public final class NettyRpcServer implements AutoCloseable {
   }
 
   static ThreadPoolExecutor createPool(String name, int threads, int maxQueuedTasks) {
-    return ThreadPool.of(
+    return BoundedThreadPools.newPool(
         threads, maxQueuedTasks, CostMeter.chargingHandovers(new DefaultThreadFactory(name, true)));
   }
 

@@ -45,7 +45,7 @@ public record RpcOptions(
     }
   }
 
-  boolean fitsInRecord(ByteBuffer payload) {
+  boolean payloadFitsInRecord(ByteBuffer payload) {
     return payload.remaining() <= maxRecordBytes - RECORD_OVERHEAD_BYTES;
   }
 
@@ -53,7 +53,7 @@ public record RpcOptions(
    * Returns the error message for a payload that does not fit into a record. Very long rows or SQL
    * statements cause such payloads.
    */
-  String describeTooLarge(String payloadDescription, ByteBuffer payload) {
+  String payloadTooLargeMessage(String payloadDescription, ByteBuffer payload) {
     return payloadDescription
         + " is too large: "
         + payload.remaining()

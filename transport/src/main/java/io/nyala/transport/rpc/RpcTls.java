@@ -116,7 +116,7 @@ public final class RpcTls {
     KeyManager[] keys = serverIdentity.orElseThrow().keyManagers();
     SSLEngine engine = createContext(keys, new AnyClientTrustManager()).createSSLEngine();
     engine.setUseClientMode(false);
-    SSLParameters parameters = parameters();
+    SSLParameters parameters = tls13Parameters();
     parameters.setUseCipherSuitesOrder(true);
     parameters.setNeedClientAuth(true);
     engine.setSSLParameters(parameters);
@@ -129,11 +129,11 @@ public final class RpcTls {
    * @param host the server's host name; the server's certificate must be issued for this name
    */
   SSLEngine createClientEngine(String host, int port) throws GeneralSecurityException {
-    KeyManager[] keys = {new OneTimeCertificate()};
+    KeyManager[] keys = {new OneTimeCertificateKeyManager()};
     SSLEngine engine =
-        createContext(keys, trustedCertificates.managers()).createSSLEngine(host, port);
+        createContext(keys, trustedCertificates.trustManagers()).createSSLEngine(host, port);
     engine.setUseClientMode(true);
-    SSLParameters parameters = parameters();
+    SSLParameters parameters = tls13Parameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     engine.setSSLParameters(parameters);
     return engine;
@@ -150,7 +150,7 @@ public final class RpcTls {
     return context;
   }
 
-  private static SSLParameters parameters() {
+  private static SSLParameters tls13Parameters() {
     return new SSLParameters(CIPHER_SUITES, PROTOCOLS);
   }
 

@@ -41,13 +41,13 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
   private final RpcOptions options;
 
   /** Number of calls that wait for a server thread or run on one. */
-  private final AtomicInteger busyCallCount = new AtomicInteger();
+  private final AtomicInteger queuedOrRunningCallCount = new AtomicInteger();
 
   /**
    * The task that sends pongs while reading is stopped; otherwise null. Used only on the event
    * loop.
    */
-  private @Nullable ScheduledFuture<?> pongTask;
+  private @Nullable ScheduledFuture<?> pongTaskWhilePaused;
 
   ServerCallHandler(RpcCaller caller, RpcHandler handler, Executor workers, RpcOptions options) {
     this.caller = caller;
@@ -59,7 +59,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, RpcFrame frame) {
     if (frame instanceof RpcFrame.Request request) {
-      if (busyCallCount.incrementAndGet() >= options.maxCallsPerConnection()) {
+      if (queuedOrRunningCallCount.incrementAndGet() >= options.maxCallsPerConnection()) {
         pauseReading(context);
       }
       try {
@@ -73,9 +73,9 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
   }
 
   private void pauseReading(ChannelHandlerContext context) {
-    if (pongTask == null) {
+    if (pongTaskWhilePaused == null) {
       long millis = options.pingInterval().toMillis();
-      pongTask =
+      pongTaskWhilePaused =
           context
               .executor()
               .scheduleWithFixedDelay(
@@ -88,9 +88,9 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
   }
 
   private void resumeReading(ChannelHandlerContext context) {
-    if (pongTask != null) {
-      pongTask.cancel(false);
-      pongTask = null;
+    if (pongTaskWhilePaused != null) {
+      pongTaskWhilePaused.cancel(false);
+      pongTaskWhilePaused = null;
       IdleStateHandler silence = context.pipeline().get(IdleStateHandler.class);
       if (silence != null) {
         silence.resetReadTimeout();
@@ -101,8 +101,8 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (pongTask != null) {
-      pongTask.cancel(false);
+    if (pongTaskWhilePaused != null) {
+      pongTaskWhilePaused.cancel(false);
     }
     context.fireChannelInactive();
   }
@@ -114,7 +114,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
     } catch (RuntimeException e) {
       result = CompletableFuture.failedFuture(e);
     } finally {
-      if (busyCallCount.decrementAndGet() == options.maxCallsPerConnection() / 2) {
+      if (queuedOrRunningCallCount.decrementAndGet() == options.maxCallsPerConnection() / 2) {
         runOnEventLoop(context, () -> resumeReading(context));
       }
     }
@@ -135,11 +135,11 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
 
   private RpcFrame toReplyFrame(
       RpcFrame.Request request, @Nullable ByteBuffer reply, @Nullable Throwable error) {
-    if (reply != null && !options.fitsInRecord(reply)) {
+    if (reply != null && !options.payloadFitsInRecord(reply)) {
       return new RpcFrame.Failure(
           request.callId(),
           ErrorCode.BATCH_TOO_LARGE,
-          options.describeTooLarge("The reply to " + request.method(), reply));
+          options.payloadTooLargeMessage("The reply to " + request.method(), reply));
     }
     if (reply != null) {
       return new RpcFrame.Reply(request.callId(), reply);
@@ -166,7 +166,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (!(event instanceof IdleStateEvent)) {
       context.fireUserEventTriggered(event);
-    } else if (pongTask == null) {
+    } else if (pongTaskWhilePaused == null) {
       LOG.info(
           "closing the connection of {} at {}: it has sent nothing, not even a ping, for {}",
           caller.principal(),

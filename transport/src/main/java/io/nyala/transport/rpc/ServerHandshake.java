@@ -39,7 +39,7 @@ final class ServerHandshake extends SimpleChannelInboundHandler<SaslFrame> {
   private final boolean requiresTls;
   private final GssapiAcceptor acceptor;
   private final Predicate<String> isAllowedPrincipal;
-  private final BiConsumer<String, String> onRefusedLogin;
+  private final BiConsumer<String, String> refusedLoginListener;
   private final SecureRandom randomness;
   private final Executor handshakeExecutor;
   private final Duration handshakeTimeout;
@@ -59,7 +59,7 @@ final class ServerHandshake extends SimpleChannelInboundHandler<SaslFrame> {
     void install(
         ChannelHandlerContext context,
         String principal,
-        Hello hello,
+        HelloMessage hello,
         Optional<RecordCipher.CipherPair> ciphers);
   }
 
@@ -70,7 +70,7 @@ final class ServerHandshake extends SimpleChannelInboundHandler<SaslFrame> {
       boolean requiresTls,
       GssapiAcceptor acceptor,
       Predicate<String> isAllowedPrincipal,
-      BiConsumer<String, String> onRefusedLogin,
+      BiConsumer<String, String> refusedLoginListener,
       SecureRandom randomness,
       Executor handshakeExecutor,
       Duration handshakeTimeout,
@@ -78,7 +78,7 @@ final class ServerHandshake extends SimpleChannelInboundHandler<SaslFrame> {
     this.requiresTls = requiresTls;
     this.acceptor = acceptor;
     this.isAllowedPrincipal = isAllowedPrincipal;
-    this.onRefusedLogin = onRefusedLogin;
+    this.refusedLoginListener = refusedLoginListener;
     this.randomness = randomness;
     this.handshakeExecutor = handshakeExecutor;
     this.handshakeTimeout = handshakeTimeout;
@@ -169,8 +169,8 @@ final class ServerHandshake extends SimpleChannelInboundHandler<SaslFrame> {
       ChannelHandlerContext context, SaslSession established, SaslFrame.Negotiation frame)
       throws IOException, GeneralSecurityException {
     ChannelBinding binding = ChannelBinding.of(context.channel(), false);
-    Hello clientHello = Hello.decrypt(established, binding, frame.payload());
-    Hello serverHello = Hello.create(clientHello.channel(), randomness);
+    HelloMessage clientHello = HelloMessage.decrypt(established, binding, frame.payload());
+    HelloMessage serverHello = HelloMessage.create(clientHello.channel(), randomness);
     Optional<RecordCipher.CipherPair> ciphers =
         binding.isTls()
             ? Optional.empty()
@@ -228,7 +228,8 @@ final class ServerHandshake extends SimpleChannelInboundHandler<SaslFrame> {
     LOG.info(
         "closing the connection from {}: {}", context.channel().remoteAddress(), cause.toString());
     InetSocketAddress from = (InetSocketAddress) context.channel().remoteAddress();
-    onRefusedLogin.accept(from.getAddress().getHostAddress(), String.valueOf(cause.getMessage()));
+    refusedLoginListener.accept(
+        from.getAddress().getHostAddress(), String.valueOf(cause.getMessage()));
     String reason =
         cause instanceof MalformedFrameException malformed
             ? String.valueOf(malformed.getMessage())

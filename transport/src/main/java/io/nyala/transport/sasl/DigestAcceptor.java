@@ -48,7 +48,7 @@ public final class DigestAcceptor implements SaslAcceptor {
 
   public DigestAcceptor(TokenLookup tokens, Set<QualityOfProtection> protections) {
     this.tokens = requireNonNull(tokens);
-    this.properties = Map.of(Sasl.QOP, QualityOfProtection.saslNames(protections));
+    this.properties = Map.of(Sasl.QOP, QualityOfProtection.joinSaslNames(protections));
   }
 
   @Override

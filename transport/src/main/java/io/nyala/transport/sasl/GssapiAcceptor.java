@@ -85,8 +85,8 @@ public final class GssapiAcceptor implements SaslAcceptor {
   @Override
   public Handshake begin() throws SaslException {
     Subject serverSubject = subjectSupplier.get();
-    GssapiExchange exchange =
-        runAs(serverSubject, () -> new GssapiExchange(createContext(), protections));
+    GssapiServerHandshake exchange =
+        runAs(serverSubject, () -> new GssapiServerHandshake(createContext(), protections));
     return new SaslAcceptor.Handshake() {
       @Override
       public byte[] evaluate(byte[] response) throws SaslException {

@@ -14,19 +14,19 @@ public enum QualityOfProtection {
   PRIVACY("auth-conf", 4);
 
   private final String saslName;
-  private final int bit;
+  private final int gssapiMaskBit;
 
-  QualityOfProtection(String saslName, int bit) {
+  QualityOfProtection(String saslName, int gssapiMaskBit) {
     this.saslName = saslName;
-    this.bit = bit;
+    this.gssapiMaskBit = gssapiMaskBit;
   }
 
   /**
    * Returns the bit that stands for this protection in a GSSAPI handshake. The server offers its
    * protections as a mask of these bits (RFC 4752, section 3.3).
    */
-  int bit() {
-    return bit;
+  int gssapiMaskBit() {
+    return gssapiMaskBit;
   }
 
   /** Returns the name in SASL properties: {@code auth}, {@code auth-int}, {@code auth-conf}. */
@@ -49,7 +49,7 @@ public enum QualityOfProtection {
         "invalid quality of protection \"" + saslName + "\"; use auth, auth-int or auth-conf");
   }
 
-  static String saslNames(Collection<QualityOfProtection> protections) {
+  static String joinSaslNames(Collection<QualityOfProtection> protections) {
     return protections.stream().map(QualityOfProtection::saslName).collect(joining(","));
   }
 }

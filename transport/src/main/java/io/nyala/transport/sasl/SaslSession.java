@@ -88,7 +88,7 @@ public abstract class SaslSession {
         } catch (GSSException e) {
           throw new SaslException("a received message cannot be verified or decrypted", e);
         }
-        GssapiExchange.requireInSequence(properties);
+        GssapiServerHandshake.requireInSequence(properties);
         if (encrypted && !properties.getPrivacy()) {
           throw new SaslException(
               "a received message is not encrypted, although encryption was negotiated");

@@ -21,7 +21,7 @@ public final class TicketTimeException extends SaslException {
    * otherwise.
    */
   static Optional<TicketTimeException> of(SaslException refusal) {
-    return TicketTimeErrors.reasonOf(refusal)
+    return TicketTimeErrors.explainRefusal(refusal)
         .map(reason -> new TicketTimeException(reason, refusal));
   }
 }

@@ -61,12 +61,12 @@ public final class FairThreadPool {
     }
 
     /** Returns the task's place in the queue; empty if the task is not waiting. */
-    public Optional<QueuePlace> place() {
+    public Optional<QueuePlace> queuePlace() {
       synchronized (FairThreadPool.this) {
         int position = queue.positionOf(ticket);
         return position == 0
             ? Optional.empty()
-            : Optional.of(waitEstimator.placeAt(position, queue.runningCount()));
+            : Optional.of(waitEstimator.estimateWaitAt(position, queue.runningCount()));
       }
     }
 
@@ -109,7 +109,8 @@ public final class FairThreadPool {
   public FairThreadPool(SlotLimits limits, ThreadFactory factory) {
     this.queue = new FairSlotQueue<>(limits);
     this.threads =
-        ThreadPool.of(limits.total(), Integer.MAX_VALUE, CostMeter.chargingHandovers(factory));
+        BoundedThreadPools.newPool(
+            limits.total(), Integer.MAX_VALUE, CostMeter.chargingHandovers(factory));
   }
 
   /**

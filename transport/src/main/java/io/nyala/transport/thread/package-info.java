@@ -1,6 +1,6 @@
 /**
  * Thread pools for blocking work. The threads that run query operators do not belong here, but in
- * the module {@code engine}. Read {@link io.nyala.transport.thread.ThreadPool} first.
+ * the module {@code engine}. Read {@link io.nyala.transport.thread.BoundedThreadPools} first.
  */
 @NullMarked
 package io.nyala.transport.thread;

@@ -21,53 +21,53 @@ final class ReloadingFile<T> {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
   /** Parses the file. */
-  interface Reader<T> {
+  interface FileParser<T> {
     T read(Path file) throws IOException, GeneralSecurityException;
   }
 
-  private record Snapshot<T>(FileTime modified, long size, T content) {}
+  private record LoadedContent<T>(FileTime modified, long size, T content) {}
 
   private final Path file;
   private final InstantSource clock;
-  private final Reader<T> reader;
+  private final FileParser<T> reader;
 
   @GuardedBy("this")
-  private Snapshot<T> lastGoodSnapshot;
+  private LoadedContent<T> lastLoadedContent;
 
   /** After a failed reload, the file is not checked again before this time. */
   @GuardedBy("this")
   private Instant nextRetryTime = Instant.MIN;
 
-  ReloadingFile(Path file, InstantSource clock, Reader<T> reader)
+  ReloadingFile(Path file, InstantSource clock, FileParser<T> reader)
       throws IOException, GeneralSecurityException {
     this.file = file;
     this.clock = clock;
     this.reader = reader;
-    this.lastGoodSnapshot = load();
+    this.lastLoadedContent = load();
   }
 
   /** Returns the current content. Reads the file again if it has changed. */
   synchronized T content() {
     Instant now = clock.instant();
     if (now.isBefore(nextRetryTime)) {
-      return lastGoodSnapshot.content();
+      return lastLoadedContent.content();
     }
     try {
-      if (!Files.getLastModifiedTime(file).equals(lastGoodSnapshot.modified())
-          || Files.size(file) != lastGoodSnapshot.size()) {
-        lastGoodSnapshot = load();
+      if (!Files.getLastModifiedTime(file).equals(lastLoadedContent.modified())
+          || Files.size(file) != lastLoadedContent.size()) {
+        lastLoadedContent = load();
         LOG.info("{} has changed and was reloaded", file);
       }
     } catch (IOException | GeneralSecurityException e) {
       nextRetryTime = now.plus(RETRY_DELAY);
       LOG.error("cannot reload {}; its previous content stays in use: {}", file, e.getMessage());
     }
-    return lastGoodSnapshot.content();
+    return lastLoadedContent.content();
   }
 
-  private Snapshot<T> load() throws IOException, GeneralSecurityException {
+  private LoadedContent<T> load() throws IOException, GeneralSecurityException {
     FileTime modified = Files.getLastModifiedTime(file);
     long size = Files.size(file);
-    return new Snapshot<>(modified, size, reader.read(file));
+    return new LoadedContent<>(modified, size, reader.read(file));
   }
 }

@@ -44,11 +44,11 @@ public final class TrustedCertificates {
   public static TrustedCertificates of(ConfigKey<String> key, String file, InstantSource clock) {
     try {
       if (file.isEmpty()) {
-        TrustManager[] defaultManagers = managers(null);
+        TrustManager[] defaultManagers = trustManagers(null);
         return new TrustedCertificates(() -> defaultManagers);
       }
       ReloadingFile<TrustManager[]> reloadingFile =
-          new ReloadingFile<>(Path.of(file), clock, path -> managers(read(path)));
+          new ReloadingFile<>(Path.of(file), clock, path -> trustManagers(read(path)));
       return new TrustedCertificates(reloadingFile::content);
     } catch (IOException | GeneralSecurityException e) {
       throw new NyalaException(
@@ -59,7 +59,7 @@ public final class TrustedCertificates {
   }
 
   /** Returns trust managers for the current certificates. */
-  public TrustManager[] managers() {
+  public TrustManager[] trustManagers() {
     return trustManagerSupplier.get().clone();
   }
 
@@ -68,7 +68,8 @@ public final class TrustedCertificates {
    *
    * @param store the trust store; null for the default trust store of the Java runtime
    */
-  private static TrustManager[] managers(@Nullable KeyStore store) throws GeneralSecurityException {
+  private static TrustManager[] trustManagers(@Nullable KeyStore store)
+      throws GeneralSecurityException {
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     trust.init(store);

@@ -29,7 +29,7 @@ public final class SaslFrameDecoder extends ByteToMessageDecoder {
   }
 
   /** Returns the number of received bytes that do not form a whole frame yet. */
-  public int incompleteBytes() {
+  public int incompleteFrameBytes() {
     return actualReadableBytes();
   }
 

@@ -83,7 +83,8 @@ final class HostileRecordsTest {
             InstantSource.system());
     tls =
         Optional.of(
-            RpcTls.createContext(new KeyManager[] {new OneTimeCertificate()}, trusted.managers()));
+            RpcTls.createContext(
+                new KeyManager[] {new OneTimeCertificateKeyManager()}, trusted.trustManagers()));
     attack(Optional.of(new RpcTls(Optional.of(identity), trusted)));
   }
 
@@ -237,14 +238,14 @@ final class HostileRecordsTest {
       }
       assertThat((int) status).isEqualTo(SaslFrame.Status.COMPLETE.code());
       SaslSession session = handshake.session();
-      Hello ours = Hello.create(RpcChannel.CONTROL, randomness);
+      HelloMessage ours = HelloMessage.create(RpcChannel.CONTROL, randomness);
       ChannelBinding binding =
           socket instanceof SSLSocket secure
               ? ChannelBinding.of(secure.getSession(), true)
               : ChannelBinding.WITHOUT_TLS;
       negotiate(SaslFrame.Status.OK, ours.encrypt(session, binding));
       assertThat((int) in.readByte()).isEqualTo(SaslFrame.Status.COMPLETE.code());
-      Hello theirs = Hello.decrypt(session, binding, readBytes());
+      HelloMessage theirs = HelloMessage.decrypt(session, binding, readBytes());
       handshake.dispose();
       return binding.isTls()
           ? Optional.empty()

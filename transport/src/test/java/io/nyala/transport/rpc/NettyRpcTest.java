@@ -146,7 +146,7 @@ final class NettyRpcTest {
   }
 
   private static RpcClient client() {
-    return clients.client(address(server.address().getPort()));
+    return clients.createClient(address(server.address().getPort()));
   }
 
   private static String call(RpcClient client, RpcChannel channel, String method, String request)
@@ -211,7 +211,7 @@ final class NettyRpcTest {
             server(PINGING, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         NettyRpcClientFactory pinging =
             new NettyRpcClientFactory(PINGING, Optional.empty(), () -> coordinator);
-        RpcClient client = pinging.client(address(busy.address().getPort()))) {
+        RpcClient client = pinging.createClient(address(busy.address().getPort()))) {
       List<CompletableFuture<ByteBuffer>> calls = new ArrayList<>();
       for (int i = 0; i < 200; i++) {
         calls.add(client.call(RpcChannel.DATA, "block", UTF_8.encode("threads")));
@@ -257,7 +257,7 @@ final class NettyRpcTest {
     try (NettyRpcServer pinged = server(PINGING, bind);
         NettyRpcClientFactory pinging =
             new NettyRpcClientFactory(PINGING, Optional.empty(), () -> coordinator);
-        RpcClient client = pinging.client(address(pinged.address().getPort()))) {
+        RpcClient client = pinging.createClient(address(pinged.address().getPort()))) {
       CompletableFuture<ByteBuffer> held =
           client.call(RpcChannel.CONTROL, "hold", ByteBuffer.wrap("silence".getBytes(UTF_8)));
       CompletableFuture<Void> later =
@@ -310,7 +310,7 @@ final class NettyRpcTest {
   void refusesUsersThatAreNotDaemons() throws Exception {
     try (NettyRpcClientFactory users =
             new NettyRpcClientFactory(OPTIONS, Optional.empty(), () -> alice);
-        RpcClient client = users.client(address(server.address().getPort()))) {
+        RpcClient client = users.createClient(address(server.address().getPort()))) {
       NyalaException refused =
           failure(() -> client.call(RpcChannel.CONTROL, "whoami", ByteBuffer.allocate(0)));
       assertThat(refused.code()).isEqualTo(ErrorCode.AUTHENTICATION_FAILED);
@@ -323,7 +323,7 @@ final class NettyRpcTest {
   @Test
   void refusesAServerThatIsNotTheOneMeant() throws Exception {
     try (RpcClient client =
-        clients.client(
+        clients.createClient(
             new RpcAddress("127.0.0.1", server.address().getPort(), "nyala-exec2/localhost"))) {
       NyalaException refused =
           failure(() -> client.call(RpcChannel.CONTROL, "whoami", ByteBuffer.allocate(0)));
@@ -338,7 +338,8 @@ final class NettyRpcTest {
     NettyRpcServer first = server(OPTIONS, new InetSocketAddress(host, 0));
     InetSocketAddress bound = first.address();
     try (RpcClient client =
-        clients.client(new RpcAddress("127.0.0.9", bound.getPort(), EXECUTOR + "@NYALA.TEST"))) {
+        clients.createClient(
+            new RpcAddress("127.0.0.9", bound.getPort(), EXECUTOR + "@NYALA.TEST"))) {
       CompletableFuture<ByteBuffer> held =
           client.call(RpcChannel.CONTROL, "hold", ByteBuffer.wrap("death".getBytes(UTF_8)));
       assertThat(call(client, RpcChannel.CONTROL, "echo", "x")).isEqualTo("x");
@@ -359,7 +360,7 @@ final class NettyRpcTest {
     try (java.net.ServerSocket silent = new java.net.ServerSocket(0);
         NettyRpcClientFactory impatient =
             new NettyRpcClientFactory(IMPATIENT, Optional.empty(), () -> coordinator);
-        RpcClient client = impatient.client(address(silent.getLocalPort()))) {
+        RpcClient client = impatient.createClient(address(silent.getLocalPort()))) {
       assertThat(
               failure(() -> client.call(RpcChannel.CONTROL, "echo", ByteBuffer.allocate(0))).code())
           .isEqualTo(ErrorCode.EXECUTOR_LOST);
@@ -378,7 +379,7 @@ final class NettyRpcTest {
   @Test
   void payloadsAreEncryptedAndTamperingEndsTheConnection() throws Exception {
     try (TamperingProxy proxy = new TamperingProxy(server.address().getPort());
-        RpcClient client = clients.client(address(proxy.port()))) {
+        RpcClient client = clients.createClient(address(proxy.port()))) {
       String marker = "a marker that nobody on the wire may read";
       assertThat(call(client, RpcChannel.DATA, "echo", marker)).isEqualTo(marker);
       assertThat(proxy.captured()).doesNotContain(marker);

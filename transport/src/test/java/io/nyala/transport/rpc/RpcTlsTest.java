@@ -110,7 +110,8 @@ final class RpcTlsTest {
   private NyalaException refusal(Optional<RpcTls> tls, Subject subject, String host, int port)
       throws Exception {
     try (NettyRpcClientFactory clients = new NettyRpcClientFactory(OPTIONS, tls, () -> subject);
-        RpcClient client = clients.client(new RpcAddress(host, port, EXECUTOR + "@NYALA.TEST"))) {
+        RpcClient client =
+            clients.createClient(new RpcAddress(host, port, EXECUTOR + "@NYALA.TEST"))) {
       echo(client, RpcChannel.CONTROL, MARKER);
     } catch (ExecutionException e) {
       return (NyalaException) e.getCause();
@@ -127,7 +128,8 @@ final class RpcTlsTest {
         NettyRpcClientFactory clients =
             new NettyRpcClientFactory(OPTIONS, tls(), () -> coordinator);
         RpcClient client =
-            clients.client(new RpcAddress("localhost", proxy.port(), EXECUTOR + "@NYALA.TEST"))) {
+            clients.createClient(
+                new RpcAddress("localhost", proxy.port(), EXECUTOR + "@NYALA.TEST"))) {
       assertThat(echo(client, RpcChannel.CONTROL, MARKER)).isEqualTo(MARKER);
       assertThat(
               client
@@ -166,7 +168,8 @@ final class RpcTlsTest {
                 .createServerSocket(0, 10, InetAddress.getLoopbackAddress());
     listener.setNeedClientAuth(true);
     SSLContext towardsServer =
-        RpcTls.createContext(new KeyManager[] {new OneTimeCertificate()}, trusted().managers());
+        RpcTls.createContext(
+            new KeyManager[] {new OneTimeCertificateKeyManager()}, trusted().trustManagers());
     return new TamperingProxy(
         listener, () -> towardsServer.getSocketFactory().createSocket("127.0.0.1", target));
   }
@@ -234,18 +237,18 @@ final class RpcTlsTest {
             new NettyRpcClientFactory(OPTIONS, tls(), () -> coordinator)) {
       RpcAddress address =
           new RpcAddress("127.0.0.1", server.address().getPort(), EXECUTOR + "@NYALA.TEST");
-      try (RpcClient before = clients.client(address)) {
+      try (RpcClient before = clients.createClient(address)) {
         assertThat(echo(before, RpcChannel.DATA, "old")).isEqualTo("old");
         TestCertificate.write(store);
         Files.setLastModifiedTime(store, FileTime.from(Instant.now().plusSeconds(10)));
-        try (RpcClient untrusting = clients.client(address)) {
+        try (RpcClient untrusting = clients.createClient(address)) {
           assertThatThrownBy(() -> echo(untrusting, RpcChannel.DATA, "new"))
               .hasMessageContaining("nyala.internal.tls.truststore");
         }
         Files.delete(trust);
         TestCertificate.trust(store, trust);
         Files.setLastModifiedTime(trust, FileTime.from(Instant.now().plusSeconds(10)));
-        try (RpcClient after = clients.client(address)) {
+        try (RpcClient after = clients.createClient(address)) {
           assertThat(echo(after, RpcChannel.DATA, "new")).isEqualTo("new");
         }
         assertThat(echo(before, RpcChannel.DATA, "old")).isEqualTo("old");
@@ -256,7 +259,8 @@ final class RpcTlsTest {
   @Test
   void onlyVersion13IsSpoken() throws Exception {
     SSLContext client = SSLContext.getInstance("TLS");
-    client.init(new KeyManager[] {new OneTimeCertificate()}, trusted().managers(), null);
+    client.init(
+        new KeyManager[] {new OneTimeCertificateKeyManager()}, trusted().trustManagers(), null);
     try (NettyRpcServer server = server(tls(), "127.0.0.1")) {
       for (String version : new String[] {"TLSv1.2", "TLSv1.3"}) {
         try (SSLSocket socket =

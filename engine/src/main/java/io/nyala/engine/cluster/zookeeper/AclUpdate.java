@@ -35,11 +35,11 @@ public final class AclUpdate {
    * A node whose ACL must be updated. The flag says whether the ACLs of its descendants are updated
    * too.
    */
-  private record Visit(String path, boolean descends) {}
+  private record NodeToUpdate(String path, boolean includesDescendants) {}
 
   private final ZooKeeperConnection connection;
   private final ZooKeeper client;
-  private final Queue<Visit> pendingVisits = new ConcurrentLinkedQueue<>();
+  private final Queue<NodeToUpdate> pendingVisits = new ConcurrentLinkedQueue<>();
   private final AtomicInteger changedCount = new AtomicInteger();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
@@ -60,13 +60,13 @@ public final class AclUpdate {
     try {
       AclUpdate update =
           new AclUpdate(connection, connection.curator().getZookeeperClient().getZooKeeper());
-      update.pendingVisits.add(new Visit(connection.root(), false));
-      update.pendingVisits.add(new Visit(connection.executorsPath(), true));
+      update.pendingVisits.add(new NodeToUpdate(connection.root(), false));
+      update.pendingVisits.add(new NodeToUpdate(connection.executorsNodePath(), true));
       update.pendingVisits.add(
-          new Visit(connection.path(ZooKeeperAccessControl.COORDINATORS_NODE), true));
+          new NodeToUpdate(connection.path(ZooKeeperAccessControl.COORDINATORS_NODE), true));
       for (String namespace : namespaces) {
         connection.makeWorldReadable(namespace);
-        update.pendingVisits.add(new Visit(namespace, false));
+        update.pendingVisits.add(new NodeToUpdate(namespace, false));
       }
       return update.run();
     } catch (InterruptedException e) {
@@ -99,18 +99,18 @@ public final class AclUpdate {
     return changedCount.get();
   }
 
-  private CompletableFuture<Void> visit(Visit visit) {
+  private CompletableFuture<Void> visit(NodeToUpdate visit) {
     List<ACL> wanted = connection.aclOf(visit.path());
     CompletableFuture<Void> done = new CompletableFuture<>();
     client.getACL(
         visit.path(),
         new Stat(),
         (code, path, context, acl, stat) -> {
-          if (!succeeded(code, path)) {
+          if (!checkResultCode(code, path)) {
             done.complete(null);
             return;
           }
-          boolean descends = visit.descends() && stat.getNumChildren() > 0;
+          boolean descends = visit.includesDescendants() && stat.getNumChildren() > 0;
           var unused =
               CompletableFuture.allOf(
                       addMissingEntries(path, acl, stat.getAversion(), wanted),
@@ -137,8 +137,9 @@ public final class AclUpdate {
         version,
         (code, samePath, context, stat) -> {
           if (code == Code.BADVERSION.intValue()) {
-            pendingVisits.add(new Visit(path, false)); // another coordinator has changed the ACL
-          } else if (succeeded(code, path)) {
+            pendingVisits.add(
+                new NodeToUpdate(path, false)); // another coordinator has changed the ACL
+          } else if (checkResultCode(code, path)) {
             changedCount.incrementAndGet();
           }
           done.complete(null);
@@ -153,8 +154,9 @@ public final class AclUpdate {
         parent,
         false,
         (int code, String path, Object context, List<String> children) -> {
-          if (succeeded(code, path)) {
-            children.forEach(child -> pendingVisits.add(new Visit(path + "/" + child, true)));
+          if (checkResultCode(code, path)) {
+            children.forEach(
+                child -> pendingVisits.add(new NodeToUpdate(path + "/" + child, true)));
           }
           done.complete(null);
         },
@@ -166,7 +168,7 @@ public final class AclUpdate {
    * Returns whether a request has succeeded, and otherwise records the failure for the log. A
    * missing node is not recorded as a failure.
    */
-  private boolean succeeded(int code, String path) {
+  private boolean checkResultCode(int code, String path) {
     if (code != Code.OK.intValue() && code != Code.NONODE.intValue()) {
       failures.add(path + " (" + Code.get(code) + ")");
     }

@@ -50,7 +50,7 @@ public record ClockComparison(Instant localTime, long offsetMillis) {
   }
 
   /** Returns an error message if the two clocks differ by more than {@code tolerance}. */
-  public Optional<String> problem(Duration tolerance) {
+  public Optional<String> clockSkewError(Duration tolerance) {
     if (Math.abs(offsetMillis) <= tolerance.toMillis()) {
       return Optional.empty();
     }

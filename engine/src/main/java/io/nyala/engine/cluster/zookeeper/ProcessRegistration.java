@@ -40,7 +40,7 @@ public final class ProcessRegistration implements AutoCloseable {
         create(
             connection,
             "executor",
-            connection.executorsPath() + "/" + executor.node().id(),
+            connection.executorsNodePath() + "/" + executor.node().id(),
             RegistrationCodec.format(executor),
             timeout),
         RegistrationCodec.format(
@@ -56,7 +56,9 @@ public final class ProcessRegistration implements AutoCloseable {
         create(
             connection,
             "coordinator",
-            connection.path(ZooKeeperAccessControl.PROCESSES_NODE) + "/" + coordinator.id(),
+            connection.path(ZooKeeperAccessControl.COORDINATOR_PROCESSES_NODE)
+                + "/"
+                + coordinator.id(),
             RegistrationCodec.format(coordinator),
             timeout),
         RegistrationCodec.format(coordinator.draining()));

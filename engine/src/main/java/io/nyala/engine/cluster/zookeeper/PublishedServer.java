@@ -90,7 +90,7 @@ public final class PublishedServer implements AutoCloseable {
    * @param action the action to run, which must not block. The action should make sure that {@link
    *     #close} gets called, because this class otherwise keeps creating the node again
    */
-  public void onRemoval(Runnable action) {
+  public void runOnExternalRemoval(Runnable action) {
     if (!needsLoginToRemove(ZKPaths.getPathAndNode(node.getActualPath()).getPath())) {
       return;
     }
@@ -101,7 +101,7 @@ public final class PublishedServer implements AutoCloseable {
         .addListener(
             CuratorCacheListener.builder()
                 .forDeletes(
-                    removed -> runIfSessionLives(removed.getStat().getEphemeralOwner(), action))
+                    removed -> runIfSessionIsAlive(removed.getStat().getEphemeralOwner(), action))
                 .build());
     removalWatch = cache;
     cache.start();
@@ -143,7 +143,7 @@ public final class PublishedServer implements AutoCloseable {
    * is needed because a paused process can be notified of the removal of its own nodes before it
    * learns that its session has expired.
    */
-  private void runIfSessionLives(long ownerSession, Runnable action) {
+  private void runIfSessionIsAlive(long ownerSession, Runnable action) {
     try {
       ZooKeeper client = curator.getZookeeperClient().getZooKeeper();
       if (!isClosed && client.getSessionId() == ownerSession) {

@@ -52,7 +52,7 @@ final class WatchedChildren implements AutoCloseable {
   }
 
   /** Returns the children in the order of their creation. */
-  List<ChildData> oldestFirst() {
+  List<ChildData> childrenOldestFirst() {
     return cache.stream()
         .filter(node -> node.getPath().startsWith(childPathPrefix))
         .sorted(Comparator.comparingLong(node -> node.getStat().getCzxid()))

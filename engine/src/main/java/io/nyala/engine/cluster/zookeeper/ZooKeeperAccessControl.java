@@ -20,7 +20,7 @@ import org.apache.zookeeper.data.Id;
  *   <li>By default, every process of the cluster can read and change a node.
  *   <li>Only coordinators can read and change nodes below {@link #COORDINATORS_NODE}, so that a
  *       compromised executor cannot change data that coordinators rely on. Executors can read the
- *       nodes below {@link #PROCESSES_NODE}.
+ *       nodes below {@link #COORDINATOR_PROCESSES_NODE}.
  *   <li>Everybody can read the service discovery nodes, from which SQL clients get the addresses of
  *       coordinators. Only coordinators can write these nodes.
  * </ul>
@@ -33,12 +33,13 @@ final class ZooKeeperAccessControl implements ACLProvider {
    * The path of the node under which the coordinator processes register, relative to the cluster's
    * root. Executors may read these registrations.
    */
-  static final String PROCESSES_NODE = COORDINATORS_NODE + "/processes";
+  static final String COORDINATOR_PROCESSES_NODE = COORDINATORS_NODE + "/processes";
 
   /** The advice in error messages for a principal that ZooKeeper refuses. */
   static final String NEW_PRINCIPAL_ADVICE =
       "If the principal of this process is new, add it to nyala.internal.allowed.principals (for a"
-          + " coordinator also to nyala.internal.coordinator.principals) of an existing coordinator."
+          + " coordinator also to nyala.internal.coordinator.principals) of an existing"
+          + " coordinator."
           + " That coordinator grants the access in ZooKeeper when you restart it.";
 
   private final ZooKeeperConfig config;
@@ -66,7 +67,7 @@ final class ZooKeeperAccessControl implements ACLProvider {
    * @param principal principal of this process
    * @param id the identity that the servers report for this process
    */
-  void learnPrincipalFormat(String principal, String id) {
+  void detectPrincipalFormat(String principal, String id) {
     boolean keepHost = id.contains("/") || !principal.contains("/");
     boolean keepRealm = id.contains("@") || !principal.contains("@");
     UnaryOperator<String> shortener = name -> shortenPrincipal(name, keepHost, keepRealm);
@@ -142,7 +143,7 @@ final class ZooKeeperAccessControl implements ACLProvider {
       readable.add(new ACL(ZooDefs.Perms.READ, ZooDefs.Ids.ANYONE_ID_UNSAFE));
       return readable;
     }
-    if (node.startsWith(config.root() + "/" + PROCESSES_NODE + "/")) {
+    if (node.startsWith(config.root() + "/" + COORDINATOR_PROCESSES_NODE + "/")) {
       List<ACL> readable = coordinatorOnlyAcl();
       List<ACL> executors = fullAccessFor(config.memberPrincipals());
       executors.removeAll(readable);

@@ -76,7 +76,7 @@ public final class ZooKeeperConnection implements AutoCloseable {
               + " is correct and that ZooKeeper is running.");
     }
     try {
-      reportedIdentity(curator).ifPresent(id -> accessControl.learnPrincipalFormat(principal, id));
+      reportedIdentity(curator).ifPresent(id -> accessControl.detectPrincipalFormat(principal, id));
     } catch (NyalaException e) {
       curator.close();
       throw e;
@@ -132,7 +132,7 @@ public final class ZooKeeperConnection implements AutoCloseable {
   }
 
   /** Returns the path of the node below which the executors register themselves. */
-  String executorsPath() {
+  String executorsNodePath() {
     return path("executors");
   }
 

@@ -18,7 +18,8 @@ public final class ZooKeeperCoordinators implements AutoCloseable {
   /** Starts watching the registrations. */
   public ZooKeeperCoordinators(ZooKeeperConnection connection) {
     registrationNodes =
-        new WatchedChildren(connection, connection.path(ZooKeeperAccessControl.PROCESSES_NODE));
+        new WatchedChildren(
+            connection, connection.path(ZooKeeperAccessControl.COORDINATOR_PROCESSES_NODE));
     registrationNodes.start(() -> {});
   }
 
@@ -33,7 +34,7 @@ public final class ZooKeeperCoordinators implements AutoCloseable {
    */
   public List<RegisteredCoordinator> coordinators() {
     Map<String, RegisteredCoordinator> byName = new HashMap<>();
-    for (ChildData node : registrationNodes.oldestFirst()) {
+    for (ChildData node : registrationNodes.childrenOldestFirst()) {
       RegistrationCodec.parseCoordinator(registrationNodes.nameOf(node), node.getData())
           .ifPresent(coordinator -> byName.put(coordinator.name(), coordinator));
     }

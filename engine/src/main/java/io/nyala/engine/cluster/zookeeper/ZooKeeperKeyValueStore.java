@@ -33,15 +33,15 @@ public final class ZooKeeperKeyValueStore {
     this.curator = connection.curator();
     String parent = connection.path(ZooKeeperAccessControl.COORDINATORS_NODE);
     this.directoryPath = parent + "/" + directory;
-    call(() -> curator.create().orSetData().creatingParentsIfNeeded().forPath(parent));
-    call(() -> curator.setACL().withACL(connection.aclOf(parent)).forPath(parent));
+    callZooKeeper(() -> curator.create().orSetData().creatingParentsIfNeeded().forPath(parent));
+    callZooKeeper(() -> curator.setACL().withACL(connection.aclOf(parent)).forPath(parent));
   }
 
   private interface ZooKeeperCall<T> {
     T run() throws Exception;
   }
 
-  private static <T> T call(ZooKeeperCall<T> call) {
+  private static <T> T callZooKeeper(ZooKeeperCall<T> call) {
     try {
       return call.run();
     } catch (InterruptedException e) {
@@ -60,12 +60,12 @@ public final class ZooKeeperKeyValueStore {
   /** Writes an entry, replacing any existing entry of that name. */
   public void put(String name, String text) {
     byte[] data = text.getBytes(StandardCharsets.UTF_8);
-    call(
+    callZooKeeper(
         () -> curator.create().orSetData().creatingParentsIfNeeded().forPath(nodePath(name), data));
   }
 
   public Optional<String> get(String name) {
-    return call(
+    return callZooKeeper(
         () -> {
           try {
             return Optional.of(
@@ -81,7 +81,7 @@ public final class ZooKeeperKeyValueStore {
    * removed while {@code a/b} exists.
    */
   public void remove(String name) {
-    call(
+    callZooKeeper(
         () -> {
           try {
             return curator.delete().quietly().forPath(nodePath(name));
@@ -106,7 +106,7 @@ public final class ZooKeeperKeyValueStore {
 
   /** Returns the number of names directly below {@code name}, without reading the names. */
   public int childCount(String name) {
-    return call(
+    return callZooKeeper(
         () -> {
           Stat stat = curator.checkExists().forPath(nodePath(name));
           return stat == null ? 0 : stat.getNumChildren();
@@ -114,7 +114,7 @@ public final class ZooKeeperKeyValueStore {
   }
 
   private List<String> children(String parent) {
-    return call(
+    return callZooKeeper(
         () -> {
           try {
             return curator.getChildren().forPath(parent);

@@ -45,7 +45,7 @@ public final class ZooKeeperMembership implements ClusterMembership, AutoCloseab
       ProcessInfo coordinatorInfo) {
     this.allowedPrincipals = Set.copyOf(allowedPrincipals);
     this.coordinatorInfo = coordinatorInfo;
-    this.registrationNodes = new WatchedChildren(connection, connection.executorsPath());
+    this.registrationNodes = new WatchedChildren(connection, connection.executorsNodePath());
     registrationNodes.start(this::refresh);
   }
 
@@ -62,13 +62,13 @@ public final class ZooKeeperMembership implements ClusterMembership, AutoCloseab
     }
     usableExecutors =
         current.stream()
-            .filter(executor -> executor.reasonUnusedBy(coordinatorInfo).isEmpty())
+            .filter(executor -> executor.reasonNotUsableBy(coordinatorInfo).isEmpty())
             .map(RegisteredExecutor::node)
             .toList();
     registeredExecutors = current;
     current.stream()
         .filter(executor -> !previous.contains(executor))
-        .flatMap(executor -> executor.reasonUnusedBy(coordinatorInfo).stream())
+        .flatMap(executor -> executor.reasonNotUsableBy(coordinatorInfo).stream())
         .forEach(reason -> LOG.warn("An executor gets no work, because {}", reason));
     LOG.info(
         "Live executors: {}", usableExecutors.stream().map(ExecutorNode::description).toList());
@@ -81,7 +81,7 @@ public final class ZooKeeperMembership implements ClusterMembership, AutoCloseab
     // expires. Of two registrations with the same address, only the newer one belongs to a live
     // process.
     Map<RpcAddress, RegisteredExecutor> byAddress = new HashMap<>();
-    for (ChildData node : registrationNodes.oldestFirst()) {
+    for (ChildData node : registrationNodes.childrenOldestFirst()) {
       RegistrationCodec.parseExecutor(registrationNodes.nameOf(node), node.getData())
           .filter(executor -> hasAllowedPrincipal(executor.node()))
           .ifPresent(executor -> byAddress.put(executor.node().address(), executor));
@@ -106,7 +106,7 @@ public final class ZooKeeperMembership implements ClusterMembership, AutoCloseab
   }
 
   /** Returns all registered executors, including those that get no work from this coordinator. */
-  public List<RegisteredExecutor> registered() {
+  public List<RegisteredExecutor> allRegisteredExecutors() {
     return registeredExecutors;
   }
 
@@ -118,12 +118,12 @@ public final class ZooKeeperMembership implements ClusterMembership, AutoCloseab
   @Override
   public List<String> reasonsForUnusedExecutors() {
     return registeredExecutors.stream()
-        .flatMap(executor -> executor.reasonUnusedBy(coordinatorInfo).stream())
+        .flatMap(executor -> executor.reasonNotUsableBy(coordinatorInfo).stream())
         .toList();
   }
 
   @Override
-  public Registration listen(Consumer<List<ExecutorNode>> listener) {
+  public Registration addListener(Consumer<List<ExecutorNode>> listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
   }

@@ -15,7 +15,7 @@ public final class ZooKeeperPermissions {
    * The advice that tells an administrator how a new cluster or a new principal gets access to
    * ZooKeeper.
    */
-  public static final String REMEDY =
+  public static final String ACCESS_ADVICE =
       "For a new cluster, ZooKeeper's administrator must create the node that"
           + " nyala.zookeeper.root names. "
           + ZooKeeperAccessControl.NEW_PRINCIPAL_ADVICE;
@@ -34,15 +34,16 @@ public final class ZooKeeperPermissions {
    *
    * @throws Exception if ZooKeeper does not answer or has refused the login
    */
-  public Optional<String> whyRegistrationFails(boolean isCoordinator) throws Exception {
+  public Optional<String> findRegistrationProblem(boolean isCoordinator) throws Exception {
     ZooKeeper client = connection.curator().getZookeeperClient().getZooKeeper();
     String path =
         isCoordinator
-            ? connection.path(ZooKeeperAccessControl.PROCESSES_NODE)
-            : connection.executorsPath();
+            ? connection.path(ZooKeeperAccessControl.COORDINATOR_PROCESSES_NODE)
+            : connection.executorsNodePath();
     // Called only as a check: aclOf throws if ZooKeeper shortens the principals of an executor and
     // a coordinator to the same identity.
-    List<ACL> unused = connection.aclOf(connection.path(ZooKeeperAccessControl.PROCESSES_NODE));
+    List<ACL> unused =
+        connection.aclOf(connection.path(ZooKeeperAccessControl.COORDINATOR_PROCESSES_NODE));
     while (true) {
       try {
         List<ACL> entries = client.getACL(path, new Stat());

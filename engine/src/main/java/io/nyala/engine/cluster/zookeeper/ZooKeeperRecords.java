@@ -73,7 +73,7 @@ public final class ZooKeeperRecords implements VersionedRecords {
 
   @Override
   public Optional<StoredRecord> read(String name) {
-    String path = path(name);
+    String path = ensureAclsAndGetPath(name);
     Answer<StoredRecord> answer =
         callAfterSync(
             (client, reply) ->
@@ -88,14 +88,16 @@ public final class ZooKeeperRecords implements VersionedRecords {
                                 : new StoredRecord(
                                     data == null ? new byte[0] : data, stat.getVersion())),
                     null));
-    return isOk(answer, path, Code.NONODE) ? Optional.ofNullable(answer.value()) : Optional.empty();
+    return isOkOrThrow(answer, path, Code.NONODE)
+        ? Optional.ofNullable(answer.value())
+        : Optional.empty();
   }
 
   @Override
   public boolean create(String name, byte[] content) {
-    String path = path(name);
+    String path = ensureAclsAndGetPath(name);
     Answer<String> answer = createNode(path, content, CreateMode.PERSISTENT);
-    return isOk(answer, path, Code.NODEEXISTS)
+    return isOkOrThrow(answer, path, Code.NODEEXISTS)
         || (answer.wasRepeated() && hasContent(name, content));
   }
 
@@ -120,12 +122,12 @@ public final class ZooKeeperRecords implements VersionedRecords {
 
   private void createDirectory(String path) {
     boolean unused =
-        isOk(createNode(path, new byte[0], CreateMode.PERSISTENT), path, Code.NODEEXISTS);
+        isOkOrThrow(createNode(path, new byte[0], CreateMode.PERSISTENT), path, Code.NODEEXISTS);
   }
 
   @Override
   public boolean replace(String name, int version, byte[] content) {
-    String path = path(name);
+    String path = ensureAclsAndGetPath(name);
     Answer<Void> answer =
         call(
             (client, reply) ->
@@ -135,7 +137,7 @@ public final class ZooKeeperRecords implements VersionedRecords {
                     version,
                     (code, node, context, stat) -> reply.accept(code, null),
                     null));
-    return isOk(answer, path, Code.NONODE, Code.BADVERSION)
+    return isOkOrThrow(answer, path, Code.NONODE, Code.BADVERSION)
         || (answer.wasRepeated() && hasContent(name, content));
   }
 
@@ -145,31 +147,32 @@ public final class ZooKeeperRecords implements VersionedRecords {
 
   @Override
   public boolean delete(String name, int version) {
-    String path = path(name);
+    String path = ensureAclsAndGetPath(name);
     Answer<Void> answer =
         call(
             (client, reply) ->
                 client.delete(
                     path, version, (code, node, context) -> reply.accept(code, null), null));
-    return answer.code() == Code.NONODE || isOk(answer, path, Code.BADVERSION, Code.NOTEMPTY);
+    return answer.code() == Code.NONODE
+        || isOkOrThrow(answer, path, Code.BADVERSION, Code.NOTEMPTY);
   }
 
   @Override
   public List<String> list(String directory) {
-    String path = path(directory);
+    String path = ensureAclsAndGetPath(directory);
     Answer<List<String>> answer =
         callAfterSync(
             (client, reply) ->
                 client.getChildren(
                     path, false, (code, node, context, names) -> reply.accept(code, names), null));
     List<String> names = answer.value();
-    return isOk(answer, path, Code.NONODE) && names != null ? names : List.of();
+    return isOkOrThrow(answer, path, Code.NONODE) && names != null ? names : List.of();
   }
 
   @Override
   public void announce(String instanceId) {
     String name = LIVE_COORDINATORS_DIRECTORY + "/" + instanceId;
-    String path = path(name);
+    String path = ensureAclsAndGetPath(name);
     Answer<Boolean> isOwnedBySession =
         callAfterSync(
             (client, reply) ->
@@ -181,7 +184,7 @@ public final class ZooKeeperRecords implements VersionedRecords {
                             code,
                             stat != null && stat.getEphemeralOwner() == client.getSessionId()),
                     null));
-    if (isOk(isOwnedBySession, path, Code.NONODE)) {
+    if (isOkOrThrow(isOwnedBySession, path, Code.NONODE)) {
       if (Boolean.TRUE.equals(isOwnedBySession.value())) {
         return;
       }
@@ -190,7 +193,7 @@ public final class ZooKeeperRecords implements VersionedRecords {
       boolean unused = delete(name, ANY_VERSION);
     }
     boolean unused =
-        isOk(createNode(path, new byte[0], CreateMode.EPHEMERAL), path, Code.NODEEXISTS);
+        isOkOrThrow(createNode(path, new byte[0], CreateMode.EPHEMERAL), path, Code.NODEEXISTS);
   }
 
   @Override
@@ -203,7 +206,7 @@ public final class ZooKeeperRecords implements VersionedRecords {
    * records. That fails if another principal has created these nodes and does not let this
    * coordinator change their ACLs.
    */
-  private String path(String name) {
+  private String ensureAclsAndGetPath(String name) {
     if (!areRootAclsSet) {
       for (String path : List.of(coordinatorsPath, root)) {
         createDirectory(path);
@@ -216,7 +219,7 @@ public final class ZooKeeperRecords implements VersionedRecords {
                         -1,
                         (code, node, context, stat) -> reply.accept(code, null),
                         null));
-        boolean unused = isOk(answer, path);
+        boolean unused = isOkOrThrow(answer, path);
       }
       areRootAclsSet = true;
     }
@@ -227,7 +230,7 @@ public final class ZooKeeperRecords implements VersionedRecords {
    * Returns true for success and false for an error code in {@code expectedRefusals}. Throws for
    * any other error code.
    */
-  private static boolean isOk(Answer<?> answer, String path, Code... expectedRefusals) {
+  private static boolean isOkOrThrow(Answer<?> answer, String path, Code... expectedRefusals) {
     if (answer.code() != Code.OK && !Arrays.asList(expectedRefusals).contains(answer.code())) {
       throw new StoreUnavailableException(
           "ZooKeeper refused a request for " + path + ": " + answer.code(),

@@ -59,7 +59,7 @@ public final class ZooKeeperSharedQueue implements SharedQueue, AutoCloseable {
 
   private final ZooKeeperConnection connection;
   private final String queuePath;
-  private final long outageThresholdNanos;
+  private final long outageDelayNanos;
   private final String owner = Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
   private final Semaphore synchronizationRequests = new Semaphore(0);
   private final Watcher watcher = event -> synchronizationRequests.release();
@@ -82,7 +82,7 @@ public final class ZooKeeperSharedQueue implements SharedQueue, AutoCloseable {
   private ZooKeeperSharedQueue(ZooKeeperConnection connection, String name, Duration outageDelay) {
     this.connection = connection;
     this.queuePath = connection.path(ZooKeeperAccessControl.COORDINATORS_NODE) + "/" + name;
-    this.outageThresholdNanos = outageDelay.toNanos();
+    this.outageDelayNanos = outageDelay.toNanos();
   }
 
   /**
@@ -173,7 +173,7 @@ public final class ZooKeeperSharedQueue implements SharedQueue, AutoCloseable {
         } catch (Exception e) {
           firstFailureNanos = isFailing ? firstFailureNanos : startNanos;
           isFailing = true;
-          if (System.nanoTime() - firstFailureNanos >= outageThresholdNanos) {
+          if (System.nanoTime() - firstFailureNanos >= outageDelayNanos) {
             beginOutage(e);
           }
           TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);

@@ -30,7 +30,7 @@ public final class Accumulators {
       case "sum" -> createSum(call, argument);
       case "avg" ->
           argument instanceof DecimalType
-              ? DecimalSumAccumulator.average(argument, call.type())
+              ? DecimalSumAccumulator.forAverage(argument, call.type())
               : requireNumericArgument(call, argument, new DoubleSumAccumulator(true));
       case "min" -> createMinOrMax(argument, false);
       case "max" -> createMinOrMax(argument, true);
@@ -51,11 +51,11 @@ public final class Accumulators {
       case "approx_distinct", "approx_count_distinct", "ndv" ->
           new ApproximateDistinctAccumulator();
       case "percentile", "percentile_cont" ->
-          new PercentileAccumulator(PercentileAccumulator.Method.INTERPOLATED, call);
+          new PercentileAccumulator(PercentileAccumulator.QuantileMethod.INTERPOLATED, call);
       case "percentile_disc" ->
-          new PercentileAccumulator(PercentileAccumulator.Method.DISCRETE, call);
+          new PercentileAccumulator(PercentileAccumulator.QuantileMethod.DISCRETE, call);
       case "percentile_approx" ->
-          new PercentileAccumulator(PercentileAccumulator.Method.APPROXIMATE, call);
+          new PercentileAccumulator(PercentileAccumulator.QuantileMethod.APPROXIMATE, call);
       default -> createCovariance(call);
     };
   }

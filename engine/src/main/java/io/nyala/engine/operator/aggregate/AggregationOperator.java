@@ -125,7 +125,7 @@ public final class AggregationOperator extends SpillingOperator {
         groupCount = groupTable.size();
       }
       groupsOfLastBatch = groups;
-      add(batch, groups);
+      addToAllFunctions(batch, groups);
     }
     long heldBytes = heapBytes();
     context.memory().setReservedBytes(heldBytes);
@@ -141,7 +141,7 @@ public final class AggregationOperator extends SpillingOperator {
     return true;
   }
 
-  private void add(VectorBatch batch, int[] groups) {
+  private void addToAllFunctions(VectorBatch batch, int[] groups) {
     for (AggregateFunction function : functions) {
       function.add(batch, groups, batch.size(), groupCount);
     }
@@ -175,7 +175,7 @@ public final class AggregationOperator extends SpillingOperator {
       VectorBatch batch, GroupTable frequent, DecodedColumn[] keys) {
     int count = batch.size();
     int[] groups = new int[count];
-    frequent.find(keys, count, groups);
+    frequent.findGroups(keys, count, groups);
     int[] found = new int[count];
     int[] others = new int[count];
     int foundCount = 0;
@@ -191,7 +191,7 @@ public final class AggregationOperator extends SpillingOperator {
     if (foundCount == 0) {
       return batch;
     }
-    add(Selection.rows(batch, found, foundCount), groups);
+    addToAllFunctions(Selection.rows(batch, found, foundCount), groups);
     return Selection.rows(batch, others, otherCount);
   }
 
@@ -251,7 +251,7 @@ public final class AggregationOperator extends SpillingOperator {
             && groupCount > 0
             && !isEmittingGroups
             && !isClosed()
-            && !isWriting()
+            && !isWritingToDisk()
             && spilledGroupMerger == null
             && (step == AggregateStep.PARTIAL || context.spillArea() != null);
     return canRevoke ? heapBytes() : 0;
@@ -268,7 +268,7 @@ public final class AggregationOperator extends SpillingOperator {
 
   /** Starts to free memory. A PARTIAL step emits its groups, and other steps spill them to disk. */
   @Override
-  public CompletableFuture<Void> startRevoke() {
+  public CompletableFuture<Void> startRevokingMemory() {
     SpillArea area = context.spillArea();
     if (step == AggregateStep.PARTIAL) {
       isEmittingGroups = true;
@@ -304,7 +304,7 @@ public final class AggregationOperator extends SpillingOperator {
       }
       isEmittingGroups = true;
     } else if (groupCount > 0) {
-      var unused = startRevoke(); // onInputEnded() is called again after the write
+      var unused = startRevokingMemory(); // onInputEnded() is called again after the write
     } else {
       List<Integer> widths =
           functions.stream().map(AggregateFunction::partialResultColumnCount).toList();
@@ -324,7 +324,7 @@ public final class AggregationOperator extends SpillingOperator {
   protected @Nullable VectorBatch nextOutputBatch() {
     GroupMerger activeMerger = spilledGroupMerger;
     if (activeMerger != null) {
-      return activeMerger.next();
+      return activeMerger.nextResultBatch();
     }
     VectorBatch rows = passThroughRows;
     if (rows != null) {
@@ -338,7 +338,7 @@ public final class AggregationOperator extends SpillingOperator {
         GroupOutput.nextBatch(
             context, groupTable, functions, emittedGroupCount, groupCount, heapBytes());
     emittedGroupCount += groups.size();
-    if (emittedGroupCount == groupCount && (!isFinishing() || hasPendingBatch())) {
+    if (emittedGroupCount == groupCount && (!hasInputEnded() || hasPendingBatch())) {
       startNextRound();
     }
     return groups;
@@ -351,7 +351,7 @@ public final class AggregationOperator extends SpillingOperator {
       return activeMerger.isFinished();
     }
     return isClosed()
-        || (isFinishing()
+        || (hasInputEnded()
             && isEmittingGroups
             && emittedGroupCount == groupCount
             && !hasPendingBatch()

@@ -52,7 +52,7 @@ final class CollectAccumulator implements Accumulator {
   private final @Nullable GroupTable distinctValues;
 
   CollectAccumulator(DataType type, boolean distinct) {
-    this.elementLayoutType = ColumnTypes.withLayoutOf(NullColumns.of(type, 1));
+    this.elementLayoutType = ColumnTypes.typeWithLayoutOf(NullColumns.of(type, 1));
     this.values = ColumnStore.create(type);
     this.distinctValues = distinct ? GroupTable.create(List.of(DataType.BIGINT, type)) : null;
   }
@@ -182,7 +182,7 @@ final class CollectAccumulator implements Accumulator {
             + rowCountsByGroup.growthBytes(groups + count);
     DecodedColumn column = arguments[0];
     int added = count;
-    if (!ColumnTypes.withLayoutOf(column.base()).equals(elementLayoutType)) {
+    if (!ColumnTypes.typeWithLayoutOf(column.base()).equals(elementLayoutType)) {
       ElementRanges ranges = ElementRanges.of(column, count);
       column = ranges.select(column.base().children().get(0));
       added = ranges.elementCount();

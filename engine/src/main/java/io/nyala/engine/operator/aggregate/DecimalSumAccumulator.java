@@ -68,7 +68,7 @@ final class DecimalSumAccumulator implements Accumulator {
     return new DecimalSumAccumulator((DecimalType) resultType, null);
   }
 
-  static DecimalSumAccumulator average(DataType argumentType, DataType resultType) {
+  static DecimalSumAccumulator forAverage(DataType argumentType, DataType resultType) {
     DecimalType argument = (DecimalType) argumentType;
     DecimalType sum = new DecimalType(Math.min(38, argument.precision() + 10), argument.scale());
     return new DecimalSumAccumulator(sum, (DecimalType) resultType);

@@ -124,7 +124,7 @@ final class DoubleSumAccumulator implements Accumulator {
     for (int i = 0; i < count; i++) {
       values[i] = Double.longBitsToDouble(sumBits.get(from + i));
     }
-    return new DoubleVector(count, EmptyGroups.toNullFlags(counts, from, count), values);
+    return new DoubleVector(count, EmptyGroups.nullFlagsOfEmptyGroups(counts, from, count), values);
   }
 
   /** Returns the additional heap bytes that the next batch of {@code count} rows may need. */

@@ -14,7 +14,7 @@ final class EmptyGroups {
    * Returns the NULL flags of the groups {@code from} to {@code from + count - 1}. A flag is true
    * if the group's entry in {@code counts} is below 1. Returns null if no flag would be true.
    */
-  static boolean @Nullable [] toNullFlags(LongPages counts, int from, int count) {
+  static boolean @Nullable [] nullFlagsOfEmptyGroups(LongPages counts, int from, int count) {
     boolean[] nulls = new boolean[count];
     boolean hasNulls = false;
     for (int i = 0; i < count; i++) {

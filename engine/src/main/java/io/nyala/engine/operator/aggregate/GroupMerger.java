@@ -181,7 +181,7 @@ final class GroupMerger implements AutoCloseable {
    * Returns the next batch of result groups. Returns null if no groups are ready yet, or if all
    * groups have been returned.
    */
-  @Nullable VectorBatch next() {
+  @Nullable VectorBatch nextResultBatch() {
     while (true) {
       if (pendingWrite.pollEnded()) {
         onSplitFinished();
@@ -318,7 +318,7 @@ final class GroupMerger implements AutoCloseable {
           .setReservedBytes(readAheadBytes + SpilledGroups.repartitioningBytes(context));
       SpilledGroups created = newSpilledGroups(current);
       childPartitions = created;
-      var unused = pendingWrite.begin(created.split(current));
+      var unused = pendingWrite.startTracking(created.split(current));
       return;
     }
     // Split the open file of distinct values into parts. The parts will contain all values of the
@@ -335,7 +335,7 @@ final class GroupMerger implements AutoCloseable {
     PartitionFiles files = partitioner.createDistinctValueFiles();
     distinctValueParts = files;
     var unused =
-        pendingWrite.begin(
+        pendingWrite.startTracking(
             partitioner.splitDistinctValues(current.files().get(currentFileIndex), files, columns));
   }
 

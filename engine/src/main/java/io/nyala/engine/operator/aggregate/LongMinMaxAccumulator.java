@@ -64,7 +64,8 @@ final class LongMinMaxAccumulator implements Accumulator {
   public Vector finalResults(int from, int count) {
     long[] result = new long[count];
     values.copyTo(from, result, count);
-    return new LongVector(count, EmptyGroups.toNullFlags(hasValueFlags, from, count), result);
+    return new LongVector(
+        count, EmptyGroups.nullFlagsOfEmptyGroups(hasValueFlags, from, count), result);
   }
 
   /** Returns the additional heap bytes that the next batch of {@code count} rows may need. */

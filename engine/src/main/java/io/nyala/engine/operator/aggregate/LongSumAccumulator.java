@@ -51,7 +51,7 @@ final class LongSumAccumulator implements Accumulator {
   public Vector finalResults(int from, int count) {
     long[] values = new long[count];
     sums.copyTo(from, values, count);
-    return new LongVector(count, EmptyGroups.toNullFlags(counts, from, count), values);
+    return new LongVector(count, EmptyGroups.nullFlagsOfEmptyGroups(counts, from, count), values);
   }
 
   /** Returns the additional heap bytes that the next batch of {@code count} rows may need. */

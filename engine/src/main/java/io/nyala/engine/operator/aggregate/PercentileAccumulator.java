@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PercentileAccumulator implements Accumulator {
   /** How the result is computed from the values. */
-  enum Method {
+  enum QuantileMethod {
     /** Interpolates between the two neighboring values: PERCENTILE and PERCENTILE_CONT. */
     INTERPOLATED,
     /** Returns one of the input values: PERCENTILE_DISC. */
@@ -37,7 +37,7 @@ final class PercentileAccumulator implements Accumulator {
 
   private static final int MAX_BINS = 1_000_000;
 
-  private final Method method;
+  private final QuantileMethod method;
   private final String functionName;
 
   /**
@@ -50,7 +50,7 @@ final class PercentileAccumulator implements Accumulator {
   private long totalQuantilesBytes;
   private long largestGroupBytes;
 
-  PercentileAccumulator(Method method, AggregateCall call) {
+  PercentileAccumulator(QuantileMethod method, AggregateCall call) {
     this.method = method;
     this.functionName = call.function();
     this.hasArrayOfFractions = call.type().isNested();
@@ -111,7 +111,7 @@ final class PercentileAccumulator implements Accumulator {
   }
 
   private double requireValidFraction(double fraction) {
-    boolean excludesBounds = method == Method.APPROXIMATE;
+    boolean excludesBounds = method == QuantileMethod.APPROXIMATE;
     boolean isValid =
         excludesBounds ? fraction > 0 && fraction < 1 : fraction >= 0 && fraction <= 1;
     if (!isValid) {
@@ -127,7 +127,7 @@ final class PercentileAccumulator implements Accumulator {
   }
 
   private int readBinCount(DecodedColumn[] arguments, int row) {
-    if (method != Method.APPROXIMATE) {
+    if (method != QuantileMethod.APPROXIMATE) {
       return Quantiles.EXACT;
     }
     if (arguments.length < 3 || arguments[2].isNull(row)) {
@@ -206,12 +206,12 @@ final class PercentileAccumulator implements Accumulator {
         result.setNull(i);
       } else if (hasArrayOfFractions) {
         result.begin(i);
-        for (double fraction : quantiles.fractions()) {
+        for (double fraction : quantiles.requestedFractions()) {
           result.child(0).setDouble(result.child(0).add(), quantileAt(quantiles, fraction));
         }
         result.end(i);
       } else {
-        result.setDouble(i, quantileAt(quantiles, quantiles.fractions()[0]));
+        result.setDouble(i, quantileAt(quantiles, quantiles.requestedFractions()[0]));
       }
     }
     return result.build();

@@ -21,7 +21,7 @@ final class Quantiles {
   private static final int ENTRY_BYTES = Double.BYTES + Long.BYTES;
   private static final int INITIAL_CAPACITY = 8;
 
-  private final double[] fractions;
+  private final double[] requestedFractions;
   private final int maxBins;
   private double[] values = new double[INITIAL_CAPACITY];
 
@@ -38,11 +38,11 @@ final class Quantiles {
   /**
    * Creates an object without values.
    *
-   * @param fractions the requested quantiles, from 0 to 1
+   * @param requestedFractions the requested quantiles, from 0 to 1
    * @param maxBins largest number of values to keep, or {@link #EXACT}
    */
-  Quantiles(double[] fractions, int maxBins) {
-    this.fractions = fractions;
+  Quantiles(double[] requestedFractions, int maxBins) {
+    this.requestedFractions = requestedFractions;
     this.maxBins = maxBins;
   }
 
@@ -61,8 +61,8 @@ final class Quantiles {
     return result;
   }
 
-  double[] fractions() {
-    return fractions;
+  double[] requestedFractions() {
+    return requestedFractions;
   }
 
   void add(double value, long count) {
@@ -205,11 +205,11 @@ final class Quantiles {
     double position = fraction * (totalCount() - 1);
     double lower = Math.floor(position);
     double higher = Math.ceil(position);
-    double lowerValue = valueAt((long) lower);
+    double lowerValue = valueAtSortedPosition((long) lower);
     if (lower == higher) {
       return lowerValue;
     }
-    double higherValue = valueAt((long) higher);
+    double higherValue = valueAtSortedPosition((long) higher);
     return lowerValue == higherValue
         ? lowerValue
         : (higher - position) * lowerValue + (position - lower) * higherValue;
@@ -218,10 +218,10 @@ final class Quantiles {
   /** Returns the value at position ceil(fraction · (n − 1)) among all n values in sorted order. */
   double discreteQuantile(double fraction) {
     compact();
-    return valueAt((long) Math.ceil(fraction * (totalCount() - 1)));
+    return valueAtSortedPosition((long) Math.ceil(fraction * (totalCount() - 1)));
   }
 
-  private double valueAt(long position) {
+  private double valueAtSortedPosition(long position) {
     long cumulativeCount = 0;
     int i = 0;
     while (i < size - 1 && cumulativeCount + counts[i] <= position) {
@@ -254,7 +254,8 @@ final class Quantiles {
   int serializedBytes() {
     compact();
     return Math.addExact(
-        HEADER_BYTES + Double.BYTES * fractions.length, Math.multiplyExact(size, ENTRY_BYTES));
+        HEADER_BYTES + Double.BYTES * requestedFractions.length,
+        Math.multiplyExact(size, ENTRY_BYTES));
   }
 
   /**
@@ -264,8 +265,8 @@ final class Quantiles {
   void write(byte[] target, int start) {
     compact();
     ByteBuffer buffer = ByteBuffer.wrap(target, start, target.length - start);
-    buffer.putInt(fractions.length);
-    for (double fraction : fractions) {
+    buffer.putInt(requestedFractions.length);
+    for (double fraction : requestedFractions) {
       buffer.putDouble(fraction);
     }
     buffer.putInt(maxBins).putInt(size);

@@ -96,7 +96,7 @@ final class SpilledGroups implements AutoCloseable {
     }
     int chunk =
         (int) Math.max(1, Math.min(MAX_CHUNK_ROWS, CHUNK_BYTES / Math.max(1, bytes / groups)));
-    Writer writer = new Writer(fileSets.get(0));
+    PartitioningWriter writer = new PartitioningWriter(fileSets.get(0));
     int count;
     for (int from = 0; from < groups; from += count) {
       int maxGroups = Math.min(chunk, groups - from);
@@ -119,7 +119,7 @@ final class SpilledGroups implements AutoCloseable {
 
   private void writeDistinctValues(
       @Nullable GroupTable table, GroupTable distinctValues, PartitionFiles partitions) {
-    Writer writer = new Writer(partitions);
+    PartitioningWriter writer = new PartitioningWriter(partitions);
     for (int from = 0; from < distinctValues.size(); from += MAX_CHUNK_ROWS) {
       int count = Math.min(MAX_CHUNK_ROWS, distinctValues.size() - from);
       Vector[] entries = distinctValues.keysOfGroupRange(from, count);
@@ -139,12 +139,12 @@ final class SpilledGroups implements AutoCloseable {
   }
 
   /** Writes rows to partitions chosen by the hash of their keys. */
-  private final class Writer {
+  private final class PartitioningWriter {
     private final PartitionFiles target;
     private final int hashedColumnCount;
     private @Nullable PartitionBuffer buffer;
 
-    Writer(PartitionFiles target) {
+    PartitioningWriter(PartitionFiles target) {
       this(target, keyCount);
     }
 
@@ -153,7 +153,7 @@ final class SpilledGroups implements AutoCloseable {
      *
      * @param hashedColumnCount number of leading columns whose hash chooses the partition
      */
-    Writer(PartitionFiles target, int hashedColumnCount) {
+    PartitioningWriter(PartitionFiles target, int hashedColumnCount) {
       this.target = target;
       this.hashedColumnCount = hashedColumnCount;
     }
@@ -165,7 +165,7 @@ final class SpilledGroups implements AutoCloseable {
           DecodedColumn.of(batch, IntStream.range(0, batch.columnCount()).toArray());
       PartitionBuffer rows = buffer;
       if (rows == null) {
-        List<DataType> types = batch.columns().stream().map(ColumnTypes::withLayoutOf).toList();
+        List<DataType> types = batch.columns().stream().map(ColumnTypes::typeWithLayoutOf).toList();
         rows = new PartitionBuffer(types, context.memory().effectiveLimit());
         buffer = rows;
       }
@@ -214,7 +214,7 @@ final class SpilledGroups implements AutoCloseable {
     return spillArea.submit(
         () -> {
           for (int i = 0; i < fileSets.size(); i++) {
-            copyRows(partition.files().get(i), new Writer(fileSets.get(i)));
+            copyRows(partition.files().get(i), new PartitioningWriter(fileSets.get(i)));
           }
         });
   }
@@ -226,7 +226,8 @@ final class SpilledGroups implements AutoCloseable {
    */
   CompletableFuture<Void> splitDistinctValues(
       SpillFile distinctValues, PartitionFiles target, int columns) {
-    return spillArea.submit(() -> copyRows(distinctValues, new Writer(target, columns)));
+    return spillArea.submit(
+        () -> copyRows(distinctValues, new PartitioningWriter(target, columns)));
   }
 
   /** Creates the files for {@link #splitDistinctValues}. */
@@ -235,7 +236,7 @@ final class SpilledGroups implements AutoCloseable {
         spillArea, PARTITION_COUNT, context.statistics(), context.cancellation());
   }
 
-  private static void copyRows(SpillFile from, Writer writer) {
+  private static void copyRows(SpillFile from, PartitioningWriter writer) {
     Iterator<VectorBatch> batches = from.batches();
     while (batches.hasNext()) {
       writer.add(batches.next());

@@ -1,7 +1,7 @@
 package io.nyala.engine.operator.aggregate;
 
 import io.nyala.engine.column.DecodedColumn;
-import io.nyala.semantics.vector.NestedOrder;
+import io.nyala.semantics.vector.ValueComparison;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.Decimal128Vector;
@@ -50,7 +50,7 @@ final class ValueComparator {
       }
       case ARRAY, MAP, STRUCT -> {
         VectorView view = VectorView.of(column.base());
-        yield NestedOrder.compare(view, l, view, r);
+        yield ValueComparison.compare(view, l, view, r);
       }
     };
   }

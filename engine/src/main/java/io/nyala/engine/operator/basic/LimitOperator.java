@@ -32,7 +32,7 @@ public final class LimitOperator implements Operator {
     int count = (int) Math.min(rowsToEmit, batch.size() - from);
     rowsToEmit -= count;
     if (count > 0) {
-      output = Selection.range(batch, from, count);
+      output = Selection.selectRange(batch, from, count);
     }
   }
 

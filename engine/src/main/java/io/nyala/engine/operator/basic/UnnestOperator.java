@@ -123,7 +123,7 @@ public final class UnnestOperator implements Operator {
       columns.add(Selection.rows(inputColumn, exactRows));
     }
     if (planNode.hasIndexColumn()) {
-      columns.add(elementNumberColumn(exactElements, elementNumbers));
+      columns.add(elementIndexColumn(exactElements, elementNumbers));
     }
     boolean hasEmptyCollection =
         planNode.keepsRowsWithoutElements() && contains(exactElements, NO_ELEMENT);
@@ -146,7 +146,7 @@ public final class UnnestOperator implements Operator {
     return false;
   }
 
-  private static Vector elementNumberColumn(int[] elements, int[] elementNumbers) {
+  private static Vector elementIndexColumn(int[] elements, int[] elementNumbers) {
     long[] values = new long[elements.length];
     boolean[] nulls = new boolean[elements.length];
     boolean hasEmptyCollection = false;

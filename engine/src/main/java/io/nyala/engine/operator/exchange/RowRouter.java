@@ -27,7 +27,7 @@ public final class RowRouter {
   private final int[] routingColumns;
   private final @Nullable ColumnEvaluator bucketHashEvaluator;
   private final int[] consumerByBucket;
-  private final FrequentKeyRouter.@Nullable Sampler frequentKeySampler;
+  private final FrequentKeyRouter.@Nullable SamplingRouter frequentKeySampler;
   private final RowCoalescer coalescer;
   private final OperatorStatistics statistics;
   private final KeyFrequencySampler skewStatisticsSampler = new KeyFrequencySampler();
@@ -54,7 +54,7 @@ public final class RowRouter {
       long limitBytes,
       @Nullable ColumnEvaluator bucketHashEvaluator,
       int[] consumerByBucket,
-      FrequentKeyRouter.@Nullable Sampler frequentKeySampler) {
+      FrequentKeyRouter.@Nullable SamplingRouter frequentKeySampler) {
     this.frequentKeySampler = frequentKeySampler;
     this.consumerByBucket = consumerByBucket;
     this.bucketHashEvaluator = bucketHashEvaluator;

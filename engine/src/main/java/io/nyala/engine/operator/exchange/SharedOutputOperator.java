@@ -49,7 +49,7 @@ public final class SharedOutputOperator implements Operator {
     VectorBatch loaded = Selection.loadAllColumns(batch);
     // Reserve memory for the serialized copy of the batch, which is rarely larger than the batch.
     context.memory().setReservedBytes(loaded.retainedBytes());
-    var unused = pendingWrite.begin(buffer.add(loaded, context.statistics()));
+    var unused = pendingWrite.startTracking(buffer.add(loaded, context.statistics()));
     updateWriteState();
   }
 

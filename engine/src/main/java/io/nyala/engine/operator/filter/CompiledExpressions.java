@@ -80,7 +80,7 @@ public final class CompiledExpressions implements ProcessorFactory {
       if (!canDecodeSelectively || count > batch.size() / SELECTIVE_FILTER_DIVISOR) {
         return Selection.loadAllColumns(processor.project(batch, selected, count));
       }
-      VectorBatch selectedRows = Selection.selectivelyDecodedRows(batch, selected, count);
+      VectorBatch selectedRows = Selection.selectRowsWithPartialDecoding(batch, selected, count);
       Arrays.setAll(selected, i -> i);
       return Selection.loadAllColumns(processor.project(selectedRows, selected, count));
     };

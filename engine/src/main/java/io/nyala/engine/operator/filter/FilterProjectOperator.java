@@ -69,7 +69,10 @@ public final class FilterProjectOperator implements Operator {
 
   @Override
   public boolean needsInput() {
-    return !finishing && output == null && pendingBatch == null && runtimeFilter.ready().isDone();
+    return !finishing
+        && output == null
+        && pendingBatch == null
+        && runtimeFilter.whenFiltersReady().isDone();
   }
 
   @Override
@@ -139,7 +142,7 @@ public final class FilterProjectOperator implements Operator {
       context.cancellation().check();
       int rows = Math.min(rowsPerPart, fullBatch.size() - nextRow);
       try {
-        VectorBatch result = process(Selection.range(fullBatch, nextRow, rows));
+        VectorBatch result = process(Selection.selectRange(fullBatch, nextRow, rows));
         nextRow += rows;
         rowsPerPart =
             Math.min(rowsPerPart, context.batchRows(lastLargeColumnBytes, lastInputRowCount));
@@ -158,7 +161,7 @@ public final class FilterProjectOperator implements Operator {
 
   @Override
   public CompletableFuture<Void> blocked() {
-    return finishing ? NOT_BLOCKED : runtimeFilter.ready();
+    return finishing ? NOT_BLOCKED : runtimeFilter.whenFiltersReady();
   }
 
   @Override
@@ -170,7 +173,8 @@ public final class FilterProjectOperator implements Operator {
   public boolean isFinished() {
     return output == null
         && pendingBatch == null
-        && (finishing || (runtimeFilter.ready().isDone() && runtimeFilter.rejectsAllRows()));
+        && (finishing
+            || (runtimeFilter.whenFiltersReady().isDone() && runtimeFilter.rejectsAllRows()));
   }
 
   @Override

@@ -78,7 +78,7 @@ public final class InterpretedExpressions implements ProcessorFactory {
         }
       }
       if (count < rows.size()) {
-        rows = Selection.lazyRows(rows, positions, count);
+        rows = Selection.selectRowsLazily(rows, positions, count);
       }
     }
     return rows;
@@ -91,7 +91,7 @@ public final class InterpretedExpressions implements ProcessorFactory {
       positions[i] = i;
     }
     int count = runtimeRowFilter.retainMatching(rows, positions, positions.length);
-    return count == positions.length ? rows : Selection.lazyRows(rows, positions, count);
+    return count == positions.length ? rows : Selection.selectRowsLazily(rows, positions, count);
   }
 
   private static VectorBatch project(VectorBatch rows, List<Interpreter> columns) {

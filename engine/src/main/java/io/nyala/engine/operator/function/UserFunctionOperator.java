@@ -40,7 +40,7 @@ public final class UserFunctionOperator implements Operator {
    * One future per call, which completes when the function has returned all results. The list is
    * empty until {@link #finish} is called.
    */
-  private List<CompletableFuture<Void>> endFutures = List.of();
+  private List<CompletableFuture<Void>> finishInputFutures = List.of();
 
   /**
    * A batch that has been sent to the workers, with the futures of its result columns.
@@ -142,17 +142,17 @@ public final class UserFunctionOperator implements Operator {
   @Override
   public CompletableFuture<Void> blocked() {
     PendingBatch first = batchesInFlight.peek();
-    if (needsInput() || (first == null && endFutures.isEmpty())) {
+    if (needsInput() || (first == null && finishInputFutures.isEmpty())) {
       return NOT_BLOCKED;
     }
-    return first == null ? whenAllDone(endFutures) : first.ready;
+    return first == null ? whenAllDone(finishInputFutures) : first.ready;
   }
 
   @Override
   public void finish() {
     if (!finishing) {
       finishing = true;
-      endFutures = evaluations.stream().map(Evaluation::finishInput).toList();
+      finishInputFutures = evaluations.stream().map(Evaluation::finishInput).toList();
     }
   }
 
@@ -160,11 +160,11 @@ public final class UserFunctionOperator implements Operator {
   public boolean isFinished() {
     if (!finishing
         || !batchesInFlight.isEmpty()
-        || !endFutures.stream().allMatch(CompletableFuture::isDone)) {
+        || !finishInputFutures.stream().allMatch(CompletableFuture::isDone)) {
       return false;
     }
-    for (int i = 0; i < endFutures.size(); i++) {
-      resultOrThrow(endFutures.get(i), calls.get(i).origin());
+    for (int i = 0; i < finishInputFutures.size(); i++) {
+      resultOrThrow(finishInputFutures.get(i), calls.get(i).origin());
     }
     return true;
   }
@@ -172,7 +172,7 @@ public final class UserFunctionOperator implements Operator {
   @Override
   public void close() {
     finishing = true;
-    endFutures = List.of();
+    finishInputFutures = List.of();
     batchesInFlight.clear();
     context.memory().release(retainedBytes);
     retainedBytes = 0;

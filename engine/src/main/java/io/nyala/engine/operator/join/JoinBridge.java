@@ -89,7 +89,7 @@ public final class JoinBridge {
   private @Nullable OperatorContext contextToFreeTableAfterSpill;
 
   /** Whether {@link #tryAllowSkippingProbeInput} has returned true. */
-  private boolean maySkipProbeInput;
+  private boolean isSkippingProbeInputAllowed;
 
   /**
    * Creates a bridge without a table.
@@ -119,7 +119,7 @@ public final class JoinBridge {
    *     both cases, probe rows with this key could go unread.
    */
   synchronized boolean acceptReplicatedKey(ReplicatedKey key) {
-    if (maySkipProbeInput || openProbeDrivers < probeDriverCount) {
+    if (isSkippingProbeInputAllowed || openProbeDrivers < probeDriverCount) {
       return false;
     }
     List<ReplicatedKey> updatedKeys = new ArrayList<>(replicatedKeys);
@@ -140,8 +140,8 @@ public final class JoinBridge {
    * method has returned true, {@link #acceptReplicatedKey} rejects all keys.
    */
   synchronized boolean tryAllowSkippingProbeInput() {
-    maySkipProbeInput |= replicatedKeys.isEmpty();
-    return maySkipProbeInput;
+    isSkippingProbeInputAllowed |= replicatedKeys.isEmpty();
+    return isSkippingProbeInputAllowed;
   }
 
   /** Returns the number of probing drivers. */
@@ -203,7 +203,7 @@ public final class JoinBridge {
           ? tableReady
           : parallelBuildStarted;
     }
-    return sharedBuild.table() == null ? sharedBuild.changed() : tableReady;
+    return sharedBuild.table() == null ? sharedBuild.whenStepAvailableOrDone() : tableReady;
   }
 
   boolean isReady() {

@@ -88,7 +88,8 @@ public final class JoinBuildOperator extends SpillingOperator {
     this.rows = new RowStore(types);
     if (properties.keepsOneBuildRowPerKey()) {
       this.distinctKeys =
-          GroupTable.create(Arrays.stream(properties.buildKeys()).mapToObj(types::get).toList());
+          GroupTable.create(
+              Arrays.stream(properties.buildKeyColumns()).mapToObj(types::get).toList());
     }
   }
 
@@ -105,9 +106,9 @@ public final class JoinBuildOperator extends SpillingOperator {
     }
     int count = batch.size();
     DecodedColumn[] columns = DecodedColumn.of(batch, allColumnIndexes);
-    DecodedColumn[] keys = new DecodedColumn[properties.buildKeys().length];
+    DecodedColumn[] keys = new DecodedColumn[properties.buildKeyColumns().length];
     for (int i = 0; i < keys.length; i++) {
-      keys[i] = columns[properties.buildKeys()[i]];
+      keys[i] = columns[properties.buildKeyColumns()[i]];
     }
     GroupTable keysSeen = distinctKeys;
     PartitionBuffer spillBuffer = rowsBufferedForSpill;
@@ -132,7 +133,7 @@ public final class JoinBuildOperator extends SpillingOperator {
     }
     SpilledJoin onDisk = spilledJoin;
     if (onDisk == null || spillBuffer == null) {
-      append(store, columns, keys, positions, rowCount);
+      appendRowsInMemory(store, columns, keys, positions, rowCount);
     } else {
       appendOrBufferForSpill(
           onDisk, store, spillBuffer, columns, keys, nullKeys, count, positions, rowCount);
@@ -148,7 +149,7 @@ public final class JoinBuildOperator extends SpillingOperator {
    * Appends {@code rowCount} input rows to the rows in memory. The array {@code positions} selects
    * the input rows. If the array is null, the first {@code rowCount} rows are appended.
    */
-  private void append(
+  private void appendRowsInMemory(
       RowStore store,
       DecodedColumn[] columns,
       DecodedColumn[] keys,
@@ -159,7 +160,8 @@ public final class JoinBuildOperator extends SpillingOperator {
     GroupTable keysSeen = distinctKeys;
     if (keysSeen != null) {
       positionsToAdd = new int[rowCount];
-      DecodedColumn[] selectedKeys = positions == null ? keys : select(keys, positions, rowCount);
+      DecodedColumn[] selectedKeys =
+          positions == null ? keys : selectRows(keys, positions, rowCount);
       added = DistinctRows.findFirstOccurrences(keysSeen, selectedKeys, rowCount, positionsToAdd);
       for (int i = 0; i < added && positions != null; i++) {
         positionsToAdd[i] = positions[positionsToAdd[i]];
@@ -168,7 +170,7 @@ public final class JoinBuildOperator extends SpillingOperator {
     store.append(columns, positionsToAdd, added);
   }
 
-  private static DecodedColumn[] select(DecodedColumn[] columns, int[] positions, int count) {
+  private static DecodedColumn[] selectRows(DecodedColumn[] columns, int[] positions, int count) {
     DecodedColumn[] selected = new DecodedColumn[columns.length];
     for (int i = 0; i < columns.length; i++) {
       selected[i] = columns[i].select(positions, count);
@@ -190,7 +192,7 @@ public final class JoinBuildOperator extends SpillingOperator {
       int count,
       int @Nullable [] positions,
       int rowCount) {
-    int[] numbers = spillPartitionOfEachRow(keys, nullKeys, count);
+    int[] numbers = computeSpillPartitionNumbers(keys, nullKeys, count);
     int[] memoryRows = new int[rowCount];
     int[] diskRows = new int[rowCount];
     int memoryRowCount = 0;
@@ -204,14 +206,14 @@ public final class JoinBuildOperator extends SpillingOperator {
       }
     }
     if (memoryRowCount > 0) {
-      append(store, columns, keys, memoryRows, memoryRowCount);
+      appendRowsInMemory(store, columns, keys, memoryRows, memoryRowCount);
     }
     if (diskRowCount > 0) {
       spillBuffer.add(columns, diskRows, numbers, diskRowCount);
     }
   }
 
-  private int[] spillPartitionOfEachRow(
+  private int[] computeSpillPartitionNumbers(
       DecodedColumn[] keys, boolean @Nullable [] nullKeys, int count) {
     long[] batchHashes = new long[count];
     ColumnHash.hashRows(keys, count, batchHashes);
@@ -235,7 +237,7 @@ public final class JoinBuildOperator extends SpillingOperator {
   public long revocableBytes() {
     RowStore store = rows;
     boolean isPastCollecting = finished || parallelBuild != null || isClosed();
-    if (context.spillArea() == null || store == null || isWriting() || isPastCollecting) {
+    if (context.spillArea() == null || store == null || isWritingToDisk() || isPastCollecting) {
       return 0;
     }
     PartitionBuffer spillBuffer = rowsBufferedForSpill;
@@ -245,7 +247,7 @@ public final class JoinBuildOperator extends SpillingOperator {
 
   /** Starts to free memory by spilling build rows to disk. */
   @Override
-  public CompletableFuture<Void> startRevoke() {
+  public CompletableFuture<Void> startRevokingMemory() {
     RowStore store = rows;
     SpillArea area = context.spillArea();
     if (store == null || area == null) {
@@ -285,11 +287,11 @@ public final class JoinBuildOperator extends SpillingOperator {
    * that copy, the mask contains all partitions that are still in memory.
    */
   private int choosePartitionsToSpill(SpilledJoin onDisk, boolean canCopyRemainingRows) {
-    int partitionsToKeep = canCopyRemainingRows ? onDisk.partitionsInMemory() / 2 : 0;
+    int partitionsToKeep = canCopyRemainingRows ? onDisk.inMemoryPartitionCount() / 2 : 0;
     int spillMask = 0;
     for (int i = properties.spillPartitionCount() - 1; i >= 0; i--) {
       if (!onDisk.isOnDisk(i)
-          && onDisk.partitionsInMemory() - Integer.bitCount(spillMask) > partitionsToKeep) {
+          && onDisk.inMemoryPartitionCount() - Integer.bitCount(spillMask) > partitionsToKeep) {
         spillMask |= 1 << i;
       }
     }
@@ -314,11 +316,12 @@ public final class JoinBuildOperator extends SpillingOperator {
     for (int from = 0; from < store.size(); from += numbers.length) {
       context.cancellation().check();
       int count = Math.min(numbers.length, store.size() - from);
-      store.hash(properties.buildKeys(), from, count, slice);
+      store.hash(properties.buildKeyColumns(), from, count, slice);
       boolean[] nullKeys = new boolean[count];
       for (int i = 0; i < count; i++) {
         nullKeys[i] =
-            JoinTable.hasNullKey(store, from + i, properties.buildKeys(), properties.nullSafe());
+            JoinTable.hasNullKey(
+                store, from + i, properties.buildKeyColumns(), properties.nullSafe());
       }
       JoinPartitioning.assignPartitions(
           slice, nullKeys, count, 0, properties.spillPartitionCount(), numbers);
@@ -386,14 +389,14 @@ public final class JoinBuildOperator extends SpillingOperator {
     if (reserveUnlessSpillNeeded(needed)) {
       buildAndPublishTable(store);
     } else {
-      var unused = startRevoke(); // onInputEnded() is called again after the write
+      var unused = startRevokingMemory(); // onInputEnded() is called again after the write
     }
   }
 
   private void buildAndPublishTable(RowStore store) {
     CancellationToken cancellation = context.cancellation();
     boolean isLarge =
-        properties.buildKeys().length > 0 && store.size() >= ParallelTableBuild.MIN_ROWS;
+        properties.buildKeyColumns().length > 0 && store.size() >= ParallelTableBuild.MIN_ROWS;
     JoinTable table =
         isLarge
             ? JoinTable.createUnfilled(
@@ -443,7 +446,7 @@ public final class JoinBuildOperator extends SpillingOperator {
   @Override
   public CompletableFuture<Void> blocked() {
     ParallelTableBuild current = parallelBuild;
-    return current == null ? super.blocked() : current.changed();
+    return current == null ? super.blocked() : current.whenStepAvailableOrDone();
   }
 
   @Override

@@ -76,7 +76,7 @@ final class JoinKeyEncoder {
    */
   static JoinKeyEncoder of(
       RowStore rows, JoinProperties properties, int maxCodeBits, CancellationToken cancellation) {
-    int[] keys = properties.buildKeys();
+    int[] keys = properties.buildKeyColumns();
     KeyRange[] spans = new KeyRange[keys.length];
     long size = 1;
     for (int i = 0; i < keys.length; i++) {
@@ -86,18 +86,18 @@ final class JoinKeyEncoder {
               ? rangeOf(rows.column(keys[i]), size, cancellation)
               : null;
       if (span == null || Math.multiplyHigh(size, span.maxOffset() + 1) != 0) {
-        return hashBased(keys, maxCodeBits);
+        return createHashedEncoder(keys, maxCodeBits);
       }
       spans[i] = span;
       size *= span.maxOffset() + 1;
       if (size < 0 || size > 1L << maxCodeBits) {
-        return hashBased(keys, maxCodeBits);
+        return createHashedEncoder(keys, maxCodeBits);
       }
     }
     return new JoinKeyEncoder(keys, spans, size, 0);
   }
 
-  private static JoinKeyEncoder hashBased(int[] keys, int maxCodeBits) {
+  private static JoinKeyEncoder createHashedEncoder(int[] keys, int maxCodeBits) {
     return new JoinKeyEncoder(keys, null, 1L << maxCodeBits, Long.SIZE - maxCodeBits);
   }
 

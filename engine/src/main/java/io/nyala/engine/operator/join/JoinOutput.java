@@ -132,7 +132,7 @@ final class JoinOutput {
    * Returns the next result rows for the current probe batch. Returns null when the probe batch has
    * been processed; after that, {@link #isIdle} returns true.
    */
-  @Nullable VectorBatch next() {
+  @Nullable VectorBatch nextOutputBatch() {
     ProbeBatch current = currentProbeBatch;
     if (current == null) {
       return null;
@@ -254,7 +254,8 @@ final class JoinOutput {
             ? null
             : concatenateColumns(rows, nullColumns(properties.buildTypes(), rows.size()));
       }
-      case LEFT_MARK -> concatenateColumns(current.batch, new Vector[] {MarkColumn.of(current)});
+      case LEFT_MARK ->
+          concatenateColumns(current.batch, new Vector[] {MarkColumn.buildResultColumn(current)});
     };
   }
 
@@ -290,7 +291,7 @@ final class JoinOutput {
    * Returns the next batch of the build rows that the join emits without a probe row, or null after
    * the last batch. Call {@link #startEmittingBuildRows} first.
    */
-  @Nullable VectorBatch nextBuildRows() {
+  @Nullable VectorBatch nextBuildRowBatch() {
     JoinTable joinTable = Objects.requireNonNull(table);
     int limit = context.batchRows(joinTable.rows().heapBytes(), joinTable.size());
     int count = 0;

@@ -9,7 +9,7 @@ import io.nyala.engine.spill.SpillFile;
  * @param level how often the rows were partitioned again: 0 for a partition of the join's input, 1
  *     for a partition that was split from a level 0 partition, and so on
  */
-record JoinPartition(SpillFile build, SpillFile probe, int level) implements AutoCloseable {
+record JoinPartition(SpillFile buildFile, SpillFile probeFile, int level) implements AutoCloseable {
   /**
    * A partition at this level is not split again. If the partition is still too large, many rows
    * probably have the same key. Hashing cannot separate such rows.
@@ -18,15 +18,16 @@ record JoinPartition(SpillFile build, SpillFile probe, int level) implements Aut
 
   /** Returns true if joining this partition would certainly produce no rows. */
   boolean producesNoRows(JoinProperties properties) {
-    if (properties.isEmptyWithoutBuildRows() && build.rowCount() == 0) {
+    if (properties.isEmptyWithoutBuildRows() && buildFile.rowCount() == 0) {
       return true;
     }
-    return probe.rowCount() == 0 && (!properties.tracksBuildMatches() || build.rowCount() == 0);
+    return probeFile.rowCount() == 0
+        && (!properties.tracksBuildMatches() || buildFile.rowCount() == 0);
   }
 
   @Override
   public void close() {
-    build.close();
-    probe.close();
+    buildFile.close();
+    probeFile.close();
   }
 }

@@ -89,7 +89,7 @@ public final class JoinProbeOperator implements Operator {
   private @Nullable PartitionJoin partitionJoin;
 
   /** Whether {@link #finish} has been called, so that no more input will arrive. */
-  private boolean finishing;
+  private boolean hasInputEnded;
 
   private boolean closed;
 
@@ -126,7 +126,9 @@ public final class JoinProbeOperator implements Operator {
       case WAITING_FOR_OTHER_DRIVERS -> onDisk == null ? NOT_BLOCKED : onDisk.whenPartitionsReady();
       case JOINING_SPILLED_PARTITIONS -> {
         PartitionJoin current = partitionJoin;
-        yield current != null ? current.blocked() : onDisk == null ? NOT_BLOCKED : onDisk.changed();
+        yield current != null
+            ? current.blocked()
+            : onDisk == null ? NOT_BLOCKED : onDisk.whenPartitionMayBeAvailable();
       }
       case EMITTING_BUILD_ROWS, DONE -> NOT_BLOCKED;
     };
@@ -136,7 +138,7 @@ public final class JoinProbeOperator implements Operator {
   public boolean needsInput() {
     updateState();
     return !closed
-        && !finishing
+        && !hasInputEnded
         && phase == ProbePhase.STREAMING
         && bridge.isReady()
         && pendingBatch == null
@@ -227,9 +229,9 @@ public final class JoinProbeOperator implements Operator {
   private VectorBatch takeRowsThatFitInOneCopy(VectorBatch batch) {
     int maxRows = CopiedRowSize.maxRowsPerCopy(batch, context.memory());
     if (maxRows < batch.size()) {
-      pendingBatch = Selection.range(batch, maxRows, batch.size() - maxRows);
+      pendingBatch = Selection.selectRange(batch, maxRows, batch.size() - maxRows);
     }
-    return Selection.range(batch, 0, maxRows);
+    return Selection.selectRange(batch, 0, maxRows);
   }
 
   private void releaseTable() {
@@ -247,7 +249,7 @@ public final class JoinProbeOperator implements Operator {
   private @Nullable VectorBatch bufferRowsOfSpilledPartitions(
       VectorBatch batch, SpilledJoin onDisk) {
     int count = batch.size();
-    DecodedColumn[] keys = DecodedColumn.of(batch, properties.probeKeys());
+    DecodedColumn[] keys = DecodedColumn.of(batch, properties.probeKeyColumns());
     long[] hashes = new long[count];
     ColumnHash.hashRows(keys, count, hashes);
     int[] numbers = new int[count];
@@ -291,7 +293,8 @@ public final class JoinProbeOperator implements Operator {
   private void startWritingSpillBuffer(SpilledJoin onDisk, PartitionBuffer spillBuffer) {
     PartitionFiles files = onDisk.probeFiles(context);
     var unused =
-        pendingWrite.begin(onDisk.spillArea().submit(() -> spillBuffer.writeTo(files, null)));
+        pendingWrite.startTracking(
+            onDisk.spillArea().submit(() -> spillBuffer.writeTo(files, null)));
   }
 
   /** Performs the state changes that need no new input and emit no rows. */
@@ -324,7 +327,7 @@ public final class JoinProbeOperator implements Operator {
             next.table(),
             bridge.buildSummary(),
             true);
-      } else if (finishing) {
+      } else if (hasInputEnded) {
         endStreaming();
       }
     }
@@ -372,12 +375,12 @@ public final class JoinProbeOperator implements Operator {
     }
     switch (phase) {
       case STREAMING -> {
-        VectorBatch batch = joinOutput.next();
+        VectorBatch batch = joinOutput.nextOutputBatch();
         updateState();
         return batch;
       }
       case EMITTING_BUILD_ROWS -> {
-        VectorBatch batch = joinOutput.nextBuildRows();
+        VectorBatch batch = joinOutput.nextBuildRowBatch();
         if (batch == null) {
           joinOutput.discardBatch();
           freeTableAndAdvancePhase();
@@ -409,7 +412,7 @@ public final class JoinProbeOperator implements Operator {
             new PartitionJoin(context, properties, joinOutput, onDisk, bridge.buildSummary(), next);
         partitionJoin = current;
       }
-      VectorBatch batch = current.next();
+      VectorBatch batch = current.nextOutputBatch();
       if (batch != null) {
         return batch;
       }
@@ -436,14 +439,14 @@ public final class JoinProbeOperator implements Operator {
 
   /** Starts to free memory by spilling the shared hash table to disk. */
   @Override
-  public CompletableFuture<Void> startRevoke() {
+  public CompletableFuture<Void> startRevokingMemory() {
     bridge.spillTable(context);
     return bridge.pendingSpill();
   }
 
   @Override
   public void finish() {
-    finishing = true;
+    hasInputEnded = true;
     updateState();
   }
 

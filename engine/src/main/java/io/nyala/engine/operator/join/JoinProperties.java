@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes a join to the operators of its build side and its probe side.
  *
- * @param probeKeys for each equality key, the index of its column on the probe side
- * @param buildKeys for each equality key, the index of its column on the build side
+ * @param probeKeyColumns for each equality key, the index of its column on the probe side
+ * @param buildKeyColumns for each equality key, the index of its column on the build side
  * @param nullSafe for each key, true if it is compared by {@code <=>} (NULL equals NULL), and false
  *     if it is compared by {@code =}
- * @param hasResidual whether the join has a condition in addition to the equality of the keys
+ * @param hasResidualCondition whether the join has a condition in addition to the equality of the
+ *     keys
  * @param rangeKeys the range comparisons, such as {@code probe.x < build.y}, by which a join
  *     without equality keys finds build rows; null if the join has equality keys or no usable
  *     comparison
@@ -27,10 +28,10 @@ public record JoinProperties(
     JoinKind kind,
     List<DataType> probeTypes,
     List<DataType> buildTypes,
-    int[] probeKeys,
-    int[] buildKeys,
+    int[] probeKeyColumns,
+    int[] buildKeyColumns,
     boolean[] nullSafe,
-    boolean hasResidual,
+    boolean hasResidualCondition,
     @Nullable RangeKeys rangeKeys) {
   private static final int SPILL_PARTITIONS = 16;
 
@@ -60,7 +61,7 @@ public record JoinProperties(
    * condition.
    */
   boolean needsPairVerification() {
-    return hasResidual && (rangeKeys == null || !rangeKeys.coversWholeCondition());
+    return hasResidualCondition && (rangeKeys == null || !rangeKeys.coversWholeCondition());
   }
 
   /**
@@ -108,7 +109,7 @@ public record JoinProperties(
    * duplicate keys.
    */
   boolean keepsOneBuildRowPerKey() {
-    return needsOneMatchPerProbeRow() && !hasResidual && buildKeys.length > 0;
+    return needsOneMatchPerProbeRow() && !hasResidualCondition && buildKeyColumns.length > 0;
   }
 
   /**
@@ -124,8 +125,9 @@ public record JoinProperties(
    * </ul>
    */
   int spillPartitionCount() {
-    boolean comparesAllRows = kind == JoinKind.LEFT_MARK && (buildKeys.length > 1 || hasResidual);
-    return buildKeys.length == 0 || comparesAllRows ? 1 : SPILL_PARTITIONS;
+    boolean comparesAllRows =
+        kind == JoinKind.LEFT_MARK && (buildKeyColumns.length > 1 || hasResidualCondition);
+    return buildKeyColumns.length == 0 || comparesAllRows ? 1 : SPILL_PARTITIONS;
   }
 
   /**

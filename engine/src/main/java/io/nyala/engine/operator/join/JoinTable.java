@@ -90,7 +90,7 @@ final class JoinTable {
       CancellationToken cancellation) {
     int size = rows.size();
     this.rows = rows;
-    this.keyColumns = properties.buildKeys();
+    this.keyColumns = properties.buildKeyColumns();
     this.nullSafe = properties.nullSafe();
     this.matchFlags = new byte[tracksMatches ? size : 0];
     this.rowBits = Integer.SIZE - Integer.numberOfLeadingZeros(size);
@@ -117,7 +117,7 @@ final class JoinTable {
       CancellationToken cancellation) {
     JoinTable table = new JoinTable(rows, properties, tracksMatches, cancellation);
     RangeKeys range = properties.rangeKeys();
-    if (properties.buildKeys().length > 0) {
+    if (properties.buildKeyColumns().length > 0) {
       table.insertAllRows(cancellation);
     } else if (range != null) {
       table.rangeIndex = RangeIndex.of(rows, properties, range, cancellation);
@@ -148,7 +148,7 @@ final class JoinTable {
    * attempt to reserve this memory fails.
    */
   static long maxBytesToBuild(JoinProperties properties, int rows) {
-    if (properties.buildKeys().length == 0) {
+    if (properties.buildKeyColumns().length == 0) {
       return rows + (properties.isRangeJoin() ? RangeIndex.bytes(rows) : 0);
     }
     long slots = slotCountFor(rows);
@@ -190,17 +190,17 @@ final class JoinTable {
       if (headRowByCode == null) {
         insertIntoSlots(from, rowCodes, count);
       } else {
-        insertIntoHeads(headRowByCode, from, rowCodes, count);
+        insertIntoDenseArray(headRowByCode, from, rowCodes, count);
       }
     }
-    finish(new long[0], nullKeyRowBatches);
+    finishBuild(new long[0], nullKeyRowBatches);
   }
 
-  private void insertIntoHeads(int[] headsByCode, int from, long[] rowCodes, int count) {
+  private void insertIntoDenseArray(int[] headsByCode, int from, long[] rowCodes, int count) {
     for (int i = 0; i < count; i++) {
       if (rowCodes[i] != JoinKeyEncoder.NO_MATCH) {
         int code = (int) rowCodes[i];
-        link(from + i, headsByCode[code]);
+        linkToPreviousRow(from + i, headsByCode[code]);
         headsByCode[code] = from + i + 1;
       }
     }
@@ -225,7 +225,7 @@ final class JoinTable {
       slot = (slot + 1) & mask;
     }
     long rowMask = (1L << rowBits) - 1;
-    link((int) (entry & rowMask) - 1, (int) (slots[slot] & rowMask));
+    linkToPreviousRow((int) (entry & rowMask) - 1, (int) (slots[slot] & rowMask));
     slots[slot] = entry;
   }
 
@@ -326,7 +326,7 @@ final class JoinTable {
    *
    * @param end index of the first slot after the part
    * @param overflowEntries receives entries for which the part has no free slot; pass them to
-   *     {@link #finish}
+   *     {@link #finishBuild}
    */
   void insertPartEntries(long[] sorted, int from, int to, int end, LongConsumer overflowEntries) {
     int[] headsByCode = headRowByCode;
@@ -334,7 +334,7 @@ final class JoinTable {
       long entry = sorted[i];
       if (headsByCode != null) {
         int code = (int) (entry >>> Integer.SIZE);
-        link((int) entry - 1, headsByCode[code]);
+        linkToPreviousRow((int) entry - 1, headsByCode[code]);
         headsByCode[code] = (int) entry;
         continue;
       }
@@ -344,7 +344,7 @@ final class JoinTable {
       }
       if (slot < end) {
         long rowMask = (1L << rowBits) - 1;
-        link((int) (entry & rowMask) - 1, (int) (slots[slot] & rowMask));
+        linkToPreviousRow((int) (entry & rowMask) - 1, (int) (slots[slot] & rowMask));
         slots[slot] = entry;
       } else {
         overflowEntries.accept(entry);
@@ -359,7 +359,7 @@ final class JoinTable {
    *     within each part
    * @param nullKeyRowBatches rows with NULL in a key that is compared by {@code =}, in order
    */
-  void finish(long[] overflowEntries, List<int[]> nullKeyRowBatches) {
+  void finishBuild(long[] overflowEntries, List<int[]> nullKeyRowBatches) {
     for (long entry : overflowEntries) {
       insertIntoSlot(entry);
     }
@@ -372,7 +372,7 @@ final class JoinTable {
    *
    * @param previousRow the index of that previous row plus 1, or 0 if there is none
    */
-  private void link(int row, int previousRow) {
+  private void linkToPreviousRow(int row, int previousRow) {
     if (previousRow != 0) {
       IntPages all = sameCodeLinks;
       if (all == null) {
@@ -486,11 +486,11 @@ final class JoinTable {
    * returned. A concurrent {@link #markMatched} writes the same byte and can overwrite this flag.
    * Losing the flag makes the join slower, but not incorrect.
    */
-  void markAllMatched(int row) {
+  void markAllRowsOfCodeMatched(int row) {
     matchFlags[row] |= ALL_MATCHED;
   }
 
-  boolean areAllMatched(int row) {
+  boolean areAllRowsOfCodeMatched(int row) {
     return (matchFlags[row] & ALL_MATCHED) != 0;
   }
 }

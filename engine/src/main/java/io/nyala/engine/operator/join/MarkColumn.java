@@ -26,7 +26,7 @@ final class MarkColumn {
    * Returns the result of IN for each probe row. Call this method after the probe batch has been
    * joined with all build rows.
    */
-  static LongVector of(ProbeBatch probe) {
+  static LongVector buildResultColumn(ProbeBatch probe) {
     boolean[] unknown = Objects.requireNonNull(probe.hasUnknownComparison);
     int size = probe.batch.size();
     long[] values = new long[size];
@@ -47,7 +47,8 @@ final class MarkColumn {
    */
   void flagUnknownResults(ProbeBatch probe, JoinTable table, BuildSummary buildSummary) {
     boolean[] unknown = Objects.requireNonNull(probe.hasUnknownComparison);
-    boolean hasSingleKeyOnly = properties.probeKeys().length == 1 && !properties.hasResidual();
+    boolean hasSingleKeyOnly =
+        properties.probeKeyColumns().length == 1 && !properties.hasResidualCondition();
     int[] nullRows = table.nullKeyRows();
     for (int row = 0; row < probe.batch.size(); row++) {
       if (probe.matched[row] || unknown[row]) {

@@ -116,7 +116,7 @@ final class PairVerifier {
               : nullMayMatch ? NullMatch.POSSIBLE : NullMatch.NEVER;
       table
           .rows()
-          .column(properties.buildKeys()[i])
+          .column(properties.buildKeyColumns()[i])
           .markMismatches(buildRows, probe.keys[i], positions, count, nullMatch, matches);
     }
     return matches;

@@ -51,7 +51,7 @@ final class ParallelTableBuild {
    * Base-2 logarithm of the preferred number of slots in a part. A part of the preferred size takes
    * half a MiB.
    */
-  private static final int PREFERRED_PART_SHIFT = 16;
+  private static final int LOG2_PREFERRED_SLOTS_PER_PART = 16;
 
   private static final int MAX_PARTS = 256;
 
@@ -70,7 +70,7 @@ final class ParallelTableBuild {
   private final int[][] partEndsByBlock;
 
   /** Base-2 logarithm of the actual number of slots in a part. */
-  private final int partShift;
+  private final int log2SlotsPerPart;
 
   private final int numberOfParts;
   private final int[][] nullKeyRowsByRange;
@@ -94,14 +94,14 @@ final class ParallelTableBuild {
     this.cancellation = cancellation;
     table.prepareParallelFill();
     sortedEntries.ensureCapacity(rowCount);
-    int shift = PREFERRED_PART_SHIFT;
+    int shift = LOG2_PREFERRED_SLOTS_PER_PART;
     while (partCount(table, shift) < Math.min(2 * helperCount, MAX_PARTS / 2) && shift > 0) {
       shift--;
     }
     while (partCount(table, shift) > MAX_PARTS) {
       shift++;
     }
-    partShift = shift;
+    log2SlotsPerPart = shift;
     numberOfParts = partCount(table, shift);
     partEndsByBlock = new int[(rowCount + ROWS_PER_SORT_BLOCK - 1) / ROWS_PER_SORT_BLOCK][];
     nullKeyRowsByRange = new int[(rowCount + ROWS_PER_RANGE - 1) / ROWS_PER_RANGE][];
@@ -152,7 +152,7 @@ final class ParallelTableBuild {
           from,
           codes,
           count,
-          partShift,
+          log2SlotsPerPart,
           partEnds,
           sortedEntries.page(from),
           LongPages.offset(from));
@@ -164,7 +164,7 @@ final class ParallelTableBuild {
   /** Fills one part of the hash table. Returns the entries that found no free slot. */
   private long[] fillPart(int part) {
     LongStream.Builder overflowEntries = LongStream.builder();
-    int end = Math.min(table.capacity(), (part + 1) << partShift);
+    int end = Math.min(table.capacity(), (part + 1) << log2SlotsPerPart);
     for (int from = 0; from < rowCount; from += ROWS_PER_SORT_BLOCK) {
       int[] partEnds = partEndsByBlock[from / ROWS_PER_SORT_BLOCK];
       int offset = LongPages.offset(from);
@@ -191,7 +191,7 @@ final class ParallelTableBuild {
     synchronized (this) {
       stepsFinished++;
       if (stepsFinished == nullKeyRowsByRange.length + numberOfParts) {
-        table.finish(
+        table.finishBuild(
             Arrays.stream(overflowEntriesByPart).flatMapToLong(Arrays::stream).toArray(),
             List.of(nullKeyRowsByRange));
         done = true;
@@ -212,7 +212,7 @@ final class ParallelTableBuild {
   }
 
   /** Returns a future that completes when a step is available or the table has been built. */
-  synchronized CompletableFuture<Void> changed() {
+  synchronized CompletableFuture<Void> whenStepAvailableOrDone() {
     return done || hasAvailableStep() ? Operator.NOT_BLOCKED : nextStateChange;
   }
 }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * chunk. Not thread-safe.
  */
 final class PartitionJoin {
-  private enum Step {
+  private enum PartitionJoinPhase {
     /** Reads build rows. */
     LOADING,
     /** Reads probe rows. */
@@ -68,7 +68,7 @@ final class PartitionJoin {
   private final JoinPartition partition;
   private final PendingWrite pendingWrite = new PendingWrite();
 
-  private Step step = Step.LOADING;
+  private PartitionJoinPhase phase = PartitionJoinPhase.LOADING;
   private final SpillReader buildReader;
   private long buildRowsLoaded;
 
@@ -103,7 +103,7 @@ final class PartitionJoin {
   /** For a mark join (IN subquery), the probe rows for which a comparison gave NULL. */
   private final @Nullable RowBitmap probeRowsWithUnknownComparison;
 
-  private List<JoinPartition> children = List.of();
+  private List<JoinPartition> childPartitionsAfterSplit = List.of();
 
   PartitionJoin(
       OperatorContext context,
@@ -121,7 +121,7 @@ final class PartitionJoin {
     this.matchedProbeRows = properties.tracksProbeMatches() ? new RowBitmap() : null;
     this.probeRowsWithUnknownComparison =
         properties.kind() == JoinKind.LEFT_MARK ? new RowBitmap() : null;
-    this.buildReader = partition.build().reader();
+    this.buildReader = partition.buildFile().reader();
     startNewChunk();
   }
 
@@ -132,13 +132,13 @@ final class PartitionJoin {
     distinctKeys =
         properties.keepsOneBuildRowPerKey()
             ? GroupTable.create(
-                Arrays.stream(properties.buildKeys())
+                Arrays.stream(properties.buildKeyColumns())
                     .mapToObj(properties.buildTypes()::get)
                     .toList())
             : null;
     chunkBytes = 0;
     output.setOperatorBytes(overheadBytes());
-    step = Step.LOADING;
+    phase = PartitionJoinPhase.LOADING;
   }
 
   /**
@@ -147,16 +147,16 @@ final class PartitionJoin {
    * which probe rows have matched or have compared as NULL.
    */
   private long overheadBytes() {
-    return 2 * partition.build().largestBatchBytes()
-        + 2 * partition.probe().largestBatchBytes()
+    return 2 * partition.buildFile().largestBatchBytes()
+        + 2 * partition.probeFile().largestBatchBytes()
         + probeRowBitmapBytes;
   }
 
   /** Returns the next rows, or null if none are available yet or all have been returned. */
-  @Nullable VectorBatch next() {
-    while (step != Step.DONE) {
+  @Nullable VectorBatch nextOutputBatch() {
+    while (phase != PartitionJoinPhase.DONE) {
       context.cancellation().check();
-      switch (step) {
+      switch (phase) {
         case LOADING -> {
           if (!tryLoadBuildRows()) {
             return null;
@@ -167,12 +167,12 @@ final class PartitionJoin {
           if (batch != null) {
             return batch;
           }
-          if (step == Step.PROBING) {
+          if (phase == PartitionJoinPhase.PROBING) {
             return null;
           }
         }
         case EMITTING_BUILD_ROWS -> {
-          VectorBatch batch = output.nextBuildRows();
+          VectorBatch batch = output.nextBuildRowBatch();
           if (batch != null) {
             return batch;
           }
@@ -182,7 +182,7 @@ final class PartitionJoin {
           if (!pendingWrite.pollEnded()) {
             return null;
           }
-          step = Step.DONE;
+          phase = PartitionJoinPhase.DONE;
         }
         case DONE -> {}
       }
@@ -192,11 +192,11 @@ final class PartitionJoin {
 
   /**
    * Loads build rows. Returns false if the next batch has not arrived from disk yet. Otherwise
-   * advances {@link #step} and returns true.
+   * advances {@link #phase} and returns true.
    */
   private boolean tryLoadBuildRows() {
     RowStore store = Objects.requireNonNull(chunkRows);
-    while (buildRowsLoaded < partition.build().rowCount()) {
+    while (buildRowsLoaded < partition.buildFile().rowCount()) {
       VectorBatch batch = pendingBatch == null ? buildReader.poll() : pendingBatch;
       if (batch == null) {
         return false;
@@ -225,9 +225,9 @@ final class PartitionJoin {
     int count = batch.size();
     DecodedColumn[] columns =
         DecodedColumn.of(batch, IntStream.range(0, properties.buildTypes().size()).toArray());
-    DecodedColumn[] keys = new DecodedColumn[properties.buildKeys().length];
+    DecodedColumn[] keys = new DecodedColumn[properties.buildKeyColumns().length];
     for (int i = 0; i < keys.length; i++) {
-      keys[i] = columns[properties.buildKeys()[i]];
+      keys[i] = columns[properties.buildKeyColumns()[i]];
     }
     GroupTable keysSeen = distinctKeys;
     LongPages flags = spilledMatchedFlags;
@@ -293,29 +293,29 @@ final class PartitionJoin {
     if (probeRowBitmapBytes == 0 && !isLastChunk()) {
       int bitmapCount =
           (matchedProbeRows == null ? 0 : 1) + (probeRowsWithUnknownComparison == null ? 0 : 1);
-      probeRowBitmapBytes = bitmapCount * RowBitmap.bytes(partition.probe().rowCount());
+      probeRowBitmapBytes = bitmapCount * RowBitmap.bytes(partition.probeFile().rowCount());
       output.setOperatorBytes(
           overheadBytes() + chunkBytes + JoinTable.maxBytesToBuild(properties, store.size()));
     }
-    probeReader = partition.probe().reader();
+    probeReader = partition.probeFile().reader();
     probeBatchStartRow = 0;
-    step = Step.PROBING;
+    phase = PartitionJoinPhase.PROBING;
   }
 
   private boolean isLastChunk() {
-    return buildRowsLoaded == partition.build().rowCount();
+    return buildRowsLoaded == partition.buildFile().rowCount();
   }
 
   /**
    * Returns the next result rows. Returns null if none are available yet, or if all probe rows have
-   * been read. In the second case {@link #step} has advanced.
+   * been read. In the second case {@link #phase} has advanced.
    */
   private @Nullable VectorBatch probe() {
     SpillReader reader = Objects.requireNonNull(probeReader);
     while (true) {
       ProbeBatch current = output.currentProbeBatch();
       if (current != null) {
-        VectorBatch batch = output.next();
+        VectorBatch batch = output.nextOutputBatch();
         if (output.isIdle()) {
           saveMatchFlags(current);
         }
@@ -330,7 +330,7 @@ final class PartitionJoin {
       } else if (reader.isFinished()) {
         if (properties.tracksBuildMatches()) {
           output.startEmittingBuildRows(Objects.requireNonNull(table));
-          step = Step.EMITTING_BUILD_ROWS;
+          phase = PartitionJoinPhase.EMITTING_BUILD_ROWS;
         } else {
           finishChunk();
         }
@@ -370,7 +370,7 @@ final class PartitionJoin {
   private void finishChunk() {
     output.discardBatch();
     if (isLastChunk()) {
-      step = Step.DONE;
+      phase = PartitionJoinPhase.DONE;
       return;
     }
     chunkIndex++;
@@ -393,24 +393,24 @@ final class PartitionJoin {
     for (int i = 0; i < build.partitionCount(); i++) {
       childPartitions.add(new JoinPartition(build.file(i), probe.file(i), partition.level() + 1));
     }
-    children = childPartitions;
-    step = Step.REPARTITIONING;
+    childPartitionsAfterSplit = childPartitions;
+    phase = PartitionJoinPhase.REPARTITIONING;
     var unused =
-        pendingWrite.begin(
+        pendingWrite.startTracking(
             spilledJoin
                 .spillArea()
                 .submit(
                     () -> {
                       repartitionFile(
-                          partition.build(),
+                          partition.buildFile(),
                           build,
                           properties.spilledBuildTypes(),
-                          properties.buildKeys());
+                          properties.buildKeyColumns());
                       repartitionFile(
-                          partition.probe(),
+                          partition.probeFile(),
                           probe,
                           properties.probeTypes(),
-                          properties.probeKeys());
+                          properties.probeKeyColumns());
                     }));
   }
 
@@ -452,7 +452,7 @@ final class PartitionJoin {
   }
 
   CompletableFuture<Void> blocked() {
-    return switch (step) {
+    return switch (phase) {
       case LOADING -> pendingBatch == null ? buildReader.whenReadable() : Operator.NOT_BLOCKED;
       case PROBING -> {
         SpillReader reader = probeReader;
@@ -464,7 +464,7 @@ final class PartitionJoin {
   }
 
   boolean isFinished() {
-    return step == Step.DONE;
+    return phase == PartitionJoinPhase.DONE;
   }
 
   /**
@@ -473,15 +473,16 @@ final class PartitionJoin {
    * joined.
    */
   void close() {
-    boolean wasRepartitioned = step == Step.DONE && !children.isEmpty();
+    boolean wasRepartitioned =
+        phase == PartitionJoinPhase.DONE && !childPartitionsAfterSplit.isEmpty();
     List<JoinPartition> next = new ArrayList<>();
-    for (JoinPartition child : children) {
+    for (JoinPartition child : childPartitionsAfterSplit) {
       boolean isSkewed =
-          child.build().rowCount()
-              > MAX_CHILD_FRACTION_TO_SPLIT_AGAIN * partition.build().rowCount();
+          child.buildFile().rowCount()
+              > MAX_CHILD_FRACTION_TO_SPLIT_AGAIN * partition.buildFile().rowCount();
       int level = isSkewed ? JoinPartition.MAX_PARTITIONING_LEVEL : child.level();
       if (wasRepartitioned) {
-        next.add(new JoinPartition(child.build(), child.probe(), level));
+        next.add(new JoinPartition(child.buildFile(), child.probeFile(), level));
       } else {
         child.close();
       }

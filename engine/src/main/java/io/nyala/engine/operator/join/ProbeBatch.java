@@ -38,7 +38,7 @@ final class ProbeBatch {
   private final boolean @Nullable [] nullKeyFlags;
   private final int[] firstCandidates;
   private final @Nullable RangeIndex rangeIndex;
-  private final RangeIndex.@Nullable Candidates rangeCandidates;
+  private final RangeIndex.@Nullable CandidateRanges rangeCandidates;
 
   /**
    * Whether the first candidate of a probe row decides its result, so that further candidates are
@@ -52,7 +52,7 @@ final class ProbeBatch {
    * The next candidate of the current probe row: a build row number or, in a range join, a position
    * in {@link #rangeIndex}. The value is -1 after the last candidate.
    */
-  private int candidate = BEFORE_FIRST_CANDIDATE;
+  private int pendingCandidate = BEFORE_FIRST_CANDIDATE;
 
   /**
    * Whether every candidate visited so far for the current probe row had already matched another
@@ -65,13 +65,13 @@ final class ProbeBatch {
     this.table = table;
     this.stopsAtFirstMatch = properties.needsOneMatchPerProbeRow();
     this.skipsMatchedBuildRows = properties.needsOneMatchPerBuildRow();
-    this.keys = DecodedColumn.of(batch, properties.probeKeys());
+    this.keys = DecodedColumn.of(batch, properties.probeKeyColumns());
     this.matched = new boolean[properties.tracksProbeMatches() ? batch.size() : 0];
     this.hasUnknownComparison =
         properties.kind() == JoinKind.LEFT_MARK ? new boolean[batch.size()] : null;
     this.nullKeyFlags = properties.findNullKeys(keys, batch.size());
     this.rangeIndex = table.rangeIndex();
-    this.rangeCandidates = rangeIndex == null ? null : rangeIndex.candidates(batch);
+    this.rangeCandidates = rangeIndex == null ? null : rangeIndex.findCandidates(batch);
     this.firstCandidateSuffices = stopsAtFirstMatch && !properties.needsPairVerification();
     this.firstCandidates = new int[keys.length == 0 ? 0 : batch.size()];
     if (keys.length > 0) {
@@ -136,23 +136,23 @@ final class ProbeBatch {
     int count = 0;
     while (currentProbeRow < batch.size() && count < limit) {
       int start = keys.length > 0 ? firstCandidates[currentProbeRow] : table.size() > 0 ? 0 : -1;
-      if (candidate == BEFORE_FIRST_CANDIDATE) {
-        candidate = start < 0 || table.areAllMatched(start) ? -1 : start;
-        allCandidatesAlreadyMatched = candidate >= 0;
+      if (pendingCandidate == BEFORE_FIRST_CANDIDATE) {
+        pendingCandidate = start < 0 || table.areAllRowsOfCodeMatched(start) ? -1 : start;
+        allCandidatesAlreadyMatched = pendingCandidate >= 0;
       }
-      if (candidate < 0) {
+      if (pendingCandidate < 0) {
         if (allCandidatesAlreadyMatched) {
-          table.markAllMatched(start);
+          table.markAllRowsOfCodeMatched(start);
         }
         currentProbeRow++;
-        candidate = BEFORE_FIRST_CANDIDATE;
+        pendingCandidate = BEFORE_FIRST_CANDIDATE;
       } else {
-        if (!table.isMatched(candidate)) {
+        if (!table.isMatched(pendingCandidate)) {
           allCandidatesAlreadyMatched = false;
           positions[count] = currentProbeRow;
-          buildRows[count++] = candidate;
+          buildRows[count++] = pendingCandidate;
         }
-        candidate = nextCandidate(candidate);
+        pendingCandidate = nextCandidate(pendingCandidate);
       }
     }
     return count;
@@ -162,16 +162,17 @@ final class ProbeBatch {
     int count = 0;
     int size = batch.size();
     while (currentProbeRow < size && count < limit) {
-      if (candidate == BEFORE_FIRST_CANDIDATE) {
-        candidate = keys.length > 0 ? firstCandidates[currentProbeRow] : table.size() > 0 ? 0 : -1;
+      if (pendingCandidate == BEFORE_FIRST_CANDIDATE) {
+        pendingCandidate =
+            keys.length > 0 ? firstCandidates[currentProbeRow] : table.size() > 0 ? 0 : -1;
       }
-      if (candidate < 0 || (stopsAtFirstMatch && matched[currentProbeRow])) {
+      if (pendingCandidate < 0 || (stopsAtFirstMatch && matched[currentProbeRow])) {
         currentProbeRow++;
-        candidate = BEFORE_FIRST_CANDIDATE;
+        pendingCandidate = BEFORE_FIRST_CANDIDATE;
       } else {
         positions[count] = currentProbeRow;
-        buildRows[count++] = candidate;
-        candidate = nextCandidate(candidate);
+        buildRows[count++] = pendingCandidate;
+        pendingCandidate = nextCandidate(pendingCandidate);
       }
     }
     return count;
@@ -179,25 +180,25 @@ final class ProbeBatch {
 
   private int nextRangeCandidates(
       RangeIndex index,
-      RangeIndex.Candidates candidates,
+      RangeIndex.CandidateRanges candidates,
       int[] positions,
       int[] buildRows,
       int limit) {
     int count = 0;
     while (currentProbeRow < batch.size() && count < limit) {
-      if (candidate == BEFORE_FIRST_CANDIDATE) {
-        candidate = candidates.firstCandidateIndex(currentProbeRow);
+      if (pendingCandidate == BEFORE_FIRST_CANDIDATE) {
+        pendingCandidate = candidates.firstCandidateIndex(currentProbeRow);
       }
-      if (candidate < 0 || (stopsAtFirstMatch && matched[currentProbeRow])) {
+      if (pendingCandidate < 0 || (stopsAtFirstMatch && matched[currentProbeRow])) {
         currentProbeRow++;
-        candidate = BEFORE_FIRST_CANDIDATE;
+        pendingCandidate = BEFORE_FIRST_CANDIDATE;
       } else {
         positions[count] = currentProbeRow;
-        buildRows[count++] = index.rowAt(candidate);
-        candidate =
+        buildRows[count++] = index.rowAt(pendingCandidate);
+        pendingCandidate =
             firstCandidateSuffices
                 ? NO_CANDIDATE
-                : candidates.nextCandidateIndex(currentProbeRow, candidate);
+                : candidates.nextCandidateIndex(currentProbeRow, pendingCandidate);
       }
     }
     return count;

@@ -4,7 +4,7 @@ import io.nyala.engine.column.ColumnStore;
 import io.nyala.engine.column.DecodedColumn;
 import io.nyala.engine.column.RowStore;
 import io.nyala.engine.operator.join.RangeKeys.Limit;
-import io.nyala.engine.operator.sort.NumberSort;
+import io.nyala.engine.operator.sort.LongKeySort;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.VectorBatch;
@@ -90,7 +90,7 @@ final class RangeIndex {
     }
     rows = size == rows.length ? rows : Arrays.copyOf(rows, size);
     long[] numbers = computePrefixes(first, rows, cancellation);
-    new NumberSort(numbers, rows, cancellation).sort();
+    new LongKeySort(numbers, rows, cancellation).sort();
     long[][] maxima = {};
     if (second != null) {
       long[] values = computePrefixes(second, rows, cancellation);
@@ -154,7 +154,7 @@ final class RangeIndex {
    * The candidate build rows of a batch of probe rows. A candidate is identified by its index in
    * the sorted order; {@link RangeIndex#rowAt} converts that index to a row number.
    */
-  final class Candidates {
+  final class CandidateRanges {
     private final int[] startIndexes;
     private final int[] endIndexes;
 
@@ -164,7 +164,7 @@ final class RangeIndex {
      */
     private final long[] secondColumnMinimums;
 
-    private Candidates(VectorBatch batch) {
+    private CandidateRanges(VectorBatch batch) {
       int count = batch.size();
       startIndexes = new int[count];
       endIndexes = new int[count];
@@ -257,8 +257,8 @@ final class RangeIndex {
     return low;
   }
 
-  Candidates candidates(VectorBatch probe) {
-    return new Candidates(probe);
+  CandidateRanges findCandidates(VectorBatch probe) {
+    return new CandidateRanges(probe);
   }
 
   /** Converts a position in the sorted order to the index of that build row in the row store. */

@@ -78,7 +78,7 @@ record RangeKeys(
     }
     int column = chooseSortColumn(found);
     List<Limit> limits = found.stream().filter(each -> each.buildColumn() == column).toList();
-    List<Limit> second = secondColumnLimits(found, column);
+    List<Limit> second = selectSecondColumnLimits(found, column);
     boolean coversAllTerms = limits.size() + second.size() == terms.size();
     return new RangeKeys(limits, second, areLimitsExact && coversAllTerms);
   }
@@ -99,7 +99,7 @@ record RangeKeys(
     return limits.get(0).buildColumn();
   }
 
-  private static List<Limit> secondColumnLimits(List<Limit> limits, int first) {
+  private static List<Limit> selectSecondColumnLimits(List<Limit> limits, int first) {
     List<Limit> second = new ArrayList<>();
     for (Limit limit : limits) {
       boolean hasSameColumnAndDirection =

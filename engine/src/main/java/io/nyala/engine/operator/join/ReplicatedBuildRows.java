@@ -63,13 +63,13 @@ public final class ReplicatedBuildRows {
   }
 
   /** Returns whether the build side is complete, which {@link #exportRows} requires. */
-  public boolean isReady() {
+  public boolean isBuildSideComplete() {
     return bridge.isReady();
   }
 
   /**
    * Returns a future that completes when the build side is complete, or after a timeout. Call
-   * {@link #isReady} to tell which happened.
+   * {@link #isBuildSideComplete} to tell which happened.
    */
   public CompletableFuture<Void> whenReadyOrTimedOut() {
     return bridge
@@ -97,7 +97,7 @@ public final class ReplicatedBuildRows {
     try {
       return bridge.spilledJoin() == null
           ? encodeRowsWithHash(
-              bridge.table().rows(), keyColumns(keyIndexes, properties.buildKeys()), hash)
+              bridge.table().rows(), keyColumns(keyIndexes, properties.buildKeyColumns()), hash)
           : Optional.empty();
     } catch (NyalaException taskEnded) {
       return Optional.empty(); // the task and its memory account were closed
@@ -158,7 +158,7 @@ public final class ReplicatedBuildRows {
       store.append(columns, null, rows.size());
       JoinTable table = JoinTable.build(store, properties, false, cancellation);
       if (bridge.acceptReplicatedKey(
-          new ReplicatedKey(keyColumns(keyIndexes, properties.probeKeys()), hash, table))) {
+          new ReplicatedKey(keyColumns(keyIndexes, properties.probeKeyColumns()), hash, table))) {
         return true;
       }
       memory.release(bytes);

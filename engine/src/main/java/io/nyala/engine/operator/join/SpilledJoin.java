@@ -29,7 +29,7 @@ final class SpilledJoin implements AutoCloseable {
   // The fields below are guarded by this object's monitor.
   private final ArrayDeque<JoinPartition> pendingPartitions = new ArrayDeque<>();
   private @Nullable PartitionFiles probeFiles;
-  private int partitionsInProgress;
+  private int activePartitionCount;
   private boolean partitionJoinsStarted;
   private CompletableFuture<Void> nextStateChange = new CompletableFuture<>();
 
@@ -72,7 +72,7 @@ final class SpilledJoin implements AutoCloseable {
   }
 
   /** Returns the number of partitions whose rows are in memory. */
-  int partitionsInMemory() {
+  int inMemoryPartitionCount() {
     return properties.spillPartitionCount() - Integer.bitCount(spilledPartitionBits);
   }
 
@@ -100,7 +100,7 @@ final class SpilledJoin implements AutoCloseable {
       for (int i = 0; i < count; i++) {
         nullKeys[i] =
             JoinTable.hasNullKey(
-                table.rows(), from + i, properties.buildKeys(), properties.nullSafe());
+                table.rows(), from + i, properties.buildKeyColumns(), properties.nullSafe());
       }
       JoinPartitioning.assignPartitions(
           hashes, nullKeys, count, 0, buildFiles.partitionCount(), partitionNumbers);
@@ -149,7 +149,7 @@ final class SpilledJoin implements AutoCloseable {
   synchronized @Nullable JoinPartition takePartition() {
     JoinPartition partition = pendingPartitions.poll();
     if (partition != null) {
-      partitionsInProgress++;
+      activePartitionCount++;
     }
     return partition;
   }
@@ -161,7 +161,7 @@ final class SpilledJoin implements AutoCloseable {
   void onPartitionDone(JoinPartition partition, List<JoinPartition> children) {
     CompletableFuture<Void> toComplete;
     synchronized (this) {
-      partitionsInProgress--;
+      activePartitionCount--;
       children.forEach(this::enqueue);
       toComplete = nextStateChange;
       nextStateChange = new CompletableFuture<>();
@@ -171,15 +171,15 @@ final class SpilledJoin implements AutoCloseable {
   }
 
   /** Returns a future that is complete when {@link #takePartition} may return a partition. */
-  synchronized CompletableFuture<Void> changed() {
-    return pendingPartitions.isEmpty() && partitionsInProgress > 0
+  synchronized CompletableFuture<Void> whenPartitionMayBeAvailable() {
+    return pendingPartitions.isEmpty() && activePartitionCount > 0
         ? nextStateChange
         : Operator.NOT_BLOCKED;
   }
 
   /** Returns whether all partitions have been joined. */
   synchronized boolean isFinished() {
-    return partitionJoinsStarted && pendingPartitions.isEmpty() && partitionsInProgress == 0;
+    return partitionJoinsStarted && pendingPartitions.isEmpty() && activePartitionCount == 0;
   }
 
   @Override

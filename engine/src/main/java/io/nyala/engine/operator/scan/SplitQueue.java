@@ -51,7 +51,7 @@ public final class SplitQueue {
      * Requests a split. The future completes with an empty result if the task has no more splits to
      * give away.
      */
-    CompletableFuture<Optional<AssignedSplit>> borrow();
+    CompletableFuture<Optional<AssignedSplit>> borrowSplit();
   }
 
   /** A request from another executor that waits to take over a split. */
@@ -121,7 +121,7 @@ public final class SplitQueue {
    *     fail, because the other task may already have removed the split from its own queue, and no
    *     task would read that split.
    */
-  @Nullable AssignedSplit next() {
+  @Nullable AssignedSplit pollSplit() {
     AssignedSplit next;
     List<Lender> lendersToAsk = new ArrayList<>();
     List<Borrower> borrowersToRefuse = List.of();
@@ -148,7 +148,7 @@ public final class SplitQueue {
    * current split. Returns null unless more splits are queued than there are drivers. Prefetching
    * therefore never takes a split away from another driver.
    */
-  synchronized @Nullable AssignedSplit nextForPrefetch() {
+  synchronized @Nullable AssignedSplit pollSplitForPrefetch() {
     return pendingSplits.size() > driverCount ? pendingSplits.poll() : null;
   }
 
@@ -159,7 +159,7 @@ public final class SplitQueue {
   @SuppressWarnings("FutureReturnValueIgnored") // success and failure are handled
   private void requestSplit(Lender lender) {
     lender
-        .borrow()
+        .borrowSplit()
         .whenComplete(
             (split, error) -> {
               if (error == null) {
@@ -211,8 +211,8 @@ public final class SplitQueue {
         && failure == null;
   }
 
-  /** Returns a future that is complete when {@link #next} can make progress. */
-  synchronized CompletableFuture<Void> changed() {
+  /** Returns a future that is complete when {@link #pollSplit} can make progress. */
+  synchronized CompletableFuture<Void> whenProgressPossible() {
     boolean mustWait =
         pendingSplits.isEmpty()
             && !mayRequestSplit()
@@ -228,7 +228,7 @@ public final class SplitQueue {
    * @return a future that completes with the split whose data is closest to the other executor, or
    *     with an empty result when this task has started or dropped its last split
    */
-  public CompletableFuture<Optional<AssignedSplit>> lend(String host, String rack) {
+  public CompletableFuture<Optional<AssignedSplit>> lendSplit(String host, String rack) {
     Borrower borrower = new Borrower(host, rack, new CompletableFuture<>());
     long wait;
     synchronized (this) {

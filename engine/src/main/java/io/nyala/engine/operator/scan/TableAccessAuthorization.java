@@ -40,7 +40,7 @@ public final class TableAccessAuthorization {
     AccessDecision decision = write.decision().get();
     verifier.verify(decision, constants.queryId());
     if (!decision.user().equals(constants.user())
-        || !decision.allowsWriting(write.stagingLocation())) {
+        || !decision.allowsWritingTo(write.stagingLocation())) {
       throw new NyalaException(
           ErrorCode.INVALID_DECISION,
           "Cannot write to table "

@@ -96,7 +96,7 @@ public final class TableScanOperator implements SourceOperator {
       }
       OpenSplit openSplit = requireNonNull(currentSplit);
       if (prefetchedSplit == null && hasReturnedRows && hasMemoryForPrefetch()) {
-        prefetchedSplit = open(splits::nextForPrefetch);
+        prefetchedSplit = open(splits::pollSplitForPrefetch);
       }
       VectorBatch batch = poll(openSplit);
       if (batch != null) {
@@ -119,8 +119,8 @@ public final class TableScanOperator implements SourceOperator {
     if (isCurrentSplitPrefetchedAndUnread) {
       currentSplit = prefetchedSplit;
       prefetchedSplit = null;
-    } else if (splitFilter.ready().isDone()) {
-      currentSplit = open(splits::next);
+    } else if (splitFilter.whenFiltersReady().isDone()) {
+      currentSplit = open(splits::pollSplit);
       finished = currentSplit == null && splits.isExhausted();
     }
     return currentSplit != null;
@@ -137,7 +137,7 @@ public final class TableScanOperator implements SourceOperator {
    */
   private @Nullable OpenSplit open(Supplier<@Nullable AssignedSplit> queue) {
     for (AssignedSplit next = queue.get(); next != null; next = queue.get()) {
-      if (next.takenOver()) {
+      if (next.wasTakenOver()) {
         context.statistics().add(Counter.SPLITS_TAKEN_OVER, 1);
       }
       if (splitFilter.mayContainMatches(next.split())) {
@@ -152,7 +152,9 @@ public final class TableScanOperator implements SourceOperator {
 
   private OpenSplit open(AssignedSplit split) {
     return new OpenSplit(
-        split, sourceFactory.open(runtimeFilterPushdown.addTo(scan), split.split(), sourceContext));
+        split,
+        sourceFactory.open(
+            runtimeFilterPushdown.addConditionsTo(scan), split.split(), sourceContext));
   }
 
   /**
@@ -215,7 +217,9 @@ public final class TableScanOperator implements SourceOperator {
     if (openSplit == null) {
       return finished
           ? NOT_BLOCKED
-          : splitFilter.ready().isDone() ? splits.changed() : splitFilter.ready();
+          : splitFilter.whenFiltersReady().isDone()
+              ? splits.whenProgressPossible()
+              : splitFilter.whenFiltersReady();
     }
     return openSplit.source().isFinished() ? NOT_BLOCKED : openSplit.source().blocked();
   }

@@ -27,7 +27,7 @@ public final class MergeSourceOperator implements SourceOperator {
 
   @Override
   public @Nullable VectorBatch getOutput() {
-    return closed ? null : merger.next();
+    return closed ? null : merger.nextOutputBatch();
   }
 
   @Override

@@ -73,7 +73,7 @@ public final class RowOrder {
     return sortColumnIndexes.length;
   }
 
-  int column(int key) {
+  int columnIndexOfKey(int key) {
     return sortColumnIndexes[key];
   }
 

@@ -34,7 +34,7 @@ final class RowSort {
   private final CancellationToken cancellation;
   private final int[] sortedRows;
   private final long[] normalizedKeys;
-  private final NumberSort numberSort;
+  private final LongKeySort normalizedKeySort;
 
   /**
    * Prepares a sort.
@@ -47,7 +47,7 @@ final class RowSort {
     this.cancellation = cancellation;
     this.sortedRows = sortedRows;
     this.normalizedKeys = new long[sortedRows.length];
-    this.numberSort = new NumberSort(normalizedKeys, sortedRows, cancellation);
+    this.normalizedKeySort = new LongKeySort(normalizedKeys, sortedRows, cancellation);
   }
 
   /** Sorts by all sort columns. */
@@ -69,7 +69,7 @@ final class RowSort {
       sortByComparison(from, end, key);
       return;
     }
-    numberSort.sort(from, end);
+    normalizedKeySort.sort(from, end);
     int first = from;
     for (int i = from + 1; i <= end && next < order.keyCount(); i++) {
       if (i == end || normalizedKeys[i] != normalizedKeys[first]) {
@@ -83,7 +83,7 @@ final class RowSort {
 
   private void sortByComparison(int from, int end, int key) {
     Arrays.fill(normalizedKeys, from, end, 0);
-    numberSort.sort(from, end, (left, right) -> order.compare(rows, left, right, key));
+    normalizedKeySort.sort(from, end, (left, right) -> order.compare(rows, left, right, key));
   }
 
   /**
@@ -93,27 +93,27 @@ final class RowSort {
    *     keys, or -1 if the sort column at index {@code firstKey} cannot be normalized at all
    */
   private int computeNormalizedKeys(int from, int end, int firstKey) {
-    long[] values = numberSort.scratchNumbers();
+    long[] values = normalizedKeySort.scratchKeys();
     Arrays.fill(normalizedKeys, from, end, 0);
     int freeBits = KEY_BITS;
     int key = firstKey;
     boolean isKeyComplete = true;
     for (; key < order.keyCount() && freeBits > 0 && isKeyComplete; key++) {
       cancellation.check();
-      ColumnStore column = rows.column(order.column(key));
+      ColumnStore column = rows.column(order.columnIndexOfKey(key));
       SortNumberPrecision precision = column.computeSortNumbers(sortedRows, from, end, values);
       if (precision == SortNumberPrecision.NONE) {
         return key == firstKey ? -1 : key;
       }
       ValueRange valueRange = ValueRange.of(column, sortedRows, values, from, end);
-      int usedBits = Math.min(freeBits, valueRange.bits());
+      int usedBits = Math.min(freeBits, valueRange.bitsPerCode());
       if (usedBits > 0) {
         appendKeyBits(column, valueRange, key, values, from, end, usedBits);
       }
       freeBits -= usedBits;
       isKeyComplete =
           precision == SortNumberPrecision.EXACT
-              && usedBits == valueRange.bits()
+              && usedBits == valueRange.bitsPerCode()
               && !valueRange.isLossy();
     }
     return isKeyComplete ? key : key - 1;
@@ -133,7 +133,7 @@ final class RowSort {
       int usedBits) {
     boolean ascending = order.isAscending(key);
     boolean nullsFirst = order.isNullsFirst(key);
-    int droppedBits = valueRange.bits() - usedBits;
+    int droppedBits = valueRange.bitsPerCode() - usedBits;
     for (int i = from; i < end; i++) {
       long code;
       if (valueRange.hasNulls() && column.isNull(sortedRows[i])) {
@@ -191,7 +191,7 @@ final class RowSort {
           : new ValueRange(min, shift, range, nulls, false);
     }
 
-    int bits() {
+    int bitsPerCode() {
       return Long.SIZE - Long.numberOfLeadingZeros(hasNulls ? maxCode + 1 : maxCode);
     }
   }

@@ -27,7 +27,7 @@ public final class SortOperator extends SpillingOperator {
   private final OperatorContext context;
   private final List<DataType> types;
   private final RowOrder order;
-  private final int[] allColumns;
+  private final int[] allColumnIndexes;
   private final List<SpillFile> runs = new ArrayList<>();
 
   private @Nullable RowStore rows;
@@ -44,7 +44,7 @@ public final class SortOperator extends SpillingOperator {
     this.context = context;
     this.types = types;
     this.order = new RowOrder(keys);
-    this.allColumns = IntStream.range(0, types.size()).toArray();
+    this.allColumnIndexes = IntStream.range(0, types.size()).toArray();
     this.rows = new RowStore(types);
   }
 
@@ -59,7 +59,7 @@ public final class SortOperator extends SpillingOperator {
     if (store == null) {
       return true;
     }
-    DecodedColumn[] columns = DecodedColumn.of(batch, allColumns);
+    DecodedColumn[] columns = DecodedColumn.of(batch, allColumnIndexes);
     int size = store.size() + batch.size();
     // Also reserve the memory for sorting now, so that the rows can still be sorted and spilled
     // when memory is short.
@@ -83,7 +83,7 @@ public final class SortOperator extends SpillingOperator {
             && merger == null
             && intermediateMerge == null
             && sortedRows == null
-            && !isWriting();
+            && !isWritingToDisk();
     return canSpill && store != null && store.size() > 0
         ? store.heapBytes() + RowOrder.bytesNeededToSort(store.size())
         : 0;
@@ -91,7 +91,7 @@ public final class SortOperator extends SpillingOperator {
 
   /** Starts to free memory by writing the collected rows to disk as one sorted run. */
   @Override
-  public CompletableFuture<Void> startRevoke() {
+  public CompletableFuture<Void> startRevokingMemory() {
     RowStore store = rows;
     SpillArea spill = context.spillArea();
     if (store == null || spill == null) {
@@ -122,7 +122,7 @@ public final class SortOperator extends SpillingOperator {
     if (runs.isEmpty()) {
       sortedRows = order.sort(store, context.cancellation());
     } else if (store.size() > 0) {
-      var unused = startRevoke(); // onInputEnded() is called again after the write
+      var unused = startRevokingMemory(); // onInputEnded() is called again after the write
     } else {
       mergeRuns();
     }
@@ -169,7 +169,7 @@ public final class SortOperator extends SpillingOperator {
    * starts the next merge.
    */
   private void continueIntermediateMerge(IntermediateMerge run) {
-    VectorBatch batch = run.source().next();
+    VectorBatch batch = run.source().nextOutputBatch();
     if (batch != null) {
       var unused = registerSpillWrite(run.target().write(SpillBatches.of(batch)));
     } else if (run.source().isFinished()) {
@@ -185,7 +185,7 @@ public final class SortOperator extends SpillingOperator {
 
   @Override
   public CompletableFuture<Void> blocked() {
-    if (isWriting()) {
+    if (isWritingToDisk()) {
       return super.blocked();
     }
     IntermediateMerge activeMerge = intermediateMerge;
@@ -202,7 +202,7 @@ public final class SortOperator extends SpillingOperator {
     }
     StreamMerger activeMerger = merger;
     if (activeMerger != null) {
-      return activeMerger.next();
+      return activeMerger.nextOutputBatch();
     }
     RowStore store = rows;
     int[] sortedOrder = sortedRows;

@@ -20,7 +20,7 @@ interface SortedStream {
    * Returns a future that completes when {@link #poll} can make progress. The future never
    * completes exceptionally.
    */
-  CompletableFuture<Void> changed();
+  CompletableFuture<Void> whenPollCanProgress();
 
   void close();
 
@@ -38,7 +38,7 @@ interface SortedStream {
       }
 
       @Override
-      public CompletableFuture<Void> changed() {
+      public CompletableFuture<Void> whenPollCanProgress() {
         return client.whenReadable();
       }
 
@@ -63,7 +63,7 @@ interface SortedStream {
       }
 
       @Override
-      public CompletableFuture<Void> changed() {
+      public CompletableFuture<Void> whenPollCanProgress() {
         return reader.whenReadable();
       }
 

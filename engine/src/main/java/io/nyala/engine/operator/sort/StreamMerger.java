@@ -47,7 +47,7 @@ final class StreamMerger {
   private final List<DataType> types;
   private final RowOrder order;
   private final long readAheadBytes;
-  private final int[] allColumns;
+  private final int[] allColumnIndexes;
   private final List<InputCursor> cursors = new ArrayList<>();
 
   /** Rows of all streams, including some that have been returned already. */
@@ -57,7 +57,7 @@ final class StreamMerger {
    * For each row, the first sort key encoded as an order-preserving long (see {@link RowOrder}).
    * Most comparisons need only these longs.
    */
-  private LongPages prefixes = new LongPages();
+  private LongPages sortPrefixes = new LongPages();
 
   /**
    * The merged rows in sorted order, as row numbers in {@link #rows}. {@link #outputPosition} is
@@ -88,7 +88,7 @@ final class StreamMerger {
     this.types = types;
     this.order = order;
     this.readAheadBytes = readAheadBytes;
-    this.allColumns = IntStream.range(0, types.size()).toArray();
+    this.allColumnIndexes = IntStream.range(0, types.size()).toArray();
     this.rows = new RowStore(types);
     sources.forEach(source -> cursors.add(new InputCursor(source)));
     this.losers = new int[cursors.size()];
@@ -96,11 +96,11 @@ final class StreamMerger {
   }
 
   /** Returns the next rows, or null if none are available yet or all have been returned. */
-  @Nullable VectorBatch next() {
+  @Nullable VectorBatch nextOutputBatch() {
     if (cursors.size() == 1) {
       return cursors.get(0).source.poll();
     }
-    if (outputPosition == outputOrder.length && !chooseNextRows()) {
+    if (outputPosition == outputOrder.length && !tryMergeNextRows()) {
       return null;
     }
     int[] part =
@@ -114,7 +114,7 @@ final class StreamMerger {
   }
 
   /** Merges the next rows into {@link #outputOrder}. Returns false if no rows are available yet. */
-  private boolean chooseNextRows() {
+  private boolean tryMergeNextRows() {
     if (!ensureWinnerHasRows()) {
       return false;
     }
@@ -137,7 +137,7 @@ final class StreamMerger {
     context
         .memory()
         .setReservedBytes(
-            readAheadBytes + rows.heapBytes() + prefixes.heapBytes() + additionalBytes);
+            readAheadBytes + rows.heapBytes() + sortPrefixes.heapBytes() + additionalBytes);
   }
 
   /**
@@ -194,16 +194,16 @@ final class StreamMerger {
    */
   private void append(InputCursor stream, VectorBatch batch, long otherBytes) {
     int count = batch.size();
-    DecodedColumn[] columns = DecodedColumn.of(batch, allColumns);
+    DecodedColumn[] columns = DecodedColumn.of(batch, allColumnIndexes);
     int from = rows.size();
     reserveForStoredRowsPlus(
-        otherBytes + rows.growthBytes(columns, count) + prefixes.growthBytes(from + count));
+        otherBytes + rows.growthBytes(columns, count) + sortPrefixes.growthBytes(from + count));
     rows.append(columns, null, count);
     long[] part = new long[count];
     order.computePrefixes(columns, count, part);
-    prefixes.ensureCapacity(from + count);
+    sortPrefixes.ensureCapacity(from + count);
     for (int i = 0; i < count; i++) {
-      prefixes.set(from + i, part[i]);
+      sortPrefixes.set(from + i, part[i]);
     }
     stream.nextRow = from;
     stream.endRow = from + count;
@@ -214,7 +214,7 @@ final class StreamMerger {
     RowStore oldRows = rows;
     long heldBytes = oldRows.heapBytes();
     rows = new RowStore(types);
-    prefixes = new LongPages();
+    sortPrefixes = new LongPages();
     for (InputCursor stream : cursors) {
       if (stream.isEmpty()) {
         continue;
@@ -252,7 +252,7 @@ final class StreamMerger {
     if (a.isEmpty() || b.isEmpty()) {
       return !a.isEmpty();
     }
-    int comparison = Long.compare(prefixes.get(a.nextRow), prefixes.get(b.nextRow));
+    int comparison = Long.compare(sortPrefixes.get(a.nextRow), sortPrefixes.get(b.nextRow));
     comparison = comparison != 0 ? comparison : order.compare(rows, a.nextRow, b.nextRow);
     return comparison != 0 ? comparison < 0 : left < right;
   }
@@ -261,8 +261,11 @@ final class StreamMerger {
     for (int i = 0; i < losers.length; i++) {
       InputCursor stream = cursors.get(i);
       boolean isAwaited = losers.length == 1 || losers[0] == NO_STREAM || losers[0] == i;
-      if (isAwaited && stream.isEmpty() && !stream.finished && !stream.source.changed().isDone()) {
-        return stream.source.changed();
+      if (isAwaited
+          && stream.isEmpty()
+          && !stream.finished
+          && !stream.source.whenPollCanProgress().isDone()) {
+        return stream.source.whenPollCanProgress();
       }
     }
     return Operator.NOT_BLOCKED;

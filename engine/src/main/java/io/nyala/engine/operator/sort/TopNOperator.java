@@ -30,7 +30,7 @@ public final class TopNOperator implements Operator {
   private final RowOrder order;
   private final boolean hasSortKeys;
   private final List<DataType> types;
-  private final int[] allColumns;
+  private final int[] allColumnIndexes;
   private final int limit;
   private @Nullable RowStore rows;
 
@@ -52,7 +52,7 @@ public final class TopNOperator implements Operator {
     this.order = new RowOrder(keys);
     this.hasSortKeys = !keys.isEmpty();
     this.types = types;
-    this.allColumns = IntStream.range(0, types.size()).toArray();
+    this.allColumnIndexes = IntStream.range(0, types.size()).toArray();
     this.limit = (int) Math.min(limit, Integer.MAX_VALUE / 4);
     this.rows = new RowStore(types);
   }
@@ -66,7 +66,7 @@ public final class TopNOperator implements Operator {
   public void addInput(VectorBatch batch) {
     int maxRows = CopiedRowSize.maxRowsPerCopy(batch, context.memory());
     for (int from = 0; from < batch.size(); from += maxRows) {
-      add(Selection.range(batch, from, Math.min(maxRows, batch.size() - from)));
+      add(Selection.selectRange(batch, from, Math.min(maxRows, batch.size() - from)));
     }
   }
 
@@ -75,7 +75,7 @@ public final class TopNOperator implements Operator {
     if (store == null) {
       return;
     }
-    DecodedColumn[] columns = DecodedColumn.of(batch, allColumns);
+    DecodedColumn[] columns = DecodedColumn.of(batch, allColumnIndexes);
     int size = batch.size();
     int[] positions = null;
     if (cutoffRow >= 0) {
@@ -124,7 +124,7 @@ public final class TopNOperator implements Operator {
     for (int from = 0; from < limit; from += context.batchRows()) {
       int part = Math.min(context.batchRows(), limit - from);
       VectorBatch batch = store.gather(Arrays.copyOfRange(all, from, from + part), part);
-      DecodedColumn[] columns = DecodedColumn.of(batch, allColumns);
+      DecodedColumn[] columns = DecodedColumn.of(batch, allColumnIndexes);
       firstRows.append(columns, null, part);
       if (hasSortKeys && from + part == limit) {
         long[] prefixes = new long[part];

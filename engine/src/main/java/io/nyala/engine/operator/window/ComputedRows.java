@@ -16,27 +16,27 @@ final class ComputedRows {
   private final OperatorContext context;
   private final PartitionSlice slice;
   private final List<WindowResult> results = new ArrayList<>();
-  private final int end;
+  private final int endPosition;
   private int nextPosition;
 
   /**
-   * Computes the functions for the rows {@code from} (inclusive) to {@code end} (exclusive) of the
-   * slice, which holds the sorted rows that are in memory.
+   * Computes the functions for the rows {@code from} (inclusive) to {@code endPosition} (exclusive)
+   * of the slice, which holds the sorted rows that are in memory.
    */
   ComputedRows(
       OperatorContext context,
       PartitionSlice slice,
       List<WindowFunction> functions,
       int from,
-      int end) {
+      int endPosition) {
     this.context = context;
     this.slice = slice;
     this.nextPosition = from;
-    this.end = end;
+    this.endPosition = endPosition;
     for (WindowFunction function : functions) {
       context.cancellation().check();
       slice.reserveTemporarily((long) Long.BYTES * slice.rows().size());
-      WindowResult result = function.compute(slice, from, end);
+      WindowResult result = function.compute(slice, from, endPosition);
       slice.reserveForSliceLifetime(result.bytes());
       results.add(result);
     }
@@ -47,17 +47,17 @@ final class ComputedRows {
   }
 
   /** Returns the end (exclusive) of the computed rows, as an index in the slice. */
-  int end() {
-    return end;
+  int endPosition() {
+    return endPosition;
   }
 
   /** Returns the next batch, or null after the last one. */
-  @Nullable VectorBatch next() {
-    if (nextPosition == end) {
+  @Nullable VectorBatch nextOutputBatch() {
+    if (nextPosition == endPosition) {
       return null;
     }
     SortedRows rows = slice.rows();
-    int[] part = context.chooseOutputRows(rows.rows(), rows.order(), nextPosition, end);
+    int[] part = context.chooseOutputRows(rows.rows(), rows.order(), nextPosition, endPosition);
     int count = part.length;
     slice.reserveTemporarily(rows.rows().gatherResultBytes(part, count));
     Vector[] input = rows.rows().gatherColumns(part, count);

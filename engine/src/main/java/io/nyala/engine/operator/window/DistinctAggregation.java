@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *       the partition is aggregated. An ordinary aggregation over these rows gives the result.
  *   <li>If all frames end at the end of the partition, the last occurrence of each value is
  *       aggregated instead.
- *   <li>If both ends of the frames move, {@link SlidingFrames} computes the result.
+ *   <li>If both ends of the frames move, {@link SlidingFrameAggregation} computes the result.
  * </ul>
  */
 final class DistinctAggregation {
@@ -43,17 +43,17 @@ final class DistinctAggregation {
    * @param frame the frame of each position; null if each frame is the whole partition
    */
   WindowResult compute(@Nullable FrameBounds frame) {
-    int[] previous = previousOccurrences();
+    int[] previous = findPreviousOccurrences();
     if (frame == null) {
-      return createAggregationOverRows(firstOccurrences(previous)).aggregateWholePartitions();
+      return createAggregationOverRows(findFirstOccurrences(previous)).aggregateWholePartitions();
     }
     if (call.frame().start().kind() == BoundKind.UNBOUNDED_PRECEDING) {
-      return createAggregationOverRows(firstOccurrences(previous)).aggregateFrames(frame);
+      return createAggregationOverRows(findFirstOccurrences(previous)).aggregateFrames(frame);
     }
     if (call.frame().end().kind() == BoundKind.UNBOUNDED_FOLLOWING) {
-      return createAggregationOverRows(lastOccurrences(previous)).aggregateFrames(frame);
+      return createAggregationOverRows(findLastOccurrences(previous)).aggregateFrames(frame);
     }
-    return new SlidingFrames(previous, frame).result();
+    return new SlidingFrameAggregation(previous, frame).result();
   }
 
   private FrameAggregation createAggregationOverRows(BitSet includedRows) {
@@ -65,7 +65,7 @@ final class DistinctAggregation {
    * For each position, returns the nearest earlier position that is in the same partition and has
    * the same argument values, or NONE if there is no such position.
    */
-  private int[] previousOccurrences() {
+  private int[] findPreviousOccurrences() {
     int size = rows.size();
     GroupTable values = GroupTable.create(call.argumentTypes());
     int[] previous = new int[size];
@@ -74,7 +74,7 @@ final class DistinctAggregation {
     for (int from = 0; from < size; from += groups.length) {
       int count = Math.min(groups.length, size - from);
       DecodedColumn[] arguments = rows.decodeColumns(call.arguments(), from, count);
-      partialResultBuilder.reserve(
+      partialResultBuilder.reserveTotalBytes(
           Integer.BYTES * (size + 3L * (values.size() + count))
               + values.heapBytes()
               + values.growthBytes(arguments, count));
@@ -94,7 +94,7 @@ final class DistinctAggregation {
     return previous;
   }
 
-  private static BitSet firstOccurrences(int[] previous) {
+  private static BitSet findFirstOccurrences(int[] previous) {
     BitSet firstRows = new BitSet(previous.length);
     for (int i = 0; i < previous.length; i++) {
       firstRows.set(i, previous[i] == NONE);
@@ -102,7 +102,7 @@ final class DistinctAggregation {
     return firstRows;
   }
 
-  private static BitSet lastOccurrences(int[] previous) {
+  private static BitSet findLastOccurrences(int[] previous) {
     BitSet lastRows = new BitSet(previous.length);
     lastRows.set(0, previous.length);
     for (int before : previous) {
@@ -133,7 +133,7 @@ final class DistinctAggregation {
    * <p>Only two levels are in memory at a time. The running time is proportional to the number of
    * changes times the number of levels.
    */
-  private final class SlidingFrames {
+  private final class SlidingFrameAggregation {
     private final FrameBounds frame;
     private final int[] previousOccurrence;
     private final int[] nextOccurrence;
@@ -155,9 +155,9 @@ final class DistinctAggregation {
      */
     private final int[] lastChangeByPosition;
 
-    SlidingFrames(int[] previousOccurrence, FrameBounds frame) {
+    SlidingFrameAggregation(int[] previousOccurrence, FrameBounds frame) {
       int size = previousOccurrence.length;
-      partialResultBuilder.reserve(retainedBytes(size));
+      partialResultBuilder.reserveTotalBytes(retainedBytes(size));
       this.frame = frame;
       this.previousOccurrence = previousOccurrence;
       this.nextOccurrence = new int[size];
@@ -268,7 +268,7 @@ final class DistinctAggregation {
      * @param height height of the level below; the leaves have height 0
      */
     private Accumulator computeLevelAbove(Accumulator below, int[] latestChangeByNode, int height) {
-      partialResultBuilder.reserve(retainedBytes(rows.size()) + 2 * below.heapBytes());
+      partialResultBuilder.reserveTotalBytes(retainedBytes(rows.size()) + 2 * below.heapBytes());
       DecodedColumn[] states = PartialResultBuilder.exportPartialResults(below, changeCount + 1);
       long otherBytes = retainedBytes(rows.size()) + PartialResultBuilder.bytes(states);
       Accumulator above = partialResultBuilder.newAccumulator();

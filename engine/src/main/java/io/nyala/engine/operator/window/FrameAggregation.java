@@ -75,24 +75,24 @@ final class FrameAggregation {
    */
   private static final class PerPartitionResult implements WindowResult {
     private final Accumulator results;
-    private final int[] partitions;
+    private final int[] partitionIndexByPosition;
     private int cachedPartition = -1;
     private @Nullable FlatVector cachedResult;
 
     /**
      * Creates the result.
      *
-     * @param partitions for each position, the index of its partition
+     * @param partitionIndexByPosition for each position, the index of its partition
      */
-    PerPartitionResult(Accumulator results, int[] partitions) {
+    PerPartitionResult(Accumulator results, int[] partitionIndexByPosition) {
       this.results = results;
-      this.partitions = partitions;
+      this.partitionIndexByPosition = partitionIndexByPosition;
     }
 
     @Override
     public Vector values(int from, int count) {
-      int first = partitions[from];
-      int last = partitions[from + count - 1];
+      int first = partitionIndexByPosition[from];
+      int last = partitionIndexByPosition[from + count - 1];
       FlatVector values = first == last && first == cachedPartition ? cachedResult : null;
       if (values == null) {
         values = (FlatVector) results.finalResults(first, last - first + 1);
@@ -101,7 +101,7 @@ final class FrameAggregation {
       cachedResult = first == last ? values : null;
       int[] ids = new int[count];
       for (int i = 0; i < count; i++) {
-        ids[i] = partitions[from + i] - first;
+        ids[i] = partitionIndexByPosition[from + i] - first;
       }
       return new DictionaryVector(count, values, ids);
     }
@@ -110,12 +110,12 @@ final class FrameAggregation {
     public long bytes() {
       FlatVector kept = cachedResult;
       return results.heapBytes()
-          + (long) Integer.BYTES * partitions.length
+          + (long) Integer.BYTES * partitionIndexByPosition.length
           + (kept == null ? 0 : kept.retainedBytes());
     }
   }
 
-  private DecodedColumn[] arguments(int from, int count) {
+  private DecodedColumn[] decodeArguments(int from, int count) {
     return rows.decodeColumns(call.arguments(), from, count);
   }
 
@@ -125,7 +125,7 @@ final class FrameAggregation {
    */
   private void addRows(
       Accumulator target, int[] groups, int from, int count, int groupCount, long heldBytes) {
-    DecodedColumn[] arguments = arguments(from, count);
+    DecodedColumn[] arguments = decodeArguments(from, count);
     int kept = count;
     if (includedRows != null) {
       int[] positions = new int[count];
@@ -171,13 +171,13 @@ final class FrameAggregation {
   /** Computes the results of the positions {@code from} (inclusive) to {@code to} (exclusive). */
   WindowResult aggregateFrames(
       FrameBounds frame, int from, int to, PartialResultsOutsideMemory outsideMemory) {
-    List<DecodedColumn[]> levels = buildLevels();
+    List<DecodedColumn[]> levels = buildTreeLevels();
     long heldBytes = callerHeldBytes + levels.stream().mapToLong(PartialResultBuilder::bytes).sum();
     Accumulator result = partialResultBuilder.newAccumulator();
     int size = rows.size();
-    DecodedColumn[] all = arguments(0, size);
+    DecodedColumn[] all = decodeArguments(0, size);
     heldBytes += PartialResultBuilder.bytes(all);
-    partialResultBuilder.reserve(heldBytes + result.growthBytes(all, size, 0));
+    partialResultBuilder.reserveTotalBytes(heldBytes + result.growthBytes(all, size, 0));
     result.ensureGroupCount(size);
     mergeIntoPositions(result, from, to, outsideMemory.droppedRowsState(), heldBytes);
     PendingMerges pendingMerges = new PendingMerges();
@@ -248,7 +248,7 @@ final class FrameAggregation {
    * Builds the tree of partial results. The rows themselves are level 0, so the returned list
    * starts with level 1.
    */
-  private List<DecodedColumn[]> buildLevels() {
+  private List<DecodedColumn[]> buildTreeLevels() {
     List<DecodedColumn[]> levels = new ArrayList<>();
     int below = rows.size();
     long heldBytes = callerHeldBytes;

@@ -171,7 +171,7 @@ record FrameBounds(int[] start, int[] end) {
     static OrderKeyIndex of(SortedRows rows) {
       boolean hasSingleNumericKey =
           rows.orderKeys().size() == 1
-              && supportsOffset(rows.physicalKind(rows.orderKeys().get(0).column()));
+              && supportsRangeOffset(rows.physicalKind(rows.orderKeys().get(0).column()));
       if (!hasSingleNumericKey) {
         throw new NyalaException(
             ErrorCode.PROTOCOL_ERROR,
@@ -181,7 +181,7 @@ record FrameBounds(int[] start, int[] end) {
       return new OrderKeyIndex(rows, rows.orderKeys().get(0));
     }
 
-    private static boolean supportsOffset(PhysicalKind kind) {
+    private static boolean supportsRangeOffset(PhysicalKind kind) {
       return kind == PhysicalKind.LONG
           || kind == PhysicalKind.DOUBLE
           || kind == PhysicalKind.TIMESTAMP
@@ -189,18 +189,18 @@ record FrameBounds(int[] start, int[] end) {
     }
 
     int start(int i, Bound bound) {
-      return rows.isNull(column, i) ? rows.peerStart()[i] : search(i, bound, false);
+      return rows.isNull(column, i) ? rows.peerStart()[i] : findBoundPosition(i, bound, false);
     }
 
     int end(int i, Bound bound) {
-      return rows.isNull(column, i) ? rows.peerEnd()[i] : search(i, bound, true);
+      return rows.isNull(column, i) ? rows.peerEnd()[i] : findBoundPosition(i, bound, true);
     }
 
     /**
      * Returns the first position whose key sorts at or after the frame bound of row {@code i}. If
      * {@code after} is true, the key must sort strictly after the bound.
      */
-    private int search(int i, Bound bound, boolean after) {
+    private int findBoundPosition(int i, Bound bound, boolean after) {
       int low = rows.partitionStart()[i];
       int high = rows.partitionEnd()[i];
       while (low < high && rows.isNull(column, low)) {

@@ -52,7 +52,7 @@ abstract class FrameFunction extends WindowFunction {
       return computableCount;
     }
     boolean hasBlockSummaries =
-        mustSummarizeSpilledRows() && slice.nextSpilledBlock() != PartitionSlice.NO_BLOCK;
+        mustSummarizeSpilledRows() && slice.nextSpilledBlock() != PartitionSlice.NO_SPILLED_BLOCK;
     if (endsAtPartitionEnd && !hasBlockSummaries) {
       return 0;
     }
@@ -82,7 +82,7 @@ abstract class FrameFunction extends WindowFunction {
    */
   final int firstPositionWithFrameBeyondMemory(PartitionSlice slice) {
     int size = slice.rows().size();
-    if (slice.isEndOfPartition() || slice.nextSpilledBlock() == PartitionSlice.NO_BLOCK) {
+    if (slice.isEndOfPartition() || slice.nextSpilledBlock() == PartitionSlice.NO_SPILLED_BLOCK) {
       return size;
     }
     if (endsAtPartitionEnd) {

@@ -65,7 +65,7 @@ final class FrameValueFunction extends FrameFunction {
       int frameEnd = frame.end()[i];
       int position = first == frameEnd ? NONE : found[isLastValue ? frameEnd - 1 : first];
       boolean inFrame = position >= first && position < frameEnd;
-      int rowInMemory = inFrame ? rows.order()[position] : RowValueResult.NONE;
+      int rowInMemory = inFrame ? rows.order()[position] : RowValueResult.NO_SOURCE_ROW;
       boolean hasDroppedValue = startsAtPartitionStart && droppedRowsValue != null;
       boolean hasSpilledValue = i >= firstContinuedPosition && spilledValue != null;
       if (isLastValue) {

@@ -51,7 +51,7 @@ final class PartialResultBuilder {
             call.type()));
   }
 
-  void reserve(long bytes) {
+  void reserveTotalBytes(long bytes) {
     memoryReserver.accept(bytes);
   }
 

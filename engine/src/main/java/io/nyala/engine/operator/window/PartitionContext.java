@@ -10,15 +10,16 @@ package io.nyala.engine.operator.window;
  * @param peerGroupsBefore number of peer groups before the group of the first row in memory
  * @param partitionRowCount number of rows in the partition; {@link #UNKNOWN} if the rows have not
  *     all been counted
- * @param peersEndIndex index at which the peer group of the last row in memory ends (exclusive);
- *     {@link #UNKNOWN} unless that group is known to continue beyond the rows in memory
+ * @param lastPeerGroupEndIndex index at which the peer group of the last row in memory ends
+ *     (exclusive); {@link #UNKNOWN} unless that group is known to continue beyond the rows in
+ *     memory
  */
 record PartitionContext(
     long rowsBefore,
     long firstPeerIndex,
     long peerGroupsBefore,
     long partitionRowCount,
-    long peersEndIndex) {
+    long lastPeerGroupEndIndex) {
   static final long UNKNOWN = -1;
 
   /** The context of rows that form whole partitions, so that no rows exist outside of memory. */

@@ -16,7 +16,7 @@ final class PartitionSlice {
    * The value of {@link #nextSpilledBlock} if no spilled block follows the slice: either the
    * partition has no further rows, or its further rows have not been spilled.
    */
-  static final int NO_BLOCK = -1;
+  static final int NO_SPILLED_BLOCK = -1;
 
   private final OperatorContext context;
   private final SortedRows rows;
@@ -31,7 +31,7 @@ final class PartitionSlice {
    *
    * @param endsPartition whether the partition ends with these rows
    * @param nextSpilledBlock index of the spilled block of rows that follows this slice, or {@link
-   *     #NO_BLOCK}. If there is such a block, the window functions have already {@linkplain
+   *     #NO_SPILLED_BLOCK}. If there is such a block, the window functions have already {@linkplain
    *     WindowFunction#summarizeSpilledBlock summarized} all spilled blocks.
    * @param nextBlockStartsWithPeers whether that block begins with rows that have the same ORDER BY
    *     keys as the last row of this slice

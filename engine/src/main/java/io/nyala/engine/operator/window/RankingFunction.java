@@ -26,7 +26,7 @@ final class RankingFunction extends WindowFunction {
           default -> false;
         };
     boolean sizeKnown =
-        slice.isEndOfPartition() || slice.nextSpilledBlock() != PartitionSlice.NO_BLOCK;
+        slice.isEndOfPartition() || slice.nextSpilledBlock() != PartitionSlice.NO_SPILLED_BLOCK;
     return needsPartitionSize && !sizeKnown ? 0 : slice.rows().size();
   }
 

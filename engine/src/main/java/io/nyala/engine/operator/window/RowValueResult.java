@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowValueResult implements WindowResult {
   /** Marks a position without a source row. Its result is NULL. */
-  static final int NONE = -1;
+  static final int NO_SOURCE_ROW = -1;
 
   /** Marks a position whose source row has been dropped from memory. */
   static final int DROPPED_ROW = -2;
@@ -36,7 +36,7 @@ final class RowValueResult implements WindowResult {
    * Creates a result whose source rows are all in memory.
    *
    * @param sourceRows for each position, the index of its source row in {@code rows.rows()}, or
-   *     {@link #NONE}
+   *     {@link #NO_SOURCE_ROW}
    */
   RowValueResult(SortedRows rows, int column, DataType type, int[] sourceRows) {
     this(rows, column, type, sourceRows, null, null);
@@ -46,7 +46,7 @@ final class RowValueResult implements WindowResult {
    * Creates a result that can also use values of rows outside of memory.
    *
    * @param sourceRows for each position, the index of its source row in {@code rows.rows()}, or one
-   *     of {@link #NONE}, {@link #DROPPED_ROW} and {@link #SPILLED_ROW}
+   *     of {@link #NO_SOURCE_ROW}, {@link #DROPPED_ROW} and {@link #SPILLED_ROW}
    * @param droppedRowValue the value of the row that has been dropped
    * @param spilledRowValue the value of the later row that is still on disk
    */
@@ -72,8 +72,8 @@ final class RowValueResult implements WindowResult {
     boolean usesRowsOutsideMemory = false;
     for (int i = 0; i < count; i++) {
       int row = sourceRows[from + i];
-      usesRowsOutsideMemory |= row < NONE;
-      part[i] = Math.max(NONE, row);
+      usesRowsOutsideMemory |= row < NO_SOURCE_ROW;
+      part[i] = Math.max(NO_SOURCE_ROW, row);
       indexes[i] = row == DROPPED_ROW ? count : row == SPILLED_ROW ? count + 1 : i;
     }
     Vector inMemoryValues = rows.column(column).gather(part, count);
@@ -85,7 +85,7 @@ final class RowValueResult implements WindowResult {
   private Vector withDroppedAndSpilledValues(Vector inMemoryValues, int count, int[] indexes) {
     ColumnStore all = ColumnStore.create(type);
     all.append(DecodedColumn.of(inMemoryValues), null, count);
-    Vector none = rows.column(column).gather(new int[] {NONE}, 1);
+    Vector none = rows.column(column).gather(new int[] {NO_SOURCE_ROW}, 1);
     all.append(DecodedColumn.of(droppedRowValue == null ? none : droppedRowValue), null, 1);
     all.append(DecodedColumn.of(spilledRowValue == null ? none : spilledRowValue), null, 1);
     return all.gather(indexes, count);

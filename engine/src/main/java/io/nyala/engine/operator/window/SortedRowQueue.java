@@ -14,13 +14,13 @@ import java.util.stream.IntStream;
 final class SortedRowQueue {
   private final OperatorContext context;
   private final List<DataType> types;
-  private final int[] allColumns;
+  private final int[] allColumnIndexes;
   private RowStore store;
 
   SortedRowQueue(OperatorContext context, List<DataType> types) {
     this.context = context;
     this.types = types;
-    this.allColumns = IntStream.range(0, types.size()).toArray();
+    this.allColumnIndexes = IntStream.range(0, types.size()).toArray();
     this.store = new RowStore(types);
   }
 
@@ -28,8 +28,8 @@ final class SortedRowQueue {
    * Returns the indexes of all columns, 0 to n - 1. Pass them to {@link DecodedColumn#of} to decode
    * a whole batch for {@link #append}.
    */
-  int[] allColumns() {
-    return allColumns;
+  int[] allColumnIndexes() {
+    return allColumnIndexes;
   }
 
   /**
@@ -52,7 +52,7 @@ final class SortedRowQueue {
    * @param reservedBytes bytes that are reserved before the call, including the bytes of the old
    *     store. These bytes stay reserved during the copy.
    */
-  void dropFirst(int count, long reservedBytes) {
+  void dropFirstRows(int count, long reservedBytes) {
     RowStore oldStore = store;
     RowStore next = new RowStore(types);
     int[] kept = IntStream.range(count, oldStore.size()).toArray();
@@ -64,7 +64,9 @@ final class SortedRowQueue {
           .setReservedBytes(
               reservedBytes + next.heapBytes() + 2 * oldStore.gatherResultBytes(part, part.length));
       next.append(
-          DecodedColumn.of(oldStore.gather(part, part.length), allColumns), null, part.length);
+          DecodedColumn.of(oldStore.gather(part, part.length), allColumnIndexes),
+          null,
+          part.length);
     }
     store = next;
     context.memory().setReservedBytes(next.heapBytes());

@@ -58,7 +58,7 @@ record SortedRows(
     }
     int[] partitionStart = new int[size];
     int[] peerStart = new int[size];
-    RowOrder byPartition = new RowOrder(partitionOrder(partitionKeys));
+    RowOrder byPartition = new RowOrder(sortKeysForPartitioning(partitionKeys));
     RowOrder byOrder = new RowOrder(orderKeys);
     for (int i = 1; i < size; i++) {
       boolean samePartition = byPartition.compare(rows, order[i - 1], order[i]) == 0;
@@ -78,7 +78,7 @@ record SortedRows(
   }
 
   /** Returns sort keys that bring the rows of each partition together. */
-  static List<SortKey> partitionOrder(List<Integer> partitionKeys) {
+  static List<SortKey> sortKeysForPartitioning(List<Integer> partitionKeys) {
     return partitionKeys.stream().map(key -> new SortKey(key, true, false)).toList();
   }
 
@@ -114,8 +114,8 @@ record SortedRows(
   /** Returns the index, within the partition, of the row that follows the row's last peer. */
   long peersEndIndex(int position) {
     int end = peerEnd[position];
-    return end == size() && partitionContext.peersEndIndex() != PartitionContext.UNKNOWN
-        ? partitionContext.peersEndIndex()
+    return end == size() && partitionContext.lastPeerGroupEndIndex() != PartitionContext.UNKNOWN
+        ? partitionContext.lastPeerGroupEndIndex()
         : partitionContext.rowsBefore() + end - partitionStart[position];
   }
 

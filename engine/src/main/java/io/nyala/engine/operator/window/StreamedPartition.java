@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 final class StreamedPartition {
-  private enum Step {
+  private enum ProcessingPhase {
     /** Receives rows from the sort and computes the results that later rows cannot change. */
     BUFFERING,
     /** Receives rows from the sort and writes them to disk. */
@@ -60,7 +60,7 @@ final class StreamedPartition {
   /** A copy of the first row, for testing whether an input row belongs to this partition. */
   private final RowStore partitionKeyRow;
 
-  private Step step = Step.BUFFERING;
+  private ProcessingPhase phase = ProcessingPhase.BUFFERING;
   private boolean inputEnded;
   private PartitionContext partitionContext = PartitionContext.WHOLE_PARTITIONS;
 
@@ -109,7 +109,7 @@ final class StreamedPartition {
     this.context = operatorContext.childContext("long partition");
     this.window = window;
     this.minComputeThresholdBytes = minComputeThresholdBytes;
-    this.byPartitionKeys = new RowOrder(SortedRows.partitionOrder(window.partitionKeys()));
+    this.byPartitionKeys = new RowOrder(SortedRows.sortKeysForPartitioning(window.partitionKeys()));
     this.byOrderKeys = new RowOrder(window.orderKeys());
     this.functions =
         window.calls().stream()
@@ -124,17 +124,18 @@ final class StreamedPartition {
   private RowStore copyRow(RowStore store, int number) {
     RowStore row = new RowStore(window.input().outputTypes());
     VectorBatch batch = store.gather(new int[] {number}, 1);
-    row.append(DecodedColumn.of(batch, rows.allColumns()), null, 1);
+    row.append(DecodedColumn.of(batch, rows.allColumnIndexes()), null, 1);
     return row;
   }
 
   /**
    * Returns whether the partition accepts rows from the sort now. If the result is false, call
-   * {@link #compute} instead of {@link #add}.
+   * {@link #computeAvailableResults} instead of {@link #add}.
    */
   boolean acceptsRows() {
     boolean mustCompute =
-        step == Step.BUFFERING && (rows.bytes() >= computeThresholdBytes || shouldSpill());
+        phase == ProcessingPhase.BUFFERING
+            && (rows.bytes() >= computeThresholdBytes || shouldSpill());
     return !inputEnded && !pendingWrite.isActive() && !mustCompute;
   }
 
@@ -150,7 +151,7 @@ final class StreamedPartition {
   }
 
   private boolean canSpill() {
-    return step == Step.BUFFERING
+    return phase == ProcessingPhase.BUFFERING
         && context.spillArea() != null
         && functions.stream().allMatch(WindowFunction::allowsSpillingLaterRows);
   }
@@ -161,7 +162,7 @@ final class StreamedPartition {
    * @return the number of rows added; if this is less than the batch size, the partition has ended
    */
   int add(VectorBatch batch) {
-    DecodedColumn[] columns = DecodedColumn.of(batch, rows.allColumns());
+    DecodedColumn[] columns = DecodedColumn.of(batch, rows.allColumnIndexes());
     int count = 0;
     int end = batch.size();
     while (count < end) {
@@ -177,7 +178,7 @@ final class StreamedPartition {
     }
     if (count < batch.size()) {
       endInput();
-    } else if (step == Step.WRITING && rows.bytes() >= minComputeThresholdBytes) {
+    } else if (phase == ProcessingPhase.WRITING && rows.bytes() >= minComputeThresholdBytes) {
       spillRows();
     }
     return count;
@@ -207,7 +208,7 @@ final class StreamedPartition {
   void endInput() {
     if (!inputEnded) {
       inputEnded = true;
-      if (step == Step.WRITING) {
+      if (phase == ProcessingPhase.WRITING) {
         spillRows();
       }
     }
@@ -220,16 +221,16 @@ final class StreamedPartition {
 
   /** Starts to free memory by spilling the buffered rows. */
   CompletableFuture<Void> startRevoke() {
-    startWriting();
+    startSpilling();
     return pendingWrite.whenEnded();
   }
 
-  private void startWriting() {
+  private void startSpilling() {
     SpillArea area = context.spillArea();
     if (area != null) {
       firstWrittenRowIndex = partitionContext.rowsBefore();
       spillFile = area.createFile(context.statistics(), context.cancellation());
-      step = Step.WRITING;
+      phase = ProcessingPhase.WRITING;
       computeThresholdBytes = minComputeThresholdBytes;
       spillRows();
     }
@@ -250,7 +251,7 @@ final class StreamedPartition {
       int end = Math.min(store.size(), from + blockRows);
       if (isPeerOfPreviousRow(store, from)) {
         peerOnlyBlocks.set(blocksWritten);
-        end = peersEnd(store, from, end);
+        end = findEndOfPeers(store, from, end);
       }
       int first = from;
       blocks.add(IntStream.range(first, end).toArray());
@@ -272,7 +273,7 @@ final class StreamedPartition {
       rowsWritten += store.size();
     }
     var unused =
-        pendingWrite.begin(
+        pendingWrite.startTracking(
             target.write(blocks.stream().map(part -> store.gather(part, part.length)).iterator()));
   }
 
@@ -283,7 +284,10 @@ final class StreamedPartition {
     }
     return before != null
         && byOrderKeys.compare(
-                before, 0, DecodedColumn.of(store.gather(new int[] {row}, 1), rows.allColumns()), 0)
+                before,
+                0,
+                DecodedColumn.of(store.gather(new int[] {row}, 1), rows.allColumnIndexes()),
+                0)
             == 0;
   }
 
@@ -291,7 +295,7 @@ final class StreamedPartition {
    * Returns the position after the last row that has the same ORDER BY keys as {@code row}, but at
    * most {@code limit}.
    */
-  private int peersEnd(RowStore store, int row, int limit) {
+  private int findEndOfPeers(RowStore store, int row, int limit) {
     int low = row + 1;
     int high = limit;
     while (low < high) {
@@ -317,22 +321,22 @@ final class StreamedPartition {
       }
       context.memory().setReservedBytes(overheadBytes());
       reader = spillFile == null ? null : spillFile.reader();
-      step = Step.READING;
+      phase = ProcessingPhase.READING;
     }
   }
 
   /** Returns rows whose results are known, or null if more rows are needed first. */
-  @Nullable ComputedRows compute() {
+  @Nullable ComputedRows computeAvailableResults() {
     if (pendingWrite.pollEnded()) {
       onWriteFinished();
     }
     if (pendingWrite.isActive()
-        || step == Step.WRITING
-        || (step == Step.READING && !tryReadBlocks())) {
+        || phase == ProcessingPhase.WRITING
+        || (phase == ProcessingPhase.READING && !tryReadBlocks())) {
       return null;
     }
     if (inputEnded && shouldSpill()) {
-      startWriting();
+      startSpilling();
       return null;
     }
     PartitionSlice slice = createSlice();
@@ -355,7 +359,7 @@ final class StreamedPartition {
             .trySetReservedBytes(
                 rows.bytes() + overheadBytes() + bytesToComputeResults(rows.size()));
     if (canSpill() && (!hasMemory || shouldSpill())) {
-      startWriting();
+      startSpilling();
     } else {
       computeThresholdBytes = 2 * rows.bytes();
     }
@@ -365,22 +369,23 @@ final class StreamedPartition {
   private PartitionSlice createSlice() {
     long heldBytes = rows.bytes() + overheadBytes() + SortedRows.bytes(rows.size());
     context.memory().setReservedBytes(heldBytes);
-    boolean isLastSlice = step == Step.READING ? blocksRead == blocksWritten : inputEnded;
-    boolean hasBlockSummaries = step == Step.READING && !isLastSlice;
+    boolean isLastSlice =
+        phase == ProcessingPhase.READING ? blocksRead == blocksWritten : inputEnded;
+    boolean hasBlockSummaries = phase == ProcessingPhase.READING && !isLastSlice;
     boolean morePeers = hasBlockSummaries && peerOnlyBlocks.get(blocksRead);
     PartitionContext sliceContext =
-        step == Step.READING
+        phase == ProcessingPhase.READING
             ? partitionContext.withLaterRows(
-                firstRowOfBlock(blocksWritten),
+                firstRowIndexOfBlock(blocksWritten),
                 morePeers
-                    ? firstRowOfBlock(peerOnlyBlocks.nextClearBit(blocksRead))
+                    ? firstRowIndexOfBlock(peerOnlyBlocks.nextClearBit(blocksRead))
                     : PartitionContext.UNKNOWN)
             : partitionContext;
     return new PartitionSlice(
         context,
         SortedRows.of(rows.store(), rows.size(), List.of(), window.orderKeys(), sliceContext),
         isLastSlice,
-        hasBlockSummaries ? blocksRead : PartitionSlice.NO_BLOCK,
+        hasBlockSummaries ? blocksRead : PartitionSlice.NO_SPILLED_BLOCK,
         morePeers,
         heldBytes);
   }
@@ -389,7 +394,7 @@ final class StreamedPartition {
    * Returns the index, within the partition, of a block's first row. If {@code block} equals {@link
    * #blocksWritten}, returns the index after the last written row.
    */
-  private long firstRowOfBlock(int block) {
+  private long firstRowIndexOfBlock(int block) {
     return firstWrittenRowIndex + (block < blocksWritten ? blockStarts.get(block) : rowsWritten);
   }
 
@@ -401,7 +406,7 @@ final class StreamedPartition {
       if (batch == null) {
         return false;
       }
-      append(DecodedColumn.of(batch, rows.allColumns()), batch.size());
+      append(DecodedColumn.of(batch, rows.allColumnIndexes()), batch.size());
       blocksRead++;
     }
     return true;
@@ -410,7 +415,7 @@ final class StreamedPartition {
   /** Drops rows that are not needed any more, after the computed rows have been returned. */
   void dropUnneededRows(ComputedRows computed) {
     PartitionSlice slice = computed.slice();
-    int next = computed.end();
+    int next = computed.endPosition();
     if (slice.isEndOfPartition()) {
       close();
       return;
@@ -424,7 +429,7 @@ final class StreamedPartition {
         function.beforeRowsDropped(slice, firstNeededRow);
       }
       partitionContext = PartitionContext.startingAt(slice.rows(), firstNeededRow);
-      rows.dropFirst(firstNeededRow, slice.reservedBytes());
+      rows.dropFirstRows(firstNeededRow, slice.reservedBytes());
     }
     emittedRowCount = next - firstNeededRow;
     computeThresholdBytes = Math.max(minComputeThresholdBytes, 2 * rows.bytes());
@@ -435,19 +440,19 @@ final class StreamedPartition {
     if (pendingWrite.isActive()) {
       return pendingWrite.whenEnded();
     }
-    return step == Step.READING && source != null && blocksRead < blocksWritten
+    return phase == ProcessingPhase.READING && source != null && blocksRead < blocksWritten
         ? source.whenReadable()
         : Operator.NOT_BLOCKED;
   }
 
   /** Returns whether all results have been returned. */
   boolean isDone() {
-    return step == Step.DONE;
+    return phase == ProcessingPhase.DONE;
   }
 
   /** Releases all resources. Idempotent. */
   void close() {
-    step = Step.DONE;
+    phase = ProcessingPhase.DONE;
     SpillFile written = spillFile;
     spillFile = null;
     if (written != null) {

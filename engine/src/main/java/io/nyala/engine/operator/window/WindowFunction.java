@@ -28,7 +28,7 @@ abstract class WindowFunction {
     return switch (call.function()) {
       case "row_number", "rank", "dense_rank", "percent_rank", "cume_dist", "ntile" ->
           new RankingFunction(call);
-      case "lag", "lead" -> new OffsetFunction(call);
+      case "lag", "lead" -> new LagLeadFunction(call);
       case "first_value", "last_value" -> new FrameValueFunction(call);
       default ->
           call.distinct()

@@ -36,7 +36,7 @@ public final class WindowOperator implements Operator {
   private final Window window;
   private final OperatorContext sortContext;
   private final SortOperator sortOperator;
-  private final RowOrder orderByPartitionKeys;
+  private final RowOrder partitionKeyOrder;
 
   /** Results are computed when the buffered rows reach this size. */
   private final long computeThresholdBytes;
@@ -66,8 +66,8 @@ public final class WindowOperator implements Operator {
             Math.min(MAX_COMPUTE_THRESHOLD_BYTES, operatorContext.memory().effectiveLimit() >> 5));
     List<DataType> types = window.input().outputTypes();
     this.rows = new SortedRowQueue(bufferedRowsContext, types);
-    List<SortKey> partitions = SortedRows.partitionOrder(window.partitionKeys());
-    this.orderByPartitionKeys = new RowOrder(partitions);
+    List<SortKey> partitions = SortedRows.sortKeysForPartitioning(window.partitionKeys());
+    this.partitionKeyOrder = new RowOrder(partitions);
     List<SortKey> keys = new ArrayList<>(partitions);
     keys.addAll(window.orderKeys());
     this.sortContext = operatorContext.childContext("sorting");
@@ -101,9 +101,9 @@ public final class WindowOperator implements Operator {
 
   /** Starts to free memory by spilling rows to disk. */
   @Override
-  public CompletableFuture<Void> startRevoke() {
+  public CompletableFuture<Void> startRevokingMemory() {
     StreamedPartition current = longPartition;
-    return current == null ? sortOperator.startRevoke() : current.startRevoke();
+    return current == null ? sortOperator.startRevokingMemory() : current.startRevoke();
   }
 
   @Override
@@ -121,18 +121,18 @@ public final class WindowOperator implements Operator {
       ComputedRows ready = computedRows;
       StreamedPartition current = longPartition;
       if (ready != null) {
-        VectorBatch batch = ready.next();
+        VectorBatch batch = ready.nextOutputBatch();
         if (batch != null) {
           return batch;
         }
         computedRows = null;
         onComputedRowsEmitted(ready, current);
       } else if (current != null && !current.acceptsRows()) {
-        computedRows = current.compute();
+        computedRows = current.computeAvailableResults();
         if (computedRows == null && !current.acceptsRows() && !current.blocked().isDone()) {
           return null;
         }
-      } else if (!takeSortedRows(current)) {
+      } else if (!tryTakeSortedRows(current)) {
         return null;
       }
     }
@@ -145,7 +145,7 @@ public final class WindowOperator implements Operator {
    */
   private void onComputedRowsEmitted(ComputedRows ready, @Nullable StreamedPartition current) {
     if (current == null) {
-      rows.dropFirst(ready.end(), ready.slice().reservedBytes());
+      rows.dropFirstRows(ready.endPosition(), ready.slice().reservedBytes());
     } else {
       current.dropUnneededRows(ready);
       longPartition = current.isDone() ? null : current;
@@ -156,12 +156,12 @@ public final class WindowOperator implements Operator {
    * Takes the next batch from the sort, or handles the end of the sort's output. Returns false if
    * there was nothing to process.
    */
-  private boolean takeSortedRows(@Nullable StreamedPartition current) {
+  private boolean tryTakeSortedRows(@Nullable StreamedPartition current) {
     VectorBatch batch = sortOperator.getOutput();
     if (batch != null) {
       int addedRows = current == null ? 0 : current.add(batch);
       if (addedRows < batch.size()) {
-        append(Selection.range(batch, addedRows, batch.size() - addedRows));
+        append(Selection.selectRange(batch, addedRows, batch.size() - addedRows));
       }
       return true;
     }
@@ -186,7 +186,7 @@ public final class WindowOperator implements Operator {
    * {@link StreamedPartition} instead.
    */
   private void append(VectorBatch batch) {
-    rows.append(DecodedColumn.of(batch, rows.allColumns()), batch.size(), 0);
+    rows.append(DecodedColumn.of(batch, rows.allColumnIndexes()), batch.size(), 0);
     if (rows.bytes() < computeThresholdBytes || longPartition != null) {
       return;
     }
@@ -205,7 +205,7 @@ public final class WindowOperator implements Operator {
     int high = last;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (orderByPartitionKeys.compare(rows.store(), middle, last) == 0) {
+      if (partitionKeyOrder.compare(rows.store(), middle, last) == 0) {
         high = middle;
       } else {
         low = middle + 1;
@@ -234,7 +234,7 @@ public final class WindowOperator implements Operator {
             .toList();
     PartitionSlice slice =
         new PartitionSlice(
-            bufferedRowsContext, inOrder, true, PartitionSlice.NO_BLOCK, false, heldBytes);
+            bufferedRowsContext, inOrder, true, PartitionSlice.NO_SPILLED_BLOCK, false, heldBytes);
     computedRows = new ComputedRows(bufferedRowsContext, slice, functions, 0, size);
   }
 

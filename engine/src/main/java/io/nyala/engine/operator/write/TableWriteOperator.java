@@ -45,7 +45,7 @@ public final class TableWriteOperator implements Operator {
    * Completes normally when the sink has produced its report, and also if the sink has failed to
    * produce it.
    */
-  private CompletableFuture<Void> whenReportEnded = NOT_BLOCKED;
+  private CompletableFuture<Void> whenSinkFinishEnded = NOT_BLOCKED;
 
   private @Nullable Iterator<byte[]> reportRows;
   private long lastBatchReservedBytes;
@@ -63,7 +63,7 @@ public final class TableWriteOperator implements Operator {
 
   @Override
   public void addInput(VectorBatch batch) {
-    resultOf(pendingAppend);
+    joinOrThrow(pendingAppend);
     context.faultInjectionPoints().reach(WRITE_FAULT_POINT, context.cancellation());
     VectorBatch loaded = Selection.loadAllColumns(batch);
     context.memory().release(lastBatchReservedBytes);
@@ -80,7 +80,7 @@ public final class TableWriteOperator implements Operator {
     if (sinkReport == null && !done) {
       CompletableFuture<SinkReport> result = pendingAppend.thenCompose(nothing -> sink.finish());
       sinkReport = result;
-      whenReportEnded = result.handle((written, failure) -> null);
+      whenSinkFinishEnded = result.handle((written, failure) -> null);
     }
   }
 
@@ -92,7 +92,7 @@ public final class TableWriteOperator implements Operator {
     }
     Iterator<byte[]> remainingRows = reportRows;
     if (remainingRows == null) {
-      remainingRows = SinkReportCodec.encode(resultOf(result)).iterator();
+      remainingRows = SinkReportCodec.encode(joinOrThrow(result)).iterator();
       reportRows = remainingRows;
     }
     VectorBatch batch = remainingRows.hasNext() ? nextReportBatch(remainingRows) : null;
@@ -127,7 +127,7 @@ public final class TableWriteOperator implements Operator {
         starts.length, new BytesVector(starts.length, null, data, starts, lengths));
   }
 
-  private static <T> T resultOf(CompletableFuture<T> future) {
+  private static <T> T joinOrThrow(CompletableFuture<T> future) {
     try {
       return future.join();
     } catch (CompletionException e) {
@@ -144,7 +144,7 @@ public final class TableWriteOperator implements Operator {
     if (done) {
       return NOT_BLOCKED;
     }
-    return sinkReport == null ? whenAppendEnded : whenReportEnded;
+    return sinkReport == null ? whenAppendEnded : whenSinkFinishEnded;
   }
 
   @Override

@@ -23,7 +23,8 @@ final class RegistrationCodecTest {
     RegisteredExecutor old =
         RegistrationCodec.parseExecutor("id", NODE_OF_78E58A47.getBytes(UTF_8)).orElseThrow();
     assertThat(old.node()).isEqualTo(NODE);
-    assertThat(old.reasonUnusedBy(INFO).orElseThrow()).contains("dn1", "78e58a47", "2.0", "plan 9");
+    assertThat(old.reasonNotUsableBy(INFO).orElseThrow())
+        .contains("dn1", "78e58a47", "2.0", "plan 9");
   }
 
   @Test

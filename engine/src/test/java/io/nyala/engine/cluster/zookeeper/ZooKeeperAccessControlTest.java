@@ -59,7 +59,7 @@ class ZooKeeperAccessControlTest {
     "nyala/c1, nyala/c1, nyala/e1",
   })
   void nodesBelongToWhomTheServersKnow(String id, String coordinator, String executor) {
-    owners.learnPrincipalFormat(COORDINATOR, id);
+    owners.detectPrincipalFormat(COORDINATOR, id);
     assertThat(names("/nyala")).containsExactly(coordinator, executor);
     assertThat(names("/nyala/coordinators/tokens")).containsExactly(coordinator);
   }
@@ -67,7 +67,7 @@ class ZooKeeperAccessControlTest {
   @ParameterizedTest
   @ValueSource(strings = {"nyala", "nyala@NYALA.TEST"})
   void whatIsForCoordinatorsIsNotGivenToExecutorsOfTheSameShortName(String id) {
-    owners.learnPrincipalFormat(COORDINATOR, id);
+    owners.detectPrincipalFormat(COORDINATOR, id);
     assertThat(names("/nyala/executors")).containsExactly(id);
     assertThatThrownBy(() -> names("/nyala/coordinators/tokens"))
         .hasMessageContaining("removeHostFromPrincipal");
@@ -75,7 +75,7 @@ class ZooKeeperAccessControlTest {
 
   @Test
   void aStrangeNameIsAnError() {
-    assertThatThrownBy(() -> owners.learnPrincipalFormat(COORDINATOR, "somebody"))
+    assertThatThrownBy(() -> owners.detectPrincipalFormat(COORDINATOR, "somebody"))
         .hasMessageContaining("somebody");
   }
 

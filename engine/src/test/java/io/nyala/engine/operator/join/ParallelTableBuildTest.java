@@ -50,7 +50,7 @@ class ParallelTableBuildTest {
         .forEach(
             thread -> {
               while (build.table() == null) {
-                build.changed().join();
+                build.whenStepAvailableOrDone().join();
                 build.runNextStep();
               }
             });

@@ -50,20 +50,20 @@ final class SplitQueueTest {
     SplitQueue splits = new SplitQueue(List.of(), Collections.nCopies(3, lender));
     splits.registerDriver();
     for (int i = 0; i < 5; i++) {
-      assertThat(splits.next()).isNull();
+      assertThat(splits.pollSplit()).isNull();
       assertThat(asked).hasSize(1);
-      CompletableFuture<Void> news = splits.changed();
+      CompletableFuture<Void> news = splits.whenProgressPossible();
       assertThat(news).isNotDone();
       asked.remove().complete(Optional.of(split(i)));
       assertThat(news).isDone();
-      assertThat(splits.next()).isEqualTo(split(i));
+      assertThat(splits.pollSplit()).isEqualTo(split(i));
     }
     for (int i = 0; i < 3; i++) {
-      assertThat(splits.next()).isNull();
+      assertThat(splits.pollSplit()).isNull();
       assertThat(splits.isExhausted()).isFalse();
       asked.remove().complete(Optional.empty());
     }
-    assertThat(splits.next()).isNull();
+    assertThat(splits.pollSplit()).isNull();
     assertThat(splits.isExhausted()).isTrue();
   }
 
@@ -71,8 +71,8 @@ final class SplitQueueTest {
   void splitsThatNobodyWantsAreNotGivenAway() {
     SplitQueue splits = new SplitQueue(List.of(split(0), split(1)), List.of());
     splits.registerDriver();
-    assertThat(splits.next()).isEqualTo(split(0));
+    assertThat(splits.pollSplit()).isEqualTo(split(0));
     splits.unregisterDriver();
-    assertThat(splits.lend("host", "rack")).isCompletedWithValue(Optional.empty());
+    assertThat(splits.lendSplit("host", "rack")).isCompletedWithValue(Optional.empty());
   }
 }

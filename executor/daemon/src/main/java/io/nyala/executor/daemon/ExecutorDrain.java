@@ -29,7 +29,7 @@ final class ExecutorDrain implements Drain.Work {
   }
 
   @Override
-  public void begin() {
+  public void stopAcceptingWork() {
     registration.markDraining();
     tasks.refuseNewQueries();
     lastBusyNanos = System.nanoTime();
@@ -37,9 +37,9 @@ final class ExecutorDrain implements Drain.Work {
 
   /** Describes the work that still prevents the shutdown; empty when the executor may exit. */
   @Override
-  public List<String> remaining() {
+  public List<String> advanceAndListRemaining() {
     List<String> work = new ArrayList<>();
-    Drain.addCount(work, tasks.queryCount(), "query", "queries");
+    Drain.addCountPhrase(work, tasks.queryCount(), "query", "queries");
     if (!work.isEmpty()) {
       lastBusyNanos = System.nanoTime();
     } else if (System.nanoTime() - lastBusyNanos < EXIT_DELAY_NANOS) {

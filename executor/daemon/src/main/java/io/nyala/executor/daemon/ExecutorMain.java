@@ -56,11 +56,11 @@ public final class ExecutorMain {
     ExecutorProcess process =
         ExecutorProcess.start(config, directory, STARTUP_TIMEOUT, ExecutorMain::halt);
     Runtime.getRuntime().addShutdownHook(new Thread(process::close, "shutdown"));
-    new ReadyFile("executor", Map.of("internal", process.address())).announce(System.out);
+    new ReadyFile("executor", Map.of("internal", process.rpcAddress())).announce(System.out);
     LOG.info(
         "The executor on host {} has started and accepts calls at {}",
         config.location().host(),
-        process.address());
+        process.rpcAddress());
     try {
       process.awaitDrain();
       System.exit(0);

@@ -64,7 +64,7 @@ public final class ExecutorProcess implements AutoCloseable {
   private final Deque<AutoCloseable> openComponents = new ArrayDeque<>();
   private final Drain drain = new Drain();
   private Drain.@Nullable Work drainProcedure;
-  private String address = "";
+  private String rpcAddress = "";
 
   private ExecutorProcess() {}
 
@@ -96,7 +96,7 @@ public final class ExecutorProcess implements AutoCloseable {
       throws IOException {
     KerberosLogin login =
         registerForClose(
-            KerberosLogin.initiator(
+            KerberosLogin.logInAsInitiator(
                 config.credentials().principal(), config.credentials().keytab()));
     Configuration hadoop = loadHadoopConfiguration(confDirectory);
     CountingRpcEngine.install(hadoop);
@@ -129,24 +129,24 @@ public final class ExecutorProcess implements AutoCloseable {
                 login,
                 ServicePrincipal.parse(login.principal()),
                 members::contains,
-                new LoginAudit(audit, InstantSource.system())::recordRefused,
+                new LoginAudit(audit, InstantSource.system())::recordRefusedLogin,
                 service));
     RpcAddress rpc =
         new RpcAddress(
             config.endpoint().advertisedHost(), server.address().getPort(), login.principal());
-    address = rpc.host() + ":" + rpc.port();
+    rpcAddress = rpc.host() + ":" + rpc.port();
     String auditDirectory = config.execution().storage().auditDirectory();
     if (!auditDirectory.isBlank()) {
       registerForClose(
-          new HdfsAuditCopier(hadoop, audit, hdfs.serverDirectory(auditDirectory), address));
+          new HdfsAuditCopier(hadoop, audit, hdfs.serverDirectory(auditDirectory), rpcAddress));
     }
 
-    ProcessRegistration registration = register(config, login, rpc, startupTimeout);
+    ProcessRegistration registration = registerInZooKeeper(config, login, rpc, startupTimeout);
     drainProcedure = new ExecutorDrain(service, registration);
     openDrainSocket(config.lifecycle(), audit);
   }
 
-  private ProcessRegistration register(
+  private ProcessRegistration registerInZooKeeper(
       ExecutorConfig config, KerberosLogin login, RpcAddress rpc, Duration startupTimeout) {
     ZooKeeperConnection zooKeeper =
         registerForClose(
@@ -159,12 +159,12 @@ public final class ExecutorProcess implements AutoCloseable {
         new ExecutorNode(
             UUID.randomUUID().toString(), config.location().host(), config.location().rack(), rpc);
     RegisteredExecutor executor =
-        new RegisteredExecutor(node, ExecutorCheck.run(config, zooKeeper));
+        new RegisteredExecutor(node, ExecutorStartupCheck.run(config, zooKeeper));
     return registerForClose(ProcessRegistration.register(zooKeeper, executor, startupTimeout));
   }
 
   private void openDrainSocket(ExecutorConfig.LifecycleSettings settings, FileAuditLog audit) {
-    DrainAudit drainAudit = new DrainAudit(audit, InstantSource.system(), "executor " + address);
+    DrainAudit drainAudit = new DrainAudit(audit, InstantSource.system(), "executor " + rpcAddress);
     try {
       registerForClose(
           DrainSocket.open(
@@ -220,8 +220,10 @@ public final class ExecutorProcess implements AutoCloseable {
         settings.engine().rowsBeforeCompilation() == EngineConfig.NEVER_COMPILED
             ? new InterpretedExpressions()
             : CompiledExpressions.createAndWarmUp(settings.engine().rowsBeforeCompilation()),
-        remote.sources(new HdfsBatchSourceFactory(hdfs, settings.storage(), pools, heap), pools),
-        remote.sinks(new HdfsBatchSinkFactory(hdfs, settings.storage(), pools.forHost("")), pools),
+        remote.createSourceFactory(
+            new HdfsBatchSourceFactory(hdfs, settings.storage(), pools, heap), pools),
+        remote.createSinkFactory(
+            new HdfsBatchSinkFactory(hdfs, settings.storage(), pools.executorForHost("")), pools),
         new TableAccessAuthorization(verifier),
         TaskProtocol.createPageFetcher(clients),
         TaskProtocol.createPeerClient(clients),
@@ -278,8 +280,8 @@ public final class ExecutorProcess implements AutoCloseable {
   }
 
   /** Returns the {@code host:port} at which Nyala's other processes call this executor. */
-  public String address() {
-    return address;
+  public String rpcAddress() {
+    return rpcAddress;
   }
 
   @Override

@@ -47,7 +47,7 @@ final class AggregateEvaluator implements Evaluator {
       throws HiveException {
     this.function = function;
     this.arguments = arguments;
-    ObjectInspector result = function.init(Mode.COMPLETE, arguments.inspectors());
+    ObjectInspector result = function.init(Mode.COMPLETE, arguments.objectInspectors());
     DataType type = HiveTypes.fromHive(result);
     this.results = new ResultCollector(type, result);
     this.signature = new Signature(kind, false, List.of(type), List.of());
@@ -60,7 +60,7 @@ final class AggregateEvaluator implements Evaluator {
 
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
-    int count = rows.readSize();
+    int count = rows.readNonNegativeInt();
     LongVector groupEnds =
         rows.readBoolean()
             ? (LongVector) WorkerColumnCodec.read(rows, DataType.BOOLEAN, count)
@@ -97,7 +97,7 @@ final class AggregateEvaluator implements Evaluator {
       return signature.kind() == UserFunctionKind.AGGREGATE;
     }
     @Nullable Object[] values = arguments.argumentsOfRow(row);
-    ObjectInspector[] inspectors = arguments.inspectors();
+    ObjectInspector[] inspectors = arguments.objectInspectors();
     List<@Nullable Object> copies = new ArrayList<>(values.length);
     for (int i = 0; i < values.length; i++) {
       copies.add(ObjectInspectorUtils.copyToStandardObject(values[i], inspectors[i]));

@@ -47,16 +47,16 @@ abstract class ArgumentColumn {
    * Returns the value of a row. The returned object is reused, so it is valid only until the next
    * call. Returns null if the value is SQL NULL.
    */
-  final @Nullable Object get(int row) {
+  final @Nullable Object valueOfRow(int row) {
     FlatVector values = java.util.Objects.requireNonNull(vector);
-    return values.isNull(row) ? null : convert(values, row);
+    return values.isNull(row) ? null : convertToHiveObject(values, row);
   }
 
   final void setVector(FlatVector values) {
     vector = values;
   }
 
-  abstract Object convert(FlatVector values, int row);
+  abstract Object convertToHiveObject(FlatVector values, int row);
 
   /** Copies the value of a row into the reused Writable. */
   private interface WritableSetter {
@@ -66,7 +66,7 @@ abstract class ArgumentColumn {
   private static ArgumentColumn of(Object writable, WritableSetter setter) {
     return new ArgumentColumn() {
       @Override
-      Object convert(FlatVector values, int row) {
+      Object convertToHiveObject(FlatVector values, int row) {
         setter.setFromRow(values, row);
         return writable;
       }

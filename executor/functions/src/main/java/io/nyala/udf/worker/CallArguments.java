@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * either a constant, or a column whose values arrive with each batch of rows.
  */
 final class CallArguments {
-  private final ObjectInspector[] inspectors;
+  private final ObjectInspector[] objectInspectors;
   private final @Nullable Object[] currentRowValues;
   private final List<NonConstantArgument> nonConstantArguments = new ArrayList<>();
 
@@ -66,28 +66,28 @@ final class CallArguments {
    * @param zone time zone of the session
    */
   CallArguments(List<Expression> arguments, ZoneId zone) throws UDFArgumentException {
-    inspectors = new ObjectInspector[arguments.size()];
+    objectInspectors = new ObjectInspector[arguments.size()];
     currentRowValues = new Object[arguments.size()];
-    for (int i = 0; i < inspectors.length; i++) {
+    for (int i = 0; i < objectInspectors.length; i++) {
       DataType type = arguments.get(i).type();
       if (arguments.get(i) instanceof Literal && type.isNested()) {
-        inspectors[i] =
-            HiveTypes.inspector(
+        objectInspectors[i] =
+            HiveTypes.writableInspectorFor(
                 type, zone); // A literal of a nested type is always NULL, so no value is stored.
       } else if (arguments.get(i) instanceof Literal literal) {
         currentRowValues[i] = toWritable(literal, zone);
-        inspectors[i] =
+        objectInspectors[i] =
             PrimitiveObjectInspectorFactory.getPrimitiveWritableConstantObjectInspector(
                 (PrimitiveTypeInfo) HiveTypes.toHive(type, zone), currentRowValues[i]);
       } else {
-        inspectors[i] = HiveTypes.inspector(type, zone);
+        objectInspectors[i] = HiveTypes.writableInspectorFor(type, zone);
         nonConstantArguments.add(new NonConstantArgument(i, type, ArgumentColumn.of(type, zone)));
       }
     }
   }
 
-  ObjectInspector[] inspectors() {
-    return inspectors.clone();
+  ObjectInspector[] objectInspectors() {
+    return objectInspectors.clone();
   }
 
   boolean areAllConstant() {
@@ -113,7 +113,7 @@ final class CallArguments {
   /** Returns the arguments of a row. The array and its objects are reused for every row. */
   @Nullable Object[] argumentsOfRow(int row) {
     for (NonConstantArgument column : nonConstantArguments) {
-      currentRowValues[column.argumentIndex] = column.values.get(row);
+      currentRowValues[column.argumentIndex] = column.values.valueOfRow(row);
     }
     return currentRowValues;
   }

@@ -28,7 +28,7 @@ final class EvaluationProcessor implements Runnable {
 
   private final int evaluationId;
   private final ClassLoader classLoader;
-  private final ReplySender replies;
+  private final ReplySender replySender;
   private final BlockingQueue<WorkerMessage> messages = new LinkedBlockingQueue<>();
 
   /**
@@ -36,10 +36,10 @@ final class EvaluationProcessor implements Runnable {
    */
   private @Nullable Evaluator evaluator;
 
-  EvaluationProcessor(int evaluationId, ClassLoader classLoader, ReplySender replies) {
+  EvaluationProcessor(int evaluationId, ClassLoader classLoader, ReplySender replySender) {
     this.evaluationId = evaluationId;
     this.classLoader = classLoader;
-    this.replies = replies;
+    this.replySender = replySender;
   }
 
   void enqueue(WorkerMessage message) {
@@ -52,7 +52,7 @@ final class EvaluationProcessor implements Runnable {
     try {
       WorkerMessage message = messages.take();
       while (message.kind() != Kind.CLOSE) {
-        replies.send(process(message));
+        replySender.send(process(message));
         message = messages.take();
       }
     } catch (InterruptedException e) {
@@ -77,7 +77,8 @@ final class EvaluationProcessor implements Runnable {
         List<Expression> arguments = ExpressionCodec.readExpressions(in);
         UserFunctionKind kind = in.readEnum(UserFunctionKind.values());
         ZoneId zone = ZoneId.of(in.readString());
-        Evaluator opened = HiveFunctionLoader.open(classLoader, name, arguments, kind, zone);
+        Evaluator opened =
+            HiveFunctionLoader.createEvaluator(classLoader, name, arguments, kind, zone);
         evaluator = opened;
         UserFunctionCodec.writeSignature(body, opened.signature());
       } else {
@@ -89,7 +90,7 @@ final class EvaluationProcessor implements Runnable {
                   + " without a successful OPEN");
         }
         if (message.kind() == Kind.END) {
-          opened.end();
+          opened.endInput();
         } else {
           opened.evaluate(new WireReader(message.body()), body);
         }

@@ -23,5 +23,5 @@ interface Evaluator {
    * Tells the function that no more rows follow. The server requests this call only for table
    * functions.
    */
-  default void end() throws HiveException {}
+  default void endInput() throws HiveException {}
 }

@@ -110,7 +110,7 @@ final class FunctionSandbox {
       readableFiles.add(new FilePermission(System.getProperty("java.home") + "/-", "read"));
     }
 
-    private boolean isLibrary(@Nullable CodeSource source) {
+    private boolean isLibraryCode(@Nullable CodeSource source) {
       if (source == null || source.getLocation() == null) {
         return false;
       }
@@ -125,7 +125,7 @@ final class FunctionSandbox {
     @Override
     public PermissionCollection getPermissions(CodeSource source) {
       Permissions permissions = new Permissions();
-      if (isLibrary(source)) {
+      if (isLibraryCode(source)) {
         permissions.add(new AllPermission());
       }
       return permissions;
@@ -133,7 +133,7 @@ final class FunctionSandbox {
 
     @Override
     public boolean implies(ProtectionDomain domain, Permission permission) {
-      if (isLibrary(domain.getCodeSource())) {
+      if (isLibraryCode(domain.getCodeSource())) {
         return true;
       }
       String name = permission.getName();

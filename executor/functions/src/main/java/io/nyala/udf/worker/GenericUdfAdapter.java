@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 final class GenericUdfAdapter implements ScalarUdf {
   private final GenericUDF function;
   private final ObjectInspector resultInspector;
-  private final Argument[] arguments;
+  private final PrecomputedArgument[] arguments;
 
   /**
    * Passes one argument to the function. GenericUDF expects arguments that are evaluated on demand
    * (DeferredObject), but here the server has already computed the value.
    */
-  private static final class Argument implements DeferredObject {
+  private static final class PrecomputedArgument implements DeferredObject {
     private @Nullable Object value;
 
     @Override
@@ -32,9 +32,9 @@ final class GenericUdfAdapter implements ScalarUdf {
   GenericUdfAdapter(GenericUDF function, ObjectInspector[] inspectors) throws UDFArgumentException {
     this.function = function;
     this.resultInspector = function.initialize(inspectors);
-    this.arguments = new Argument[inspectors.length];
+    this.arguments = new PrecomputedArgument[inspectors.length];
     for (int i = 0; i < arguments.length; i++) {
-      arguments[i] = new Argument();
+      arguments[i] = new PrecomputedArgument();
     }
   }
 

@@ -93,12 +93,12 @@ final class HiveFunctionLoader {
    * call without DISTINCT first, and a call with DISTINCT if the first attempt fails. Both calls
    * give the same result, because DISTINCT makes no difference for an empty group.
    */
-  private static GenericUDAFEvaluator evaluatorForEmptyGroup(
+  private static GenericUDAFEvaluator createEvaluatorForEmptyGroup(
       Object instance, CallArguments arguments) throws HiveException {
     try {
-      return createUdafEvaluator(instance, arguments.inspectors(), false);
+      return createUdafEvaluator(instance, arguments.objectInspectors(), false);
     } catch (UDFArgumentException e) {
-      return createUdafEvaluator(instance, arguments.inspectors(), true);
+      return createUdafEvaluator(instance, arguments.objectInspectors(), true);
     }
   }
 
@@ -110,7 +110,7 @@ final class HiveFunctionLoader {
    *     DISTINCT, over a window frame, or for an empty group; ignored for other functions
    * @param zone time zone of the session
    */
-  static Evaluator open(
+  static Evaluator createEvaluator(
       ClassLoader loader,
       String className,
       List<Expression> expressions,
@@ -125,26 +125,27 @@ final class HiveFunctionLoader {
       CallArguments elements =
           new CallArguments(WindowFrameEvaluator.argumentsPerFrameRow(expressions), zone);
       return new WindowFrameEvaluator(
-          createUdafEvaluator(instance, elements.inspectors(), false),
+          createUdafEvaluator(instance, elements.objectInspectors(), false),
           expressions.get(0).type(),
           elements);
     }
     CallArguments arguments = new CallArguments(expressions, zone);
     if (instance instanceof GenericUDF generic) {
       return new ScalarEvaluator(
-          new GenericUdfAdapter(generic, arguments.inspectors()), arguments, deterministic);
+          new GenericUdfAdapter(generic, arguments.objectInspectors()), arguments, deterministic);
     }
     if (instance instanceof UDF simple) {
       return new ScalarEvaluator(
-          new LegacyUdfAdapter(simple, arguments.inspectors()), arguments, deterministic);
+          new LegacyUdfAdapter(simple, arguments.objectInspectors()), arguments, deterministic);
     }
     if (instance instanceof GenericUDAFResolver || instance instanceof UDAF) {
       if (kind == UserFunctionKind.EMPTY_AGGREGATE) {
-        return new AggregateEvaluator(evaluatorForEmptyGroup(instance, arguments), arguments, kind);
+        return new AggregateEvaluator(
+            createEvaluatorForEmptyGroup(instance, arguments), arguments, kind);
       }
       return new AggregateEvaluator(
           createUdafEvaluator(
-              instance, arguments.inspectors(), kind == UserFunctionKind.DISTINCT_AGGREGATE),
+              instance, arguments.objectInspectors(), kind == UserFunctionKind.DISTINCT_AGGREGATE),
           arguments,
           kind.isAggregate() ? kind : UserFunctionKind.AGGREGATE);
     }

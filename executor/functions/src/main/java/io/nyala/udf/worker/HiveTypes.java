@@ -70,7 +70,8 @@ final class HiveTypes {
    * Returns Hive's ObjectInspector for a type. The inspector expects values in the form of Hadoop
    * Writables, such as those that {@link ArgumentColumn} creates.
    */
-  static ObjectInspector inspector(DataType type, ZoneId zone) throws UDFArgumentException {
+  static ObjectInspector writableInspectorFor(DataType type, ZoneId zone)
+      throws UDFArgumentException {
     return TypeInfoUtils.getStandardWritableObjectInspectorFromTypeInfo(toHive(type, zone));
   }
 

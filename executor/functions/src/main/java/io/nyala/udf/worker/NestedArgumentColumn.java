@@ -25,19 +25,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class NestedArgumentColumn extends ArgumentColumn {
   private final boolean isUnion;
-  private final List<Child> children = new ArrayList<>();
+  private final List<ChildColumn> children = new ArrayList<>();
 
   /**
    * One child column of the nested type. A child column holds an array's elements, a map's keys, a
    * map's values, one struct field, a union's tag, or one union member.
    */
-  private record Child(DataType type, ObjectInspector inspector, ArgumentColumn values) {
+  private record ChildColumn(DataType type, ObjectInspector inspector, ArgumentColumn values) {
     /**
      * Returns the value of a row as an object that the caller may keep. A primitive value is
      * copied, because its ArgumentColumn reuses one object for all rows.
      */
     @Nullable Object get(int row) {
-      Object value = values.get(row);
+      Object value = values.valueOfRow(row);
       return value == null || type.isNested()
           ? value
           : ObjectInspectorUtils.copyToStandardObject(value, inspector);
@@ -48,12 +48,13 @@ final class NestedArgumentColumn extends ArgumentColumn {
     isUnion = type.kind() == TypeKind.UNION;
     for (DataType child : type.children()) {
       children.add(
-          new Child(child, HiveTypes.inspector(child, zone), ArgumentColumn.of(child, zone)));
+          new ChildColumn(
+              child, HiveTypes.writableInspectorFor(child, zone), ArgumentColumn.of(child, zone)));
     }
   }
 
   @Override
-  Object convert(FlatVector vector, int row) {
+  Object convertToHiveObject(FlatVector vector, int row) {
     for (int i = 0; i < children.size(); i++) {
       children.get(i).values.setVector((FlatVector) vector.children().get(i));
     }

@@ -66,7 +66,7 @@ final class ResultCollector {
    * One number per row, depending on the type: an integer value, the seconds of a timestamp, the
    * upper 64 bits of a 128-bit decimal, or the start offset of a string or collection.
    */
-  private long[] numbers = new long[64];
+  private long[] longValues = new long[64];
 
   /** For each row, the lower 64 bits of a 128-bit decimal. Empty for all other types. */
   private long[] decimalLowBits = new long[0];
@@ -110,11 +110,11 @@ final class ResultCollector {
   void add(@Nullable Object value) {
     if (rowCount == nulls.length) {
       nulls = Arrays.copyOf(nulls, 2 * rowCount);
-      numbers = Arrays.copyOf(numbers, 2 * rowCount);
+      longValues = Arrays.copyOf(longValues, 2 * rowCount);
     }
     int row = rowCount++;
     nulls[row] = value == null;
-    numbers[row] = 0;
+    longValues[row] = 0;
     switch (type.physical()) {
       case DOUBLE -> doubles = ensureCapacity(doubles);
       case DECIMAL128 -> decimalLowBits = ensureCapacity(decimalLowBits);
@@ -122,7 +122,7 @@ final class ResultCollector {
       default -> {}
     }
     if (value != null) {
-      store(row, value);
+      storeValue(row, value);
     } else if (type instanceof StructType) {
       children.forEach(field -> field.add(null));
     }
@@ -142,32 +142,32 @@ final class ResultCollector {
     return target;
   }
 
-  private void store(int row, Object value) {
+  private void storeValue(int row, Object value) {
     switch (type.kind()) {
-      case BOOLEAN -> numbers[row] = ((BooleanObjectInspector) inspector).get(value) ? 1 : 0;
-      case TINYINT -> numbers[row] = ((ByteObjectInspector) inspector).get(value);
-      case SMALLINT -> numbers[row] = ((ShortObjectInspector) inspector).get(value);
-      case INT -> numbers[row] = ((IntObjectInspector) inspector).get(value);
-      case BIGINT -> numbers[row] = ((LongObjectInspector) inspector).get(value);
+      case BOOLEAN -> longValues[row] = ((BooleanObjectInspector) inspector).get(value) ? 1 : 0;
+      case TINYINT -> longValues[row] = ((ByteObjectInspector) inspector).get(value);
+      case SMALLINT -> longValues[row] = ((ShortObjectInspector) inspector).get(value);
+      case INT -> longValues[row] = ((IntObjectInspector) inspector).get(value);
+      case BIGINT -> longValues[row] = ((LongObjectInspector) inspector).get(value);
       case FLOAT -> doubles[row] = ((FloatObjectInspector) inspector).get(value);
       case DOUBLE -> doubles[row] = ((DoubleObjectInspector) inspector).get(value);
       case DECIMAL -> storeDecimal(row, value);
       case DATE ->
-          numbers[row] =
+          longValues[row] =
               ((DateObjectInspector) inspector).getPrimitiveWritableObject(value).getDays();
       case TIMESTAMP -> {
         Timestamp time = ((TimestampObjectInspector) inspector).getPrimitiveJavaObject(value);
-        numbers[row] = time.toEpochSecond();
+        longValues[row] = time.toEpochSecond();
         lengthsOrNanos[row] = time.getNanos();
       }
       case TIMESTAMPLOCALTZ -> {
         TimestampTZ instant =
             ((TimestampLocalTZObjectInspector) inspector).getPrimitiveJavaObject(value);
-        numbers[row] = instant.getEpochSecond();
+        longValues[row] = instant.getEpochSecond();
         lengthsOrNanos[row] = instant.getNanos();
       }
       case INTERVAL_YEAR_MONTH ->
-          numbers[row] =
+          longValues[row] =
               ((HiveIntervalYearMonthObjectInspector) inspector)
                   .getPrimitiveJavaObject(value)
                   .getTotalMonths();
@@ -175,7 +175,7 @@ final class ResultCollector {
         HiveIntervalDayTime interval =
             ((HiveIntervalDayTimeObjectInspector) inspector).getPrimitiveJavaObject(value);
         boolean hasNegativeNanos = interval.getNanos() < 0;
-        numbers[row] = interval.getTotalSeconds() - (hasNegativeNanos ? 1 : 0);
+        longValues[row] = interval.getTotalSeconds() - (hasNegativeNanos ? 1 : 0);
         lengthsOrNanos[row] = interval.getNanos() + (hasNegativeNanos ? 1_000_000_000 : 0);
       }
       case STRING -> {
@@ -226,7 +226,7 @@ final class ResultCollector {
       }
     }
     lengthsOrNanos[row] = children.get(0).rowCount() - start;
-    numbers[row] = lengthsOrNanos[row] == 0 ? 0 : start;
+    longValues[row] = lengthsOrNanos[row] == 0 ? 0 : start;
   }
 
   private void storeDecimal(int row, Object value) {
@@ -242,9 +242,9 @@ final class ResultCollector {
     }
     BigInteger unscaled = fitted.bigDecimalValue().setScale(decimal.scale()).unscaledValue();
     if (decimalLowBits.length == 0) {
-      numbers[row] = unscaled.longValueExact();
+      longValues[row] = unscaled.longValueExact();
     } else {
-      numbers[row] = unscaled.shiftRight(Long.SIZE).longValueExact();
+      longValues[row] = unscaled.shiftRight(Long.SIZE).longValueExact();
       decimalLowBits[row] = unscaled.longValue();
     }
   }
@@ -262,7 +262,7 @@ final class ResultCollector {
               Math.max(2 * stringBytes.length, Math.addExact(stringBytesUsed, length)));
     }
     System.arraycopy(bytes, 0, stringBytes, stringBytesUsed, length);
-    numbers[row] = stringBytesUsed;
+    longValues[row] = stringBytesUsed;
     lengthsOrNanos[row] = length;
     stringBytesUsed += length;
   }
@@ -270,11 +270,11 @@ final class ResultCollector {
   /** Returns the collected values as a vector, which is valid until the next {@link #clear}. */
   FlatVector vector() {
     return switch (type.physical()) {
-      case LONG -> new LongVector(rowCount, nulls, numbers);
+      case LONG -> new LongVector(rowCount, nulls, longValues);
       case DOUBLE -> new DoubleVector(rowCount, nulls, ensureCapacity(doubles));
       case DECIMAL128 ->
-          new Decimal128Vector(rowCount, nulls, numbers, ensureCapacity(decimalLowBits));
-      case TIMESTAMP -> new TimestampVector(rowCount, nulls, numbers, lengthsOrNanos);
+          new Decimal128Vector(rowCount, nulls, longValues, ensureCapacity(decimalLowBits));
+      case TIMESTAMP -> new TimestampVector(rowCount, nulls, longValues, lengthsOrNanos);
       case BYTES -> new BytesVector(rowCount, nulls, stringBytes, startOffsets(), lengthsOrNanos);
       case ARRAY ->
           new ArrayVector(
@@ -296,7 +296,7 @@ final class ResultCollector {
   private int[] startOffsets() {
     int[] starts = new int[rowCount];
     for (int i = 0; i < rowCount; i++) {
-      starts[i] = (int) numbers[i];
+      starts[i] = (int) longValues[i];
     }
     return starts;
   }

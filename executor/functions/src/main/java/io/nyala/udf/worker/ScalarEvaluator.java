@@ -35,7 +35,7 @@ final class ScalarEvaluator implements Evaluator {
 
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
-    int count = rows.readSize();
+    int count = rows.readNonNegativeInt();
     LongVector selectedRows =
         rows.readBoolean()
             ? (LongVector) WorkerColumnCodec.read(rows, DataType.BOOLEAN, count)

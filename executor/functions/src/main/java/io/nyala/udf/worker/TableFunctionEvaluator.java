@@ -31,7 +31,7 @@ final class TableFunctionEvaluator implements Evaluator {
   TableFunctionEvaluator(GenericUDTF function, CallArguments arguments) throws HiveException {
     this.function = function;
     this.arguments = arguments;
-    ObjectInspector[] inspectors = arguments.inspectors();
+    ObjectInspector[] inspectors = arguments.objectInspectors();
     List<String> names = new ArrayList<>();
     for (int i = 0; i < inspectors.length; i++) {
       names.add("_col" + i);
@@ -46,7 +46,7 @@ final class TableFunctionEvaluator implements Evaluator {
       columns.add(field.getFieldName());
     }
     this.signature = new Signature(UserFunctionKind.TABLE, false, types, columns);
-    this.outputRows = new ResultCollector(signature.type().children().get(0), rows);
+    this.outputRows = new ResultCollector(signature.resultColumnType().children().get(0), rows);
     // add() copies the row, because the function may reuse the row object
     function.setCollector(outputRows::add);
   }
@@ -58,7 +58,7 @@ final class TableFunctionEvaluator implements Evaluator {
 
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
-    int count = rows.readSize();
+    int count = rows.readNonNegativeInt();
     LongVector selectedRows =
         rows.readBoolean()
             ? (LongVector) WorkerColumnCodec.read(rows, DataType.BOOLEAN, count)
@@ -84,7 +84,7 @@ final class TableFunctionEvaluator implements Evaluator {
    * because every output row must belong to an input row.
    */
   @Override
-  public void end() throws HiveException {
+  public void endInput() throws HiveException {
     outputRows.clear();
     function.close();
     if (outputRows.rowCount() > 0) {

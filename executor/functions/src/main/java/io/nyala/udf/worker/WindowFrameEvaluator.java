@@ -44,7 +44,7 @@ final class WindowFrameEvaluator implements Evaluator {
     this.function = function;
     this.frameType = frameType;
     this.frameRowArguments = frameRowArguments;
-    ObjectInspector result = function.init(Mode.COMPLETE, frameRowArguments.inspectors());
+    ObjectInspector result = function.init(Mode.COMPLETE, frameRowArguments.objectInspectors());
     DataType type = HiveTypes.fromHive(result);
     this.results = new ResultCollector(type, result);
     this.signature =
@@ -80,7 +80,7 @@ final class WindowFrameEvaluator implements Evaluator {
 
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
-    int count = rows.readSize();
+    int count = rows.readNonNegativeInt();
     LongVector selectedRows =
         rows.readBoolean()
             ? (LongVector) WorkerColumnCodec.read(rows, DataType.BOOLEAN, count)

@@ -35,12 +35,12 @@ public final class WorkerMain {
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final DataInputStream in;
-  private final ReplySender replies;
+  private final ReplySender replySender;
   private final Map<Integer, EvaluationProcessor> processorsByEvaluationId = new HashMap<>();
 
-  private WorkerMain(DataInputStream in, ReplySender replies) {
+  private WorkerMain(DataInputStream in, ReplySender replySender) {
     this.in = in;
-    this.replies = replies;
+    this.replySender = replySender;
   }
 
   public static void main(String[] arguments) {
@@ -56,7 +56,7 @@ public final class WorkerMain {
     System.setOut(System.err);
     int status = 0;
     try {
-      new WorkerMain(in, new ReplySender(out)).serve(Integer.parseInt(arguments[0]));
+      new WorkerMain(in, new ReplySender(out)).processMessages(Integer.parseInt(arguments[0]));
     } catch (EOFException e) {
       status = 0;
     } catch (IOException | RuntimeException | LinkageError e) {
@@ -66,7 +66,7 @@ public final class WorkerMain {
     Runtime.getRuntime().halt(status);
   }
 
-  private void serve(int jarCount) throws IOException {
+  private void processMessages(int jarCount) throws IOException {
     requireReadableClassPath();
     ClassLoader classes = loadJars(jarCount);
     // This call is made only to initialize Hive's logging. The initialization reads files, which
@@ -76,13 +76,13 @@ public final class WorkerMain {
     WireWriter ready = new WireWriter();
     ready.writeSignedLong(ProcessHandle.current().pid());
     ready.writeBoolean(restricted);
-    replies.send(WorkerMessage.of(Kind.READY, 0, ready));
+    replySender.send(WorkerMessage.of(Kind.READY, 0, ready));
     while (true) {
       WorkerMessage message = WorkerMessage.read(in, WorkerMessage.MAX_REQUEST_BYTES);
       int evaluationId = message.evaluationId();
       EvaluationProcessor processor = processorsByEvaluationId.get(evaluationId);
       if ((message.kind() == Kind.OPEN || message.kind() == Kind.DESCRIBE) && processor == null) {
-        processor = new EvaluationProcessor(evaluationId, classes, replies);
+        processor = new EvaluationProcessor(evaluationId, classes, replySender);
         processorsByEvaluationId.put(evaluationId, processor);
         Thread thread =
             FunctionSandbox.newRestrictedThread(processor, "evaluation-" + evaluationId);

@@ -30,7 +30,7 @@ class ComparisonBuilderTest {
   private static final int BATCH = 200;
   private static final int CONDITIONS = 40;
 
-  private static final OptimizerSettings SETTINGS = OptimizerSettings.forExecutors(2);
+  private static final OptimizerSettings SETTINGS = OptimizerSettings.defaultsForExecutors(2);
   private static final QueryOptions INTERPRETED = new QueryOptions(0, 0, false, false, 0);
 
   private static QueryLab lab;

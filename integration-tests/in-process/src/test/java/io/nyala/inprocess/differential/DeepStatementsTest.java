@@ -4,7 +4,7 @@ import static io.nyala.engine.testing.RowLists.row;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nyala.engine.codegen.SemanticExpressions;
+import io.nyala.engine.codegen.ExpressionProcessorFactory;
 import io.nyala.engine.coordinator.QueryOptions;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -24,7 +24,7 @@ class DeepStatementsTest {
 
   @BeforeAll
   static void load() {
-    lab = new QueryLab(64, SemanticExpressions.createCompiling());
+    lab = new QueryLab(64, ExpressionProcessorFactory.createCompiling());
     lab.withOptions(QueryOptions.DEFAULT);
     lab.table("t", "a int, s string", List.of(row(1L, "x"), row(2L, "y"), row(null, null)));
   }

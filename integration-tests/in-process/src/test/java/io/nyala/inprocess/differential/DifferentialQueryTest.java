@@ -32,7 +32,7 @@ class DifferentialQueryTest {
         LabTables.load(lab, duck);
       }
       lab.withSettings(
-          OptimizerSettings.forExecutors(2)
+          OptimizerSettings.defaultsForExecutors(2)
               .withDisabledPhases(disabledPhases == null ? Set.of() : Set.of(disabledPhases)));
       RandomQueries queries = new RandomQueries(SEED + batchRows);
       for (int i = 0; i < QUERIES; i++) {

@@ -135,11 +135,12 @@ class PlacedTablesTest {
             "sales", new TableStatistics(OptionalLong.of(1_000_000), OptionalLong.empty(), few));
     Run early = run(sql);
     lab.withSettings(
-        OptimizerSettings.forExecutors(2).withDisabledPhases(Set.of("aggregate-push-down")));
+        OptimizerSettings.defaultsForExecutors(2)
+            .withDisabledPhases(Set.of("aggregate-push-down")));
     Run late = run(sql);
     assertThat(early.plan()).isNotEqualTo(late.plan());
     assertThat(early.rows()).containsExactlyInAnyOrderElementsOf(late.rows());
-    lab.withSettings(OptimizerSettings.forExecutors(2).withDisabledPhases(Set.of("all")));
+    lab.withSettings(OptimizerSettings.defaultsForExecutors(2).withDisabledPhases(Set.of("all")));
     assertThat(early.rows()).containsExactlyInAnyOrderElementsOf(run(sql).rows());
   }
 
@@ -166,7 +167,8 @@ class PlacedTablesTest {
   void answersTheSameInBuckets(String sql) throws Exception {
     Run bucketed = run(sql);
     assertThat(bucketed.plan()).contains("[buckets]");
-    lab.withSettings(OptimizerSettings.forExecutors(2).withDisabledPhases(Set.of("buckets")));
+    lab.withSettings(
+        OptimizerSettings.defaultsForExecutors(2).withDisabledPhases(Set.of("buckets")));
     Run exchanged = run(sql);
     assertThat(exchanged.plan()).doesNotContain("[buckets]");
     assertThat(bucketed.rows()).containsExactlyInAnyOrderElementsOf(exchanged.rows());

@@ -48,7 +48,7 @@ public final class QueryLab implements AutoCloseable {
   private final TestCatalog catalog = new TestCatalog();
   private final PlannerFixture fixture = new PlannerFixture(catalog, new TestAccessControl());
   private final TestCluster cluster;
-  private OptimizerSettings settings = OptimizerSettings.forExecutors(2);
+  private OptimizerSettings settings = OptimizerSettings.defaultsForExecutors(2);
   private QueryOptions options = new QueryOptions(0, 0, false, false, 0);
 
   /** The answer of a query: its types and rows in the classes of literals. */

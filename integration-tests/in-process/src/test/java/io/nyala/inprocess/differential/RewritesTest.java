@@ -100,7 +100,7 @@ class RewritesTest {
   }
 
   private static List<String> answer(String sql, Set<String> disabled) throws Exception {
-    lab.withSettings(OptimizerSettings.forExecutors(2).withDisabledPhases(disabled));
+    lab.withSettings(OptimizerSettings.defaultsForExecutors(2).withDisabledPhases(disabled));
     // which of two equal zeros stands for a group is open
     return lab.run(sql).rows().stream()
         .map(row -> sql.contains("cast") ? "" + row : row.toString().replace("-0.0", "0.0"))

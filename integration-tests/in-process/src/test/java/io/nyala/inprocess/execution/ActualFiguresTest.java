@@ -37,7 +37,7 @@ class ActualFiguresTest {
     }
 
     @Override
-    public Registration listen(Consumer<List<ExecutorNode>> listener) {
+    public Registration addListener(Consumer<List<ExecutorNode>> listener) {
       return () -> {};
     }
   }

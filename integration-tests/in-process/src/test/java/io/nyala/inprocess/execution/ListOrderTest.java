@@ -19,7 +19,7 @@ class ListOrderTest {
   void sortByOrdersCollectedValues(int batchRows) throws Exception {
     try (QueryLab lab = new QueryLab(batchRows)) {
       lab.table("t", RandomTables.COLUMNS, RandomTables.rows(500, 1));
-      lab.withSettings(OptimizerSettings.forExecutors(2));
+      lab.withSettings(OptimizerSettings.defaultsForExecutors(2));
       List<String> rows =
           DuckDbTables.rows(
               lab.run(

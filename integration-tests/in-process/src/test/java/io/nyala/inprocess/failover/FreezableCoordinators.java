@@ -71,10 +71,10 @@ final class FreezableCoordinators implements AutoCloseable {
               server.storage(),
               store,
               TIMES);
-      endpoint.operations.addTakeover(changes);
+      endpoint.operations.addTakeoverHandler(changes);
       this.housekeeping =
           new ChangeHousekeeping(server.storage(), store, changes, endpoint.takeover::hasRecord);
-      store.announce();
+      store.announceAsLive();
     }
   }
 
@@ -92,7 +92,7 @@ final class FreezableCoordinators implements AutoCloseable {
 
   /** Opens a session at the first coordinator, as an HTTP client does. */
   MovingClient openSession() throws Exception {
-    first.server.storage().catalog().catchUp();
+    first.server.storage().catalog().catchUpWithChanges();
     MovingClient[] opened = new MovingClient[1];
     // Just after a reconnection, the coordinator does not share new sessions yet.
     awaitThat(
@@ -111,10 +111,10 @@ final class FreezableCoordinators implements AutoCloseable {
 
   /** Runs a statement at the second coordinator, and returns its rows. */
   String run(String sql) {
-    second.server.storage().catalog().catchUp();
+    second.server.storage().catalog().catchUpWithChanges();
     StatementOutcome outcome = observer.ask(sql);
     assertThat(outcome.error()).as(sql).isEmpty();
-    first.server.storage().catalog().catchUp();
+    first.server.storage().catalog().catchUpWithChanges();
     return outcome.text();
   }
 
@@ -162,7 +162,7 @@ final class FreezableCoordinators implements AutoCloseable {
 
   void reconnectFirst() {
     first.zooKeeper.restore();
-    first.endpoint.store.announce();
+    first.endpoint.store.announceAsLive();
   }
 
   /** Asserts that there is no lock, no open write and no staged file. */

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -147,7 +147,7 @@ class KafkaAccessTest {
   @Test
   void otherTablesCannotBeTurnedIntoKafkaTables() {
     lab.run("create table ordinary (name string)");
-    String handler = "'storage_handler'='" + RemoteKind.KAFKA.handlerClass() + "'";
+    String handler = "'storage_handler'='" + RemoteTableKind.KAFKA.handlerClass() + "'";
     assertThat(lab.ask("alter table ordinary set tblproperties (" + handler + ")").error())
         .contains("storage_handler");
     assertThat(lab.ask("create table forged (name string) tblproperties (" + handler + ")").error())

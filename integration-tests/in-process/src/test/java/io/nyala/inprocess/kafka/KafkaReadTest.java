@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.source.ScanSpec;
@@ -68,7 +68,8 @@ class KafkaReadTest {
   void rowsHaveHivesMetadataColumns() {
     assertThat(
             lab.run(
-                "select n, page, cast(`__key` as string), `__partition`, `__offset`, `__timestamp` from clicks where n = 7"))
+                "select n, page, cast(`__key` as string), `__partition`, `__offset`,"
+                    + " `__timestamp` from clicks where n = 7"))
         .isEqualTo("[[7, p1, k07, 1, 2, 1007]]");
     assertThat(lab.run("select count(*) from clicks")).isEqualTo("[[30]]");
     assertThat(lab.run("describe clicks"))
@@ -80,7 +81,8 @@ class KafkaReadTest {
     lab.run("create table pages as select 'p1' as page, 'cart' as title");
     assertThat(
             lab.run(
-                "select title, count(*) from clicks c join pages p on c.page = p.page group by title"))
+                "select title, count(*) from clicks c join pages p on c.page = p.page group by"
+                    + " title"))
         .isEqualTo("[[cart, 15]]");
   }
 
@@ -127,7 +129,8 @@ class KafkaReadTest {
       }
       assertThat(lab.run(query)).isEqualTo("[[1]]");
       lab.run(
-          "alter table payments set tblproperties ('kafka.consumer.isolation.level'='read_uncommitted')");
+          "alter table payments set tblproperties"
+              + " ('kafka.consumer.isolation.level'='read_uncommitted')");
       assertThat(lab.run(query)).isEqualTo("[[1], [2], [3]]");
       producer.abortTransaction();
     }
@@ -158,7 +161,9 @@ class KafkaReadTest {
     lab.broker.send("csv", 0, "1,\"x,\ny\"", "2");
     assertThat(lab.run("select a, b from csv order by a")).isEqualTo("[[1, x,\ny], [2, null]]");
     lab.run(
-        "alter table csv set tblproperties ('kafka.serde.class'='org.apache.hadoop.hive.serde2.lazy.LazySimpleSerDe', 'field.delim'=',')");
+        "alter table csv set tblproperties"
+            + " ('kafka.serde.class'='org.apache.hadoop.hive.serde2.lazy.LazySimpleSerDe',"
+            + " 'field.delim'=',')");
     assertThat(lab.run("select a, b from csv order by a")).isEqualTo("[[1, \"x], [2, null]]");
   }
 
@@ -190,12 +195,12 @@ class KafkaReadTest {
             StorageConfig.from(new SiteConfiguration(Map.of())));
     RemoteTable table =
         new RemoteTable(
-            RemoteKind.KAFKA,
+            RemoteTableKind.KAFKA,
             new TableName("default", "pinned"),
             "admin",
             List.of(new Column("n", DataType.INT, "")),
             Map.of("kafka.topic", "pinned", "kafka.bootstrap.servers", lab.broker.address()));
-    TopicOffsets offsets = handler.offsets(table);
+    TopicOffsets offsets = handler.committedOffsetRanges(table);
     assertThat(offsets.ranges())
         .isEqualTo(Map.of(0, new TopicOffsets.Range(0, 0), 1, new TopicOffsets.Range(0, 3)));
 

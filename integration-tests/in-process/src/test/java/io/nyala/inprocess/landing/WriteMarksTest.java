@@ -190,7 +190,11 @@ final class WriteMarksTest {
                 .list(Optional.empty(), Optional.empty())
                 .forEach(lock -> second.locks().release((long) Double.parseDouble(lock.id())));
             TableName name = new TableName("default", table);
-            assertThat(second.tableMarks().readLog(name, new CancellationToken()).containsKey("m"))
+            assertThat(
+                    second
+                        .tableMarks()
+                        .readMarksFromLog(name, new CancellationToken())
+                        .containsKey("m"))
                 .isEqualTo(isCommitted);
           }
         });

@@ -66,7 +66,8 @@ final class LogicTestServer implements AutoCloseable {
               new CompiledExpressions(INTERPRETED_ROWS),
               TestCluster.refusingSinks());
       databases.put(
-          "lane" + i, new QueryLab(cluster).withSettings(OptimizerSettings.forExecutors(1)));
+          "lane" + i,
+          new QueryLab(cluster).withSettings(OptimizerSettings.defaultsForExecutors(1)));
     }
     endpoint =
         new TestEndpoint(

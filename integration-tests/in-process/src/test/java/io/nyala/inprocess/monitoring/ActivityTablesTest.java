@@ -124,7 +124,8 @@ final class ActivityTablesTest {
         .server
         .storage()
         .systemTables()
-        .add("in_memory", "", HistoryTables.QUERY_COLUMNS, new HistoryTables(inMemory).queryRows());
+        .register(
+            "in_memory", "", HistoryTables.QUERY_COLUMNS, new HistoryTables(inMemory).queryRows());
 
     assertThat(server.rows(ADMIN, "select query_id from sys.in_memory")).isEqualTo("[[only]]");
   }

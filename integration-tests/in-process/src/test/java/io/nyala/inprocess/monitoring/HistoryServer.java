@@ -58,8 +58,8 @@ final class HistoryServer implements AutoCloseable {
     history = newHistory("current");
     recording.set(history);
     ActivityTables tables = new ActivityTables(server.storage().catalog().metastore());
-    tables.addHistory(history);
-    tables.addTables(driver, CLOCK);
+    tables.addHistoryTables(history);
+    tables.addSysTablesTable(driver, CLOCK);
     new ReplayStatement(history, new Planner(), () -> 3).addTo(driver.statements());
     operations =
         new OperationService(
@@ -74,7 +74,7 @@ final class HistoryServer implements AutoCloseable {
     SharedStore store = new SharedStore(new InMemoryRecords().connect(), new byte[32], name);
     return new QueryHistory(
         name,
-        new QueryHistory.Viewers(
+        new QueryHistory.AccessRules(
             new MonitoringAccess(policies, Set.of()), StatementRecording.REDACTED, audited::add),
         Optional.of(
             new QueryHistory.Stores(

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class LargeCostTableTest {
   private static void charge(CoordinatorCosts costs, String user, long calls) {
     costs
-        .open(user, StatementWorkload.inPersonalPool(user), new CancellationToken())
+        .startMeasuringStatement(
+            user, StatementWorkload.inPersonalPool(user), new CancellationToken())
         .meter()
         .add(Cost.ofCalls(calls, 0));
   }

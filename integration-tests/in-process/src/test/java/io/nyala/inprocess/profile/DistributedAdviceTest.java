@@ -53,7 +53,7 @@ final class DistributedAdviceTest {
     }
     lab =
         new QueryLab(new TestCluster(3, 1024, 1L << 28, FaultPoints.NONE))
-            .withSettings(OptimizerSettings.forExecutors(3))
+            .withSettings(OptimizerSettings.defaultsForExecutors(3))
             .table("t", "id bigint, skewed bigint, even bigint", rows);
   }
 
@@ -75,7 +75,7 @@ final class DistributedAdviceTest {
             ExecutionListener.NONE,
             new CancellationToken())
         .profile()
-        .document(StatementFacts.NONE);
+        .buildDocument(StatementFacts.NONE);
   }
 
   @Test
@@ -118,7 +118,8 @@ final class DistributedAdviceTest {
     ProfileDocument profile =
         new ProfiledPlan(
                 planned, Map.of(scan, new ScannedFiles(1, 1, 1L << 30, 1)), true, text -> text)
-            .document(new RunMeasurements(measured, Set.of(), Set.of(), 1, 0), StatementFacts.NONE);
+            .buildDocument(
+                new RunMeasurements(measured, Set.of(), Set.of(), 1, 0), StatementFacts.NONE);
     assertThat(profile.advice())
         .extracting(Advice::kind)
         .isEqualTo(isReported ? List.of("REMOTE_READS") : List.of());

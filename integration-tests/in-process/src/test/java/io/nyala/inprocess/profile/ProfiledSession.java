@@ -51,18 +51,18 @@ final class ProfiledSession implements ExecutionListener {
     try {
       run(sql, ResultConsumer.DISCARDING);
     } catch (NyalaException e) {
-      return source.document(new StatementFacts(0, 0, "", 0, Optional.of(e.code())));
+      return source.buildDocument(new StatementFacts(0, 0, "", 0, Optional.of(e.code())));
     }
     throw new AssertionError("The statement has not failed: " + sql);
   }
 
   /** Returns the profile of the latest statement, which may still be running. */
   ProfileDocument currentProfile() {
-    return source.document(StatementFacts.NONE);
+    return source.buildDocument(StatementFacts.NONE);
   }
 
   @Override
-  public void running(ProfileSource latest) {
+  public void onRunStarted(ProfileSource latest) {
     source = latest;
   }
 

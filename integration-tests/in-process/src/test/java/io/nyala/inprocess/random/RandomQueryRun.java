@@ -125,7 +125,8 @@ final class RandomQueryRun {
       long seed, RandomQuery query, List<List<@Nullable Object>> expected) {
     boolean literally = seed % 8 == 0; // without optional rewrites
     lab.withSettings(
-        OptimizerSettings.forExecutors(2).withDisabledPhases(literally ? Set.of("all") : Set.of()));
+        OptimizerSettings.defaultsForExecutors(2)
+            .withDisabledPhases(literally ? Set.of("all") : Set.of()));
     String running = literally ? "literally planned" : "planned";
     estimate(new Random(seed));
     try {

@@ -61,7 +61,8 @@ final class OverlappingTablesTest {
 
   private static void addTable(String database, String name, Path location, List<FieldSchema> keys)
       throws Exception {
-    StorageDescriptor descriptor = StorageFormats.descriptor(StorageFormats.text(Map.of()));
+    StorageDescriptor descriptor =
+        StorageFormats.toStorageDescriptor(StorageFormats.text(Map.of()));
     descriptor.setCols(COLUMNS);
     descriptor.setLocation("file:" + location);
     Table table = new Table();

@@ -255,7 +255,7 @@ final class ScheduledQueriesTest {
                 () -> {
                   run(admin, "alter scheduled query blocked execute");
                   await(server::isWaiting);
-                  Operation running = operations.all().get(0);
+                  Operation running = operations.unclosedOperations().get(0);
                   assertThat(running.session().identity().groups()).containsExactly("joined");
                   await(() -> !runs(admin, "executor_query_id", "blocked").contains("null"));
                   assertThat(runs(admin, "state, executor_query_id", "blocked"))

@@ -42,7 +42,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.AcidWriter;
 import io.nyala.storage.commit.WriteTransaction;
-import io.nyala.storage.commit.WriteTransactions;
+import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.commit.log.DirectoryMove;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.FileDigests;
@@ -235,12 +235,14 @@ public final class LocalServer implements AutoCloseable {
             1,
             TestCluster.config(1024, 1L << 28),
             storage
-                .remote()
-                .sources(new HdfsBatchSourceFactory(hadoop, config, pools.forHost("")), pools),
+                .remoteStorage()
+                .createSourceFactory(
+                    new HdfsBatchSourceFactory(hadoop, config, pools.executorForHost("")), pools),
             storage
-                .remote()
-                .sinks(
-                    new HdfsBatchSinkFactory(new HdfsAccess(hadoop), config, pools.forHost("")),
+                .remoteStorage()
+                .createSinkFactory(
+                    new HdfsBatchSinkFactory(
+                        new HdfsAccess(hadoop), config, pools.executorForHost("")),
                     pools));
   }
 
@@ -259,7 +261,8 @@ public final class LocalServer implements AutoCloseable {
   public String compileUnder(
       AccessControl drafts, UserIdentity identity, String database, String sql) {
     return driver(new TestAccessControl())
-        .compileWithPolicies(owned(drafts), Session.withoutClient(identity, database, CLOCK), sql);
+        .compileWithTrialPolicies(
+            owned(drafts), Session.withoutClient(identity, database, CLOCK), sql);
   }
 
   /** What metadata calls are answered by. */
@@ -335,7 +338,7 @@ public final class LocalServer implements AutoCloseable {
 
   /** Sets the policies under which the tables of remote databases are looked up. */
   public void serveRemoteDatabases(AccessControl policies) {
-    RemoteTableAccess.serveRemoteDatabases(storage, policies);
+    RemoteTableAccess.installRemoteTableSource(storage, policies);
     storage.catalog().metastore().invalidateAll();
   }
 
@@ -378,7 +381,7 @@ public final class LocalServer implements AutoCloseable {
    */
   public void addTransactional(
       String name, String location, List<FieldSchema> columns, String visible) throws TException {
-    StorageDescriptor descriptor = StorageFormats.descriptor(StorageFormats.orc(Map.of()));
+    StorageDescriptor descriptor = StorageFormats.toStorageDescriptor(StorageFormats.orc(Map.of()));
     descriptor.setCols(columns);
     descriptor.setLocation(location);
     Table table = new Table();
@@ -402,7 +405,8 @@ public final class LocalServer implements AutoCloseable {
   /** Adds an Iceberg table as its Hive catalog does, but with outdated columns. */
   public void addIceberg(String name, String location, Map<String, String> parameters)
       throws TException {
-    StorageDescriptor descriptor = StorageFormats.descriptor(StorageFormats.text(Map.of()));
+    StorageDescriptor descriptor =
+        StorageFormats.toStorageDescriptor(StorageFormats.text(Map.of()));
     descriptor.setCols(List.of(new FieldSchema("outdated", "int", "")));
     descriptor.setLocation(location);
     Table table = new Table();
@@ -470,7 +474,7 @@ public final class LocalServer implements AutoCloseable {
               lockTimeoutMillis)
           .abort();
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
   }
 
@@ -488,7 +492,7 @@ public final class LocalServer implements AutoCloseable {
         storage
             .writeTransactions()
             .begin(
-                List.of(new WriteTransactions.Target(written, "write", false)),
+                List.of(new WriteTransactionService.Target(written, "write", false)),
                 user,
                 new CancellationToken(),
                 0);
@@ -558,7 +562,7 @@ public final class LocalServer implements AutoCloseable {
 
     /** Returns the write marks of a table in the database {@code default}. */
     public Map<String, String> marks(String table) {
-      return driver.marks(
+      return driver.readMarks(
           session, "marks", new TableName("default", table), new CancellationToken());
     }
 

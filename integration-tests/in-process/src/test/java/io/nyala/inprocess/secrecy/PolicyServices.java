@@ -58,11 +58,11 @@ final class PolicyServices implements AutoCloseable {
     service = login(TestEndpoint.SERVICE);
     enforcement =
         PolicyEnforcement.open(new SiteConfiguration(settings), service, user -> Set.of());
-    enforcement.ready().get(2, TimeUnit.MINUTES);
+    enforcement.whenPoliciesAvailable().get(2, TimeUnit.MINUTES);
   }
 
   static KerberosLogin login(String name) {
-    return KerberosLogin.initiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
+    return KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
   }
 
   /** The coordinator's own login. */

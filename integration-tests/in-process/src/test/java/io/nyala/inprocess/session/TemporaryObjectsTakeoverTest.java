@@ -94,7 +94,8 @@ final class TemporaryObjectsTakeoverTest {
   @Test
   void tablesMacrosAndPreparedStatementsSurviveACrash() throws Exception {
     client.run(
-        "create temporary table t (a int not null, b string default 'x') partitioned by (p string)");
+        "create temporary table t (a int not null, b string default 'x') partitioned by (p"
+            + " string)");
     client.run("insert into t partition (p='one') values (1, 'a'), (2, 'b')");
     client.run("alter table t rename to u");
     client.run("set hive.support.quoted.identifiers=standard");
@@ -131,7 +132,7 @@ final class TemporaryObjectsTakeoverTest {
     assertThat(client.run("select a from t")).containsExactly("1");
     client.at(pair.second).run("insert into t values (2)");
     client.run("drop table gone");
-    awaitThat(() -> pair.first.sessions.all().isEmpty());
+    awaitThat(() -> pair.first.sessions.openSessions().isEmpty());
     cleanUp(firstServer);
 
     assertThat(client.at(pair.first).run("select a from t order by a")).containsExactly("1", "2");
@@ -143,12 +144,12 @@ final class TemporaryObjectsTakeoverTest {
   void theFilesOfAnAbandonedSessionAreRemoved() throws Exception {
     client.run("create temporary table t as select 1 as a");
     pair.killFirst();
-    pair.second.takeover.sweep();
+    pair.second.takeover.sweepAbandonedSessions();
     cleanUp(secondServer);
     assertThat(leftovers()).hasSize(2);
 
     skippedNanos.set(Duration.ofHours(4).toNanos());
-    pair.second.takeover.sweep();
+    pair.second.takeover.sweepAbandonedSessions();
     cleanUp(secondServer);
     assertThat(leftovers()).isEmpty();
   }

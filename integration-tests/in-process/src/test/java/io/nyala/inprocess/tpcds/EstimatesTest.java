@@ -2,7 +2,7 @@ package io.nyala.inprocess.tpcds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.engine.codegen.SemanticExpressions;
+import io.nyala.engine.codegen.ExpressionProcessorFactory;
 import io.nyala.engine.config.EngineConfig;
 import io.nyala.engine.coordinator.QueryOptions;
 import io.nyala.engine.testing.DuckDb;
@@ -68,7 +68,7 @@ class EstimatesTest {
                     2,
                     EngineConfig.from(configuration),
                     FaultPoints.NONE,
-                    SemanticExpressions.createCompiling(),
+                    ExpressionProcessorFactory.createCompiling(),
                     TestCluster.refusingSinks()));
         DuckDb duck = new DuckDb()) {
       lab.withOptions(QueryOptions.DEFAULT);
@@ -77,7 +77,7 @@ class EstimatesTest {
         if (query.name().matches(QUERIES)) {
           PlannedQuery planned = lab.plan(query.sql());
           Map<Integer, NodeMetrics> actuals = new HashMap<>();
-          lab.run(planned, profile -> actuals.putAll(OperatorMetrics.byNode(profile)));
+          lab.run(planned, profile -> actuals.putAll(OperatorMetrics.metricsByPlanNode(profile)));
           for (PlanFragment fragment : planned.plan().fragments()) {
             collect(query.name(), fragment.root(), planned.details(), actuals, estimates);
           }

@@ -15,7 +15,7 @@ import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.metastore.statistics.PlannerStatistics;
 import io.nyala.storage.statistics.ColumnSummary;
 import io.nyala.storage.statistics.HiveColumnStatistics;
-import io.nyala.storage.statistics.PartitionGatherers;
+import io.nyala.storage.statistics.PerPartitionStatisticsGatherer;
 import io.nyala.storage.statistics.QuantileSketch;
 import io.trino.tpcds.Results;
 import io.trino.tpcds.Session;
@@ -160,8 +160,8 @@ final class TpcdsRows {
   /** What ANALYZE finds, histograms included. */
   private TableStatistics statistics(String table, List<VectorBatch> batches) {
     List<Column> columns = lab.catalog().get(table).columns();
-    PartitionGatherers gatherers =
-        new PartitionGatherers(
+    PerPartitionStatisticsGatherer gatherers =
+        new PerPartitionStatisticsGatherer(
             columns, new StatisticsSpec(true, QuantileSketch.DEFAULT_K, true), Long.MAX_VALUE);
     for (VectorBatch batch : batches) {
       ColumnView[] values = new ColumnView[columns.size()];

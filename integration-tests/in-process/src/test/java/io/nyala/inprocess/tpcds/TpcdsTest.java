@@ -2,7 +2,7 @@ package io.nyala.inprocess.tpcds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.engine.codegen.SemanticExpressions;
+import io.nyala.engine.codegen.ExpressionProcessorFactory;
 import io.nyala.engine.config.EngineConfig;
 import io.nyala.engine.coordinator.QueryOptions;
 import io.nyala.engine.testing.DuckDb;
@@ -54,7 +54,7 @@ class TpcdsTest {
                 2,
                 EngineConfig.from(new SiteConfiguration(SCALE < 1 ? Map.of() : BOUNDED)),
                 FaultPoints.NONE,
-                SemanticExpressions.createCompiling(),
+                ExpressionProcessorFactory.createCompiling(),
                 TestCluster.refusingSinks()));
     lab.withOptions(QueryOptions.DEFAULT);
     duck = new DuckDb();

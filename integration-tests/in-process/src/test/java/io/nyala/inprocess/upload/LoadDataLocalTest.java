@@ -89,7 +89,8 @@ final class LoadDataLocalTest {
   @AfterEach
   void noUploadIsLeft() throws IOException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (endpoint.sessions.all().stream().anyMatch(session -> session.runningOperations() > 0)
+    while (endpoint.sessions.openSessions().stream()
+            .anyMatch(session -> session.runningOperationCount() > 0)
         || uploadCount() > 0) {
       assertThat(System.nanoTime()).as("an upload is left").isLessThan(deadline);
       LockSupport.parkNanos(1_000_000);
@@ -218,7 +219,7 @@ final class LoadDataLocalTest {
     run("create table streamed (a int)");
     List<Long> progress = new ArrayList<>();
     try (KerberosLogin service =
-            KerberosLogin.initiator(
+            KerberosLogin.logInAsInitiator(
                 TestEndpoint.SERVICE + "@NYALA.TEST",
                 TestEndpoint.REALM.keytab(TestEndpoint.SERVICE));
         ThriftHttpServer http =

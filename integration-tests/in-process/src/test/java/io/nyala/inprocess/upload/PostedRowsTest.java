@@ -13,7 +13,7 @@ import io.nyala.server.ingest.IngestConfig;
 import io.nyala.server.ingest.RowIngest;
 import io.nyala.server.ingest.rows.BatchBody;
 import io.nyala.server.ingest.rows.BatchFormat;
-import io.nyala.server.ingest.rows.CheckedRows;
+import io.nyala.server.ingest.rows.PostedRowValidator;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.server.thrift.http.ThriftHttpServer;
 import io.nyala.spi.catalog.InsertRules;
@@ -78,13 +78,13 @@ final class PostedRowsTest {
     }
 
     @Override
-    public String loginAdvice() {
+    public String loginMethodDescription() {
       return "with a name";
     }
 
     @Override
-    public Accepted authenticate(String user) {
-      return new Accepted(
+    public AcceptedLogin authenticate(String user) {
+      return new AcceptedLogin(
           new AuthenticatedName(AuthenticatedName.Authority.KERBEROS, user + "@NYALA.TEST"),
           Optional.empty(),
           Instant.MAX);
@@ -137,7 +137,7 @@ final class PostedRowsTest {
   @AfterEach
   void nothingIsLeftBehind() {
     assertThat(directory.resolve("commits/uploads/local").toFile().list()).isNullOrEmpty();
-    assertThat(endpoint.operations.all()).isEmpty();
+    assertThat(endpoint.operations.unclosedOperations()).isEmpty();
     assertThat(server.location("refused").toFile().list()).isNullOrEmpty();
   }
 
@@ -371,8 +371,8 @@ final class PostedRowsTest {
       })
   void checksConstraintsAndDefaults(String json, String message) throws IOException {
     BatchFormat format = BatchFormat.of(JSON, Map.of());
-    CheckedRows rows =
-        new CheckedRows(
+    PostedRowValidator rows =
+        new PostedRowValidator(
             server
                 .storage()
                 .catalog()

@@ -13,7 +13,7 @@ import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.OperationState;
 import io.nyala.server.operation.ResultMemory;
-import io.nyala.server.operation.SlowClients;
+import io.nyala.server.operation.SlowClientMonitor;
 import io.nyala.server.operation.StatementRequest;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.server.query.execution.PoolLimitedRunner;
@@ -94,7 +94,7 @@ final class PoolLimitsTest {
 
   @AfterEach
   void requireEmptyQueue() {
-    operations.all().forEach(operations::close);
+    operations.unclosedOperations().forEach(operations::close);
     await(() -> SHARED_QUEUE.entries().isEmpty());
     POOLS.replaceDefinitions(PoolDefinitions.EMPTY);
   }
@@ -242,7 +242,7 @@ final class PoolLimitsTest {
   @Test
   void waitingQueriesKnowTheirPlaceAndLeaveTheThreadsToOthers() {
     limit("'runningQueries':{'wait':1},'queuedQueries':{'refuse':3}");
-    PoolQueues.Ticket running = QUEUES.enter("team", 0);
+    PoolQueues.Ticket running = QUEUES.enqueue("team", 0);
     List<Operation> waiting = new ArrayList<>();
     for (int position = 1; position <= STATEMENT_THREADS + 1; position++) {
       Operation operation = submit(ADMIN, "select k from days");
@@ -265,7 +265,7 @@ final class PoolLimitsTest {
 
   @Test
   void aFullPoolRefusesAtOnceOrAfterTheQueueTime() {
-    PoolQueues.Ticket running = QUEUES.enter("team", 100 << 20);
+    PoolQueues.Ticket running = QUEUES.enqueue("team", 100 << 20);
     limit("'memory':{'refuse':'100MB'}");
     assertThat(fail(ErrorCode.QUEUE_FULL, ADMIN, "select k from days")).contains("limit memory");
     limit("'memory':{'wait':'100MB'},'queueTime':{'refuse':'1ms'}");
@@ -288,8 +288,8 @@ final class PoolLimitsTest {
     Operation outer = submit(ADMIN, "select n from" + numbers(100_000));
     await(() -> outer.state() == OperationState.ROWS_READY);
     Operation inner = submit(ADMIN, "select k from days");
-    SlowClients slowClients =
-        new SlowClients(
+    SlowClientMonitor slowClients =
+        new SlowClientMonitor(
             operations,
             RESULTS,
             () -> 0,
@@ -339,7 +339,7 @@ final class PoolLimitsTest {
     String countFiles = "select count(distinct input__file__name) from posted";
     limit("'runningQueries':{'wait':1}");
 
-    PoolQueues.Ticket running = QUEUES.enter("team", 0);
+    PoolQueues.Ticket running = QUEUES.enqueue("team", 0);
     driver.batchFileMerger().mergeUnlessPoolIsFull(session, tenth);
     running.close();
     assertThat(withoutPool.ask(countFiles).text()).isEqualTo("[[10]]");

@@ -117,7 +117,7 @@ public final class NamespaceCluster {
     names.add(ClusterTopology.GATEWAY);
     MultiHostConfiguration.write(
         sandbox.layout(),
-        SandboxOptions.allServices().withUnencryptedHadoopCalls(),
+        SandboxOptions.ofDefaultServices().withUnencryptedHadoopCalls(),
         names,
         topology::hostOfPort);
     new DaemonConfigurations(topology, sandbox, hosts).write();

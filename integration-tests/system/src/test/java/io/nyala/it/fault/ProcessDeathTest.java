@@ -35,10 +35,13 @@ class ProcessDeathTest {
       throws SQLException, IOException, InterruptedException, ExecutionException, TimeoutException {
     Sandbox sandbox = TestSandbox.get();
     String active =
-        sandbox.hdfs().awaitActiveNameNode(Optional.empty(), Duration.ofSeconds(LIMIT_SECONDS));
+        sandbox
+            .hdfsControl()
+            .awaitActiveNameNode(Optional.empty(), Duration.ofSeconds(LIMIT_SECONDS));
     execute("drop table if exists default.failover_copy");
     execute(
-        "create table default.failover_copy stored as orc as select * from tpch.orders where false");
+        "create table default.failover_copy stored as orc as select * from tpch.orders where"
+            + " false");
     long orders = number("select count(*) from tpch.orders");
     CompletableFuture<Long> query = CompletableFuture.supplyAsync(() -> unchecked(LONG_QUERY));
     CompletableFuture<Void> insert =

@@ -135,7 +135,7 @@ final class LandingSoakTest {
     Sandbox sandbox = TestSandbox.get();
     String process =
         victim.equals("namenode")
-            ? sandbox.hdfs().awaitActiveNameNode(Optional.empty(), RECOVERY_LIMIT)
+            ? sandbox.hdfsControl().awaitActiveNameNode(Optional.empty(), RECOVERY_LIMIT)
             : victim;
     System.out.println(LocalTime.now(ZoneOffset.UTC) + " killing " + process);
     sandbox.process(process).kill();

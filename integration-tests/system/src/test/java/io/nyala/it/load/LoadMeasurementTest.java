@@ -137,7 +137,7 @@ final class LoadMeasurementTest {
     KerberosUser alice = login("alice");
     assertThat(number(closeLater(connect("alice")), "SELECT 1")).isEqualTo(1);
     Footprint before = MeasuredCoordinator.footprint();
-    inParallel(IDLE_SESSIONS, i -> () -> alice.run(LoadMeasurementTest::openBinarySession))
+    inParallel(IDLE_SESSIONS, i -> () -> alice.runAsUser(LoadMeasurementTest::openBinarySession))
         .forEach(opened::push);
     Footprint after = MeasuredCoordinator.footprint();
     assertThat(growth("binary sessions", before, after))

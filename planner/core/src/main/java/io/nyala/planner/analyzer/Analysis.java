@@ -23,7 +23,7 @@ import org.apache.calcite.rel.RelNode;
  *     CREATE TABLE AS, the tree returns the rows to write. These rows hold the target's
  *     non-partition columns in order, then the dynamic partition columns. Each value is converted
  *     to its column's type
- * @param output labels and types of {@code root}'s columns, in order
+ * @param outputColumns labels and types of {@code root}'s columns, in order
  * @param destination the target of the rows; empty for a query
  * @param tables the tables and views that the statement reads directly, not through a view. Used
  *     for EXPLAIN DEPENDENCY and the query's log
@@ -34,34 +34,34 @@ import org.apache.calcite.rel.RelNode;
  * @param grantedAccess the privileges that allowed the statement. These privileges are checked
  *     repeatedly until the client has fetched the result, because a privilege can be revoked in the
  *     meantime
- * @param candidateViews materialized views that the optimizer may read instead of their source
- *     tables
+ * @param candidateMaterializedViews materialized views that the optimizer may read instead of their
+ *     source tables
  */
 public record Analysis(
     RelNode root,
-    List<OutputColumn> output,
+    List<OutputColumn> outputColumns,
     Optional<WriteDestination> destination,
     List<ReadTable> tables,
     List<ReadTable> tablesReadThroughViews,
     List<ReadTable> tablesReadByPolicies,
     GrantedAccess grantedAccess,
-    List<MaterializedViewCandidate> candidateViews) {
+    List<MaterializedViewCandidate> candidateMaterializedViews) {
   public Analysis {
-    output = List.copyOf(output);
+    outputColumns = List.copyOf(outputColumns);
     tables = List.copyOf(tables);
     tablesReadThroughViews = List.copyOf(tablesReadThroughViews);
     tablesReadByPolicies = List.copyOf(tablesReadByPolicies);
-    candidateViews = List.copyOf(candidateViews);
+    candidateMaterializedViews = List.copyOf(candidateMaterializedViews);
   }
 
   Analysis(
       RelNode root,
-      List<OutputColumn> output,
+      List<OutputColumn> outputColumns,
       Optional<WriteDestination> destination,
       AccessTracker accesses) {
     this(
         root,
-        output,
+        outputColumns,
         destination,
         tables(accesses, AuthorizationMode.USER),
         tables(accesses, AuthorizationMode.VIEW),
@@ -85,7 +85,7 @@ public record Analysis(
                             ? use.resultAffectingColumns()
                             : use.referencedColumns())
                         .stream().sorted().toList(),
-                    accesses.revealedColumns(use.table())))
+                    accesses.columnsExposedByMetadataTables(use.table())))
         .distinct()
         .toList();
   }
@@ -93,13 +93,13 @@ public record Analysis(
   Analysis withRoot(RelNode rows) {
     return new Analysis(
         rows,
-        output,
+        outputColumns,
         destination,
         tables,
         tablesReadThroughViews,
         tablesReadByPolicies,
         grantedAccess,
-        candidateViews);
+        candidateMaterializedViews);
   }
 
   /**
@@ -112,7 +112,7 @@ public record Analysis(
   Analysis withCandidateViews(List<MaterializedViewCandidate> candidates) {
     return new Analysis(
         root,
-        output,
+        outputColumns,
         destination,
         tables,
         tablesReadThroughViews,
@@ -136,15 +136,18 @@ public record Analysis(
    * A table or view that the statement reads.
    *
    * @param columns the names of the columns that the statement uses, sorted
-   * @param revealedColumns the columns whose values the statement can see through an Iceberg
-   *     metadata table. If the statement reads a metadata table of this table, the list contains
-   *     all current and former columns of the table. Otherwise the list is empty
+   * @param columnsExposedByMetadataTable the columns whose values the statement can see through an
+   *     Iceberg metadata table. If the statement reads a metadata table of this table, the list
+   *     contains all current and former columns of the table. Otherwise the list is empty
    */
   public record ReadTable(
-      TableName name, boolean isView, List<String> columns, List<Column> revealedColumns) {
+      TableName name,
+      boolean isView,
+      List<String> columns,
+      List<Column> columnsExposedByMetadataTable) {
     public ReadTable {
       columns = List.copyOf(columns);
-      revealedColumns = List.copyOf(revealedColumns);
+      columnsExposedByMetadataTable = List.copyOf(columnsExposedByMetadataTable);
     }
   }
 

@@ -66,7 +66,7 @@ final class InsertAnalyzer {
       return analyzeIceberg(insert, table);
     }
     Map<String, PartitionKey> keys = partitionKeysByColumn(insert, table);
-    List<Literal> staticPartitionValues = staticPartitionValues(insert, table, keys);
+    List<Literal> staticPartitionValues = evaluateStaticPartitionValues(insert, table, keys);
     List<Column> dynamicColumns =
         table
             .partitionColumns()
@@ -77,7 +77,9 @@ final class InsertAnalyzer {
     InsertRules rules = analysisContext.plannerContext().catalog().insertRules(table);
     AnalyzedQuery source =
         analysisContext.analyze(sourceWithDefaults(insert, targetColumns, rules), null);
-    source.fields().forEach(field -> field.columnUses().forEach(ColumnUse::markAffectsResult));
+    source
+        .fields()
+        .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
     RelNode rows =
         constraintAnalyzer.addConstraintChecks(
             projectToTargetColumns(insert, table, source, targetColumns, dynamicColumns, rules),
@@ -98,7 +100,9 @@ final class InsertAnalyzer {
     InsertRules rules = catalog.insertRules(table);
     AnalyzedQuery source =
         analysisContext.analyze(sourceWithDefaults(insert, sourceColumns, rules), null);
-    source.fields().forEach(field -> field.columnUses().forEach(ColumnUse::markAffectsResult));
+    source
+        .fields()
+        .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
     RelNode rows =
         clause.addConstantColumns(
             projectToTargetColumns(insert, table, source, sourceColumns, List.of(), rules),
@@ -157,7 +161,7 @@ final class InsertAnalyzer {
   private TableSnapshot resolveTarget(Insert insert) {
     TableName name = new TableExpander(analysisContext).resolveTableName(insert.target());
     analysisContext.accessTracker().requireVisibleTable(name, AuthorizationMode.USER);
-    TableSnapshot table = new TableExpander(analysisContext).lookup(insert.target());
+    TableSnapshot table = new TableExpander(analysisContext).lookUpTable(insert.target());
     if (table.isView() || table.isMaterializedView()) {
       throw SemanticErrors.withoutLocation(
           ErrorCode.WRITE_TO_VIEW, "A view cannot be used as target table for LOAD or INSERT");
@@ -170,7 +174,7 @@ final class InsertAnalyzer {
             .branch()
             .map(branchName -> Query.VersionSelector.ofBranchOrTag(insert.location(), branchName));
     return new TableExpander(analysisContext)
-        .atVersion(
+        .tableAtRequestedVersion(
             table,
             new Query.Relation.TableReference(
                 insert.target(), Optional.empty(), branch, Optional.empty()));
@@ -229,7 +233,7 @@ final class InsertAnalyzer {
    * PARTITION clause. The other partition columns are dynamic: the query supplies their values. All
    * static partition columns must come before the dynamic ones.
    */
-  private List<Literal> staticPartitionValues(
+  private List<Literal> evaluateStaticPartitionValues(
       Insert insert, TableSnapshot table, Map<String, PartitionKey> keys) {
     List<Literal> values = new ArrayList<>();
     boolean dynamicSeen = keys.isEmpty();
@@ -294,7 +298,7 @@ final class InsertAnalyzer {
       List<Column> dynamicColumns,
       InsertRules rules) {
     List<Integer> sourcePositionByColumn =
-        sourcePositions(insert, table, source, targetColumns, dynamicColumns);
+        findSourcePositions(insert, table, source, targetColumns, dynamicColumns);
     CallBuilder calls = new CallBuilder(analysisContext);
     List<RexNode> row = new ArrayList<>();
     for (int i = 0; i < targetColumns.size(); i++) {
@@ -333,7 +337,7 @@ final class InsertAnalyzer {
    * position is −1 if the INSERT has a column list, as in {@code INSERT INTO t (a, b)}, and the
    * list omits the target column.
    */
-  private static List<Integer> sourcePositions(
+  private static List<Integer> findSourcePositions(
       Insert insert,
       TableSnapshot table,
       AnalyzedQuery source,
@@ -348,7 +352,7 @@ final class InsertAnalyzer {
       }
       return positions;
     }
-    IndexedList<String> listedNames = listedColumns(insert, targetColumns);
+    IndexedList<String> listedNames = validateListedColumns(insert, targetColumns);
     boolean areDynamicColumnsAppended =
         dynamicColumns.stream().noneMatch(column -> listedNames.indexOf(column.name()) >= 0);
     requireColumnCount(
@@ -367,7 +371,8 @@ final class InsertAnalyzer {
     return positions;
   }
 
-  private static IndexedList<String> listedColumns(Insert insert, List<Column> targetColumns) {
+  private static IndexedList<String> validateListedColumns(
+      Insert insert, List<Column> targetColumns) {
     IndexedList<String> names = new IndexedList<>();
     Set<String> targetNames = new HashSet<>();
     targetColumns.forEach(column -> targetNames.add(column.name()));

@@ -9,17 +9,17 @@ import java.util.Map;
  *
  * @param definition the column names, column types and SQL text to store
  * @param fillQuery the query that fills the view, analysed as a CREATE TABLE AS
- * @param sources the base tables that the query reads, directly or through views
+ * @param sourceTables the base tables that the query reads, directly or through views
  * @param tableParameters the metastore table parameters that record the view's DISTRIBUTED ON and
  *     SORTED ON columns
  */
 public record MaterializedViewAnalysis(
     ViewAnalysis definition,
     Analysis fillQuery,
-    List<TableName> sources,
+    List<TableName> sourceTables,
     Map<String, String> tableParameters) {
   public MaterializedViewAnalysis {
-    sources = List.copyOf(sources);
+    sourceTables = List.copyOf(sourceTables);
     tableParameters = Map.copyOf(tableParameters);
   }
 }

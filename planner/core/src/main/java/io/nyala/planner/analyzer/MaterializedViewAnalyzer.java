@@ -197,7 +197,9 @@ final class MaterializedViewAnalyzer {
    */
   RelNode analyzeForRewriting(TableSnapshot view) {
     AnalyzedQuery query = analyzeViewQuery(view);
-    query.fields().forEach(field -> field.columnUses().forEach(ColumnUse::markAffectsResult));
+    query
+        .fields()
+        .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
     requireSameRowsOnEveryRun(query.rel());
     return query.rel();
   }
@@ -210,7 +212,9 @@ final class MaterializedViewAnalyzer {
         .addRequiredPrivilege(AccessAction.ALTER, new TableObject(name.database(), name.table()));
     analysisContext.accessTracker().requireNoRowFilterOrMask(view, AccessAction.ALTER);
     AnalyzedQuery query = analyzeViewQuery(view);
-    query.fields().forEach(field -> field.columnUses().forEach(ColumnUse::markAffectsResult));
+    query
+        .fields()
+        .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
     analysisContext.accessTracker().requireNoRowFilterOrMaskOnViewSources();
     CallBuilder calls = new CallBuilder(analysisContext);
     List<RexNode> row = new ArrayList<>();

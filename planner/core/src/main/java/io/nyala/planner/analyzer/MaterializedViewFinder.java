@@ -133,7 +133,7 @@ final class MaterializedViewFinder {
     try {
       AccessTracker firstPass = AccessTracker.create(context);
       analyzeView(view, createAnalysisContext(cluster, firstPass));
-      Optional<GrantedAccess> access = firstPass.grantIfUnrestricted();
+      Optional<GrantedAccess> access = firstPass.grantedAccessIfUnrestricted();
       if (access.isEmpty() || firstPass.isSessionDependent()) {
         return Optional.empty();
       }
@@ -142,7 +142,7 @@ final class MaterializedViewFinder {
       return rows.map(
           found ->
               new MaterializedViewCandidate(
-                  view, found.scan(), found.query(), found.lossyFields(), access.get()));
+                  view, found.scan(), found.query(), found.lossyFieldPositions(), access.get()));
     } catch (NyalaException e) {
       // The view is skipped, because its query is not valid for the current source tables, or the
       // user may not read those tables.
@@ -160,10 +160,11 @@ final class MaterializedViewFinder {
    * Two ways to get the rows of a materialized view. {@code scan} reads the stored rows, and {@code
    * query} computes them from the source tables. Both trees have the same fields.
    *
-   * @param lossyFields positions of the fields whose stored values can differ from the query's
-   *     values. For example, a partition column cannot distinguish NULL from the empty string
+   * @param lossyFieldPositions positions of the fields whose stored values can differ from the
+   *     query's values. For example, a partition column cannot distinguish NULL from the empty
+   *     string
    */
-  private record ScanAndDefinition(RelNode scan, RelNode query, Set<Integer> lossyFields) {}
+  private record ScanAndDefinition(RelNode scan, RelNode query, Set<Integer> lossyFieldPositions) {}
 
   private static Optional<ScanAndDefinition> analyzeView(
       TableSnapshot view, AnalysisContext analysisContext) {

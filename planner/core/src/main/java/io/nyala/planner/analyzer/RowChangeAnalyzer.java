@@ -115,7 +115,7 @@ final class RowChangeAnalyzer {
         statement.matched().stream().filter(clause -> !clause.isDelete()).findFirst();
     this.insertClause =
         statement instanceof RowChange.Merge merge ? merge.notMatched() : Optional.empty();
-    AnalyzedQuery rows = new RelationAnalyzer(analysisContext, null).analyze(inputRelation());
+    AnalyzedQuery rows = new RelationAnalyzer(analysisContext, null).analyze(buildInputRelation());
     this.inputRows = rows.rel();
     this.inputFields = rows.fields();
     this.rowIdField =
@@ -128,13 +128,14 @@ final class RowChangeAnalyzer {
     analysisContext
         .accessTracker()
         .addRequiredPrivilege(AccessAction.UPDATE, new TableObject(name.database(), name.table()));
-    TableSnapshot table = tables.lookup(change.target().name());
+    TableSnapshot table = tables.lookUpTable(change.target().name());
     analysisContext.accessTracker().requireNoRowFilterOrMask(table, AccessAction.UPDATE);
 
     RowChangeRules.requireUpdatable(table, change);
     analysisContext.plannerContext().catalog().requireWritable(table);
     RowChangeRules.validateMatchedClauses(change.matched());
-    return new RowChangeAnalyzer(change, tables.atVersion(table, change.target()), analysisContext)
+    return new RowChangeAnalyzer(
+            change, tables.tableAtRequestedVersion(table, change.target()), analysisContext)
         .buildAnalysis();
   }
 
@@ -143,7 +144,7 @@ final class RowChangeAnalyzer {
     return inputFields.get(targetTable.scannableColumns().indexOf(column.column()));
   }
 
-  private Relation inputRelation() {
+  private Relation buildInputRelation() {
     return statement instanceof RowChange.Merge merge
         ? new Relation.Join(
             merge.source().location(),
@@ -172,7 +173,7 @@ final class RowChangeAnalyzer {
     int firstReadColumn = updateClause.isPresent() ? 0 : targetTable.columns().size();
     for (Field field : inputFields.subList(firstReadColumn, targetColumns.size())) {
       field.markReferenced();
-      field.columnUses().forEach(ColumnUse::markAffectsResult);
+      field.sourceTableColumns().forEach(ColumnUse::markAffectsResult);
     }
     Scope affectedRows =
         new Scope(
@@ -181,7 +182,7 @@ final class RowChangeAnalyzer {
             null);
     RexNode operation =
         statement instanceof RowChange.Merge
-            ? lastField(affectedRows.rel())
+            ? referenceToLastField(affectedRows.rel())
             : intLiteral(operationCodeOf(statement.matched().get(0)));
     List<List<RexNode>> origins = new ArrayList<>();
     List<RexNode> row = buildColumnValues(affectedRows, operation, origins);
@@ -212,8 +213,8 @@ final class RowChangeAnalyzer {
       RexNode rowOperation = RexInputRef.of(operationIndex, rows.getRowType());
       List<RexNode> exemptRows =
           List.of(
-              buildOperationEquals(rowOperation, AcidWrite.DELETE),
-              buildOperationEquals(rowOperation, AcidWrite.KEEP));
+              buildOperationEquals(rowOperation, AcidWrite.OPERATION_DELETE),
+              buildOperationEquals(rowOperation, AcidWrite.OPERATION_KEEP));
       rows =
           constraintAnalyzer.addConstraintChecks(
               rows, targetColumns, insertRules, targetColumns.size(), exemptRows);
@@ -261,7 +262,7 @@ final class RowChangeAnalyzer {
           buildCase(
               List.of(
                   analyzeCondition(scope, insertClause.get().condition()),
-                  intLiteral(AcidWrite.INSERT),
+                  intLiteral(AcidWrite.OPERATION_INSERT),
                   noOperation)));
     }
     List<MatchedClause> clauses = statement.matched();
@@ -272,10 +273,10 @@ final class RowChangeAnalyzer {
         // As in Hive's MergeRewriter, the second WHEN MATCHED clause applies only if the first
         // condition is false. If the condition is NULL, the row is kept unchanged.
         branches.add(analysisContext.rexBuilder().makeCall(IS_NULL, condition));
-        branches.add(intLiteral(AcidWrite.KEEP));
+        branches.add(intLiteral(AcidWrite.OPERATION_KEEP));
       }
     }
-    branches.add(clauses.isEmpty() ? noOperation : intLiteral(AcidWrite.KEEP));
+    branches.add(clauses.isEmpty() ? noOperation : intLiteral(AcidWrite.OPERATION_KEEP));
     List<RexNode> row =
         new ArrayList<>(analysisContext.rexBuilder().identityProjects(inputRows.getRowType()));
     row.add(buildCase(branches));
@@ -284,11 +285,13 @@ final class RowChangeAnalyzer {
         ? rowsWithOperation
         : LogicalFilter.create(
             rowsWithOperation,
-            analysisContext.rexBuilder().makeCall(IS_NOT_NULL, lastField(rowsWithOperation)));
+            analysisContext
+                .rexBuilder()
+                .makeCall(IS_NOT_NULL, referenceToLastField(rowsWithOperation)));
   }
 
   private static int operationCodeOf(MatchedClause clause) {
-    return clause.isDelete() ? AcidWrite.DELETE : AcidWrite.UPDATE;
+    return clause.isDelete() ? AcidWrite.OPERATION_DELETE : AcidWrite.OPERATION_UPDATE;
   }
 
   /**
@@ -302,11 +305,11 @@ final class RowChangeAnalyzer {
       Scope scope, RexNode operation, List<List<RexNode>> origins) {
     Map<String, SqlExpression> assignedValues =
         updateClause
-            .map(clause -> RowChangeRules.assignedValues(targetTable, clause))
+            .map(clause -> RowChangeRules.validateAndCollectAssignments(targetTable, clause))
             .orElse(Map.of());
     Map<String, SqlExpression> insertedValues =
         insertClause
-            .map(clause -> RowChangeRules.insertedValues(targetTable, clause))
+            .map(clause -> RowChangeRules.validateAndCollectInsertValues(targetTable, clause))
             .orElse(Map.of());
     SqlExpression defaultValue = new SqlExpression.DefaultValue(Location.NONE);
     List<RexNode> row = new ArrayList<>();
@@ -319,13 +322,14 @@ final class RowChangeAnalyzer {
             analyzeColumnValue(
                 scope, insertedValues.getOrDefault(column.name(), defaultValue), column));
         branches.addAll(
-            List.of(buildOperationEquals(operation, AcidWrite.INSERT), newValues.get(0)));
+            List.of(buildOperationEquals(operation, AcidWrite.OPERATION_INSERT), newValues.get(0)));
       }
       SqlExpression assignedValue = assignedValues.get(column.name());
       if (assignedValue != null) {
         RexNode value = analyzeColumnValue(scope, assignedValue, column);
         newValues.add(value);
-        branches.addAll(List.of(buildOperationEquals(operation, AcidWrite.UPDATE), value));
+        branches.addAll(
+            List.of(buildOperationEquals(operation, AcidWrite.OPERATION_UPDATE), value));
       }
       boolean keepsOldValue =
           i >= targetTable.columns().size() || (updateClause.isPresent() && assignedValue == null);
@@ -348,7 +352,7 @@ final class RowChangeAnalyzer {
     }
     ExpressionAnalyzer analyzer = new ExpressionAnalyzer(analysisContext, scope);
     RexNode value = analyzer.analyze(expression);
-    analyzer.markColumnsUsed();
+    analyzer.markColumnsAffectResult();
     DataType type = CallBuilder.typeOf(value);
     if (!TypeCoercion.isConvertibleOnInsert(type, column.type())) {
       throw SemanticErrors.at(
@@ -371,7 +375,7 @@ final class RowChangeAnalyzer {
     }
     ExpressionAnalyzer analyzer = new ExpressionAnalyzer(analysisContext, scope);
     RexNode condition = analyzer.analyzeCondition(expression.get());
-    analyzer.markColumnsUsed();
+    analyzer.markColumnsAffectResult();
     return condition;
   }
 
@@ -380,17 +384,19 @@ final class RowChangeAnalyzer {
     List<RexNode> parts = new ArrayList<>();
     for (String part : List.of("writeid", "bucketid", "rowid")) {
       parts.add(
-          call(".", scope.localReference(rowIdField), callBuilder.literal(part, DataType.STRING)));
+          buildBinaryCall(
+              ".", scope.localReference(rowIdField), callBuilder.literal(part, DataType.STRING)));
     }
     // Hive's BucketCodec packs the bucket number into bits 16 to 27 of bucketid.
     RexNode packedBucketId = parts.get(1);
     RexNode number =
-        call("&", call("shiftright", packedBucketId, intLiteral(16)), intLiteral(0xfff));
+        buildBinaryCall(
+            "&", buildBinaryCall("shiftright", packedBucketId, intLiteral(16)), intLiteral(0xfff));
     parts.add(
         0,
         buildCase(
             List.of(
-                call("<", packedBucketId, intLiteral(MIN_ENCODED_BUCKET_ID)),
+                buildBinaryCall("<", packedBucketId, intLiteral(MIN_ENCODED_BUCKET_ID)),
                 packedBucketId,
                 number)));
     return parts;
@@ -430,18 +436,18 @@ final class RowChangeAnalyzer {
   }
 
   private RexNode buildOperationEquals(RexNode operation, int operationCode) {
-    return call("=", operation, intLiteral(operationCode));
+    return buildBinaryCall("=", operation, intLiteral(operationCode));
   }
 
   private RexNode intLiteral(int value) {
     return callBuilder.literal((long) value, DataType.INT);
   }
 
-  private RexNode call(String name, RexNode left, RexNode right) {
+  private RexNode buildBinaryCall(String name, RexNode left, RexNode right) {
     return callBuilder.call(name, List.of(left, right), Location.NONE);
   }
 
-  private static RexNode lastField(RelNode rows) {
+  private static RexNode referenceToLastField(RelNode rows) {
     return RexInputRef.of(rows.getRowType().getFieldCount() - 1, rows.getRowType());
   }
 }

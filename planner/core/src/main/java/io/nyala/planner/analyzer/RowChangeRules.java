@@ -88,7 +88,8 @@ final class RowChangeRules {
    * Returns the values that a SET clause assigns, by column name. As in Hive, the last assignment
    * to a column wins.
    */
-  static Map<String, SqlExpression> assignedValues(TableSnapshot table, MatchedClause clause) {
+  static Map<String, SqlExpression> validateAndCollectAssignments(
+      TableSnapshot table, MatchedClause clause) {
     Set<String> storedColumns = columnNames(table.columns());
     Map<String, SqlExpression> values = new HashMap<>();
     for (RowChange.Assignment assignment : clause.assignments()) {
@@ -122,7 +123,8 @@ final class RowChangeRules {
   }
 
   /** Returns the values that the WHEN NOT MATCHED clause of a MERGE inserts, by column name. */
-  static Map<String, SqlExpression> insertedValues(TableSnapshot table, NotMatchedClause clause) {
+  static Map<String, SqlExpression> validateAndCollectInsertValues(
+      TableSnapshot table, NotMatchedClause clause) {
     List<String> columns =
         clause.columns().isEmpty()
             ? table.allColumns().stream().map(Column::name).toList()

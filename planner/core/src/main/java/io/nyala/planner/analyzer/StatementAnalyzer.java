@@ -76,17 +76,17 @@ public final class StatementAnalyzer {
   /** See {@link io.nyala.planner.Planner#analyze}. */
   public Analysis analyze(Statement statement, PlannerContext context) {
     if (statement instanceof Statement.QueryStatement query) {
-      return addCandidateViews(
+      return addCandidateMaterializedViews(
           analyzeInTwoPasses(context, analysisContext -> analyzeQuery(query, analysisContext)),
           context);
     }
     if (statement instanceof Statement.Write write) {
-      return addCandidateViews(
+      return addCandidateMaterializedViews(
           analyzeInTwoPasses(context, analysisContext -> analyzeWrite(write, analysisContext)),
           context);
     }
     if (statement instanceof CreateTableAsSelect create) {
-      return addCandidateViews(
+      return addCandidateMaterializedViews(
           analyzeInTwoPasses(
               context, analysisContext -> analyzeCreateTableAs(create, analysisContext)),
           context);
@@ -110,9 +110,9 @@ public final class StatementAnalyzer {
 
   /**
    * Rewrites the text of a statement so that it shows the row filters and column masks that apply.
-   * See {@link io.nyala.planner.Planner#textWithFiltersAndMasks}.
+   * See {@link io.nyala.planner.Planner#inlineRowFiltersAndMasks}.
    */
-  public String textWithFiltersAndMasks(Statement statement, String text, PlannerContext context) {
+  public String inlineRowFiltersAndMasks(Statement statement, String text, PlannerContext context) {
     return analyzeInTwoPasses(
         context,
         baseContext -> {
@@ -145,7 +145,7 @@ public final class StatementAnalyzer {
    * statement that writes rows may use only materialized views that are fully up to date. Otherwise
    * the statement would store outdated rows permanently.
    */
-  private Analysis addCandidateViews(Analysis analysis, PlannerContext context) {
+  private Analysis addCandidateMaterializedViews(Analysis analysis, PlannerContext context) {
     if (analysis.destination().orElse(null) instanceof Analysis.ChangeRows) {
       return analysis; // UPDATE, DELETE and MERGE must read the target table itself
     }
@@ -159,8 +159,8 @@ public final class StatementAnalyzer {
                 .toList());
   }
 
-  /** See {@link io.nyala.planner.Planner#analyzeInserts}. */
-  public List<Analysis> analyzeInserts(
+  /** See {@link io.nyala.planner.Planner#analyzeMultiInsert}. */
+  public List<Analysis> analyzeMultiInsert(
       List<Statement.Write> inserts, List<PlannerContext> contexts) {
     List<Analysis> analyses = new ArrayList<>();
     for (int i = 0; i < inserts.size(); i++) {
@@ -240,7 +240,9 @@ public final class StatementAnalyzer {
   }
 
   private static void markOutputColumnsUsed(AnalyzedQuery query) {
-    query.fields().forEach(field -> field.columnUses().forEach(ColumnUse::markAffectsResult));
+    query
+        .fields()
+        .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
   }
 
   /**
@@ -254,7 +256,7 @@ public final class StatementAnalyzer {
             analysisContext
                 .plannerContext()
                 .setting("hive.resultset.use.unique.column.names", "true"));
-    DistinctNames names = new DistinctNames();
+    UniqueColumnNames names = new UniqueColumnNames();
     List<OutputColumn> labels = new ArrayList<>();
     for (Field field : query.fields()) {
       String name =
@@ -316,7 +318,7 @@ public final class StatementAnalyzer {
 
   private Analysis analyzeCreateTableAs(
       CreateTableAsSelect create, AnalysisContext analysisContext) {
-    TableName name = create.table().name().resolve(analysisContext.database());
+    TableName name = create.table().name().resolve(analysisContext.defaultDatabase());
     if (!create.table().temporary()) {
       analysisContext
           .accessTracker()
@@ -374,7 +376,7 @@ public final class StatementAnalyzer {
 
   /** Returns the query's column names. Repeated names get a numeric suffix. */
   private static List<String> uniqueColumnNames(AnalyzedQuery query) {
-    DistinctNames names = new DistinctNames();
+    UniqueColumnNames names = new UniqueColumnNames();
     return query.fields().stream().map(field -> names.makeUnique(field.name())).toList();
   }
 
@@ -396,7 +398,7 @@ public final class StatementAnalyzer {
       CreateView create, AccessAction action, AnalysisContext baseContext) {
     TextReplacements replacements = new TextReplacements(TextReplacements.Purpose.VIEW);
     AnalysisContext analysisContext = baseContext.withTextReplacements(replacements);
-    TableName name = create.name().resolve(analysisContext.database());
+    TableName name = create.name().resolve(analysisContext.defaultDatabase());
     analysisContext
         .accessTracker()
         .addRequiredPrivilege(action, new TableObject(name.database(), name.table()));

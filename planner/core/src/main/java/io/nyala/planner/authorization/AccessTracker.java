@@ -63,7 +63,7 @@ public final class AccessTracker {
    * For each table, the columns whose values the statement can learn from an Iceberg metadata
    * table.
    */
-  private final Map<TableName, List<Column>> revealedColumns = new HashMap<>();
+  private final Map<TableName, List<Column>> columnsExposedByMetadataTables = new HashMap<>();
 
   /**
    * The policies that were checked before reading an old version or a metadata table of an Iceberg
@@ -241,7 +241,7 @@ public final class AccessTracker {
    * Returns the user's row filter and masks for a table. The filter and the masks are looked up
    * only once, so they stay the same throughout the statement.
    */
-  public TablePolicy policy(TableSnapshot table) {
+  public TablePolicy rowFilterAndMasksOf(TableSnapshot table) {
     return policiesByTable.computeIfAbsent(
         table.name(),
         name -> {
@@ -325,7 +325,7 @@ public final class AccessTracker {
     policiesCheckedForFullRead.add(
         new GrantedAccess.AppliedPolicy(name, List.copyOf(columns), policy));
     if (!oldVersion.revealedColumns().isEmpty()) {
-      revealedColumns.put(name, oldVersion.revealedColumns());
+      columnsExposedByMetadataTables.put(name, oldVersion.revealedColumns());
     }
   }
 
@@ -334,12 +334,12 @@ public final class AccessTracker {
    * table. A metadata table shows values, such as minimums and maximums, of all current and former
    * columns. The list is empty if the statement reads no metadata table of this table.
    */
-  public List<Column> revealedColumns(TableName table) {
-    return revealedColumns.getOrDefault(table, List.of());
+  public List<Column> columnsExposedByMetadataTables(TableName table) {
+    return columnsExposedByMetadataTables.getOrDefault(table, List.of());
   }
 
   private boolean hasRowFilterOrMask(TableSnapshot table) {
-    TablePolicy policy = policy(table);
+    TablePolicy policy = rowFilterAndMasksOf(table);
     return policy.rowFilter().isPresent() || !policy.masks().isEmpty();
   }
 
@@ -434,7 +434,7 @@ public final class AccessTracker {
    * check is not written to the audit log, because the optimizer can still decide against reading
    * the view.
    */
-  public Optional<GrantedAccess> grantIfUnrestricted() {
+  public Optional<GrantedAccess> grantedAccessIfUnrestricted() {
     Set<AccessRequest> requests = new LinkedHashSet<>();
     for (TableUse use : tableUses.values()) {
       TablePolicy policy = policiesByTable.get(use.table());
@@ -528,10 +528,10 @@ public final class AccessTracker {
       TableTags viewTags = tagsOfTable(view);
       for (String column : use.resultAffectingColumns()) {
         Set<String> tags = new TreeSet<>();
-        if (!viewTags.hasEntry(column)) {
+        if (!viewTags.hasParameterForColumn(column)) {
           for (SourceColumn origin : use.viewColumnSources().getOrDefault(column, Set.of())) {
             TableName sourceTable = origin.table();
-            tags.addAll(tagsOfTable(sourceTable).ofColumn(origin.column()));
+            tags.addAll(tagsOfTable(sourceTable).effectiveTagsOfColumn(origin.column()));
             tags.addAll(
                 tagPolicies.tagsInPolicyStore(
                     new ColumnObject(

@@ -51,7 +51,7 @@ public final class GrantedAccess {
   private final long plannedPolicyVersion;
 
   private final boolean isPlanReusable;
-  private volatile CheckResult lastCheck;
+  private volatile CompletedCheck lastCheck;
 
   /**
    * The row filter and masks that applied to a table or view, with the names of the columns whose
@@ -59,7 +59,7 @@ public final class GrantedAccess {
    */
   record AppliedPolicy(TableName table, List<String> columns, TablePolicy policy) {}
 
-  private record CheckResult(long policyVersion, Instant decidedAt, Set<String> groups) {}
+  private record CompletedCheck(long policyVersion, Instant decidedAt, Set<String> groups) {}
 
   /**
    * Records the result of a statement's access checks.
@@ -108,7 +108,8 @@ public final class GrantedAccess {
     this.appliedPolicies = List.copyOf(appliedPolicies);
     this.plannedPolicyVersion = policyVersion;
     this.isPlanReusable = isPlanReusable;
-    this.lastCheck = new CheckResult(policyVersion, decidedAt, accessContext.identity().groups());
+    this.lastCheck =
+        new CompletedCheck(policyVersion, decidedAt, accessContext.identity().groups());
   }
 
   /**
@@ -136,7 +137,7 @@ public final class GrantedAccess {
    * version of the policies. The text must not be shown to the user, because it contains the
    * policies' expressions.
    */
-  public String describe() {
+  public String describePrivilegesAndPolicies() {
     Set<String> lines = new TreeSet<>();
     grantedPrivileges.forEach(privilege -> lines.add(privilege.toString()));
     for (AppliedPolicy applied : appliedPolicies) {
@@ -147,7 +148,7 @@ public final class GrantedAccess {
   }
 
   /** Returns the tables and views that the statement reads, including those inside views. */
-  public List<TableName> tables() {
+  public List<TableName> readTablesAndViews() {
     return appliedPolicies.stream().map(AppliedPolicy::table).toList();
   }
 
@@ -199,7 +200,7 @@ public final class GrantedAccess {
   public void requireStillGranted(Instant now, Set<String> groups) {
     materializedViewAccess.forEach(view -> view.requireStillGranted(now, groups));
     long version = accessControl.policyVersion();
-    CheckResult previousCheck = lastCheck;
+    CompletedCheck previousCheck = lastCheck;
     boolean hasNothingToCheck = grantedPrivileges.isEmpty() && appliedPolicies.isEmpty();
     boolean isCheckCurrent =
         version == previousCheck.policyVersion()
@@ -220,7 +221,7 @@ public final class GrantedAccess {
     tagCheckedRequests.forEach(
         each -> accessControl.tagPolicies().require(current, each.request(), each.tags()));
     appliedPolicies.forEach(applied -> requirePolicyUnchanged(current, applied));
-    lastCheck = new CheckResult(version, now, groups);
+    lastCheck = new CompletedCheck(version, now, groups);
   }
 
   /**
@@ -230,7 +231,7 @@ public final class GrantedAccess {
    *
    * @param sharedAccessControl an access control that holds no state of any statement
    */
-  public GrantedAccess detachedCopy(AccessControl sharedAccessControl) {
+  public GrantedAccess copyForPlanCache(AccessControl sharedAccessControl) {
     return new GrantedAccess(
         sharedAccessControl,
         accessContext,
@@ -238,7 +239,7 @@ public final class GrantedAccess {
         tagCheckedRequests,
         appliedPolicies,
         materializedViewAccess.stream()
-            .map(view -> view.detachedCopy(sharedAccessControl))
+            .map(view -> view.copyForPlanCache(sharedAccessControl))
             .toList(),
         plannedPolicyVersion,
         isPlanReusable,

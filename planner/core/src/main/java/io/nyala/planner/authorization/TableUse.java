@@ -30,7 +30,7 @@ public final class TableUse {
    * Creates the table reference through which a row filter or mask reads columns of the protected
    * table. No privileges are checked for this reference.
    */
-  public static TableUse ofPolicy(TableName table) {
+  public static TableUse forPolicyReads(TableName table) {
     return new TableUse(table, false, AuthorizationMode.POLICY);
   }
 

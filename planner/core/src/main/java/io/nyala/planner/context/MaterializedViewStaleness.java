@@ -19,7 +19,7 @@ public final class MaterializedViewStaleness {
    * The table property that overrides the session setting {@code
    * hive.materializedview.rewriting.time.window}.
    */
-  private static final String WINDOW_PROPERTY = "rewriting.time.window";
+  private static final String REWRITING_WINDOW_PROPERTY = "rewriting.time.window";
 
   private static final Pattern TIME_PATTERN = Pattern.compile("(-?[0-9]{1,9})\\s*([a-z]*)");
 
@@ -29,9 +29,9 @@ public final class MaterializedViewStaleness {
    * Returns the rewriting window in the view's table properties; empty if the view declares no
    * valid window.
    */
-  public static Optional<Duration> of(TableSnapshot view) {
-    return Optional.ofNullable(view.parameters().get(WINDOW_PROPERTY))
-        .flatMap(MaterializedViewStaleness::parse);
+  public static Optional<Duration> declaredRewritingWindow(TableSnapshot view) {
+    return Optional.ofNullable(view.parameters().get(REWRITING_WINDOW_PROPERTY))
+        .flatMap(MaterializedViewStaleness::parseRewritingWindow);
   }
 
   /**
@@ -42,14 +42,14 @@ public final class MaterializedViewStaleness {
    */
   public static boolean isFreshEnough(
       TableSnapshot view, CatalogSnapshot catalog, Duration defaultWindow) {
-    return catalog.isViewUpToDate(view, of(view).orElse(defaultWindow));
+    return catalog.isViewUpToDate(view, declaredRewritingWindow(view).orElse(defaultWindow));
   }
 
   /**
    * Parses a duration such as {@code 10min}: a number followed by one of Hive's time units. A
    * number without a unit means minutes. Returns empty if the text is not such a duration.
    */
-  public static Optional<Duration> parse(String text) {
+  public static Optional<Duration> parseRewritingWindow(String text) {
     Matcher time = TIME_PATTERN.matcher(text.strip().toLowerCase(Locale.ROOT));
     if (!time.matches()) {
       return Optional.empty();

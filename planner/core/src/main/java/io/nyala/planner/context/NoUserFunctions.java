@@ -31,7 +31,7 @@ final class NoUserFunctions implements UserFunctionCatalog {
   }
 
   @Override
-  public UserFunctionKind kind(UserFunction function) {
+  public UserFunctionKind kindOf(UserFunction function) {
     throw new IllegalStateException(
         "Cannot look up the function "
             + function.name()
@@ -39,7 +39,7 @@ final class NoUserFunctions implements UserFunctionCatalog {
   }
 
   @Override
-  public Signature signature(
+  public Signature signatureOf(
       UserFunction function, UserFunctionKind kind, List<Expression> arguments) {
     throw new IllegalStateException(
         "Cannot look up the function "

@@ -56,7 +56,7 @@ public record PlannerContext(
    * the view in place of its source tables.
    */
   public Duration maxMaterializedViewStaleness() {
-    return MaterializedViewStaleness.parse(
+    return MaterializedViewStaleness.parseRewritingWindow(
             setting("hive.materializedview.rewriting.time.window", "0min"))
         .orElse(Duration.ZERO);
   }

@@ -38,7 +38,7 @@ public interface UserFunctionCatalog {
    * function. The first time that a statement asks about a function, this method sends a request to
    * the UDF worker, the separate process that runs user code.
    */
-  UserFunctionKind kind(UserFunction function);
+  UserFunctionKind kindOf(UserFunction function);
 
   /**
    * Returns the signature that the function's class declares for a call. The first time that a
@@ -49,5 +49,5 @@ public interface UserFunctionCatalog {
    * @param arguments a literal for each constant argument, and a column reference of the right type
    *     for each other argument
    */
-  Signature signature(UserFunction function, UserFunctionKind kind, List<Expression> arguments);
+  Signature signatureOf(UserFunction function, UserFunctionKind kind, List<Expression> arguments);
 }

@@ -30,7 +30,7 @@ final class NodeDescriber {
   NodeDescriber(PlannedQuery query) {
     this.query = query;
     for (PlanFragment fragment : query.plan().fragments()) {
-      if (!query.hiddenFragments().contains(fragment.id())) {
+      if (!query.hiddenFragmentIds().contains(fragment.id())) {
         displayNumbers.put(fragment.id(), displayNumbers.size());
       }
     }

@@ -30,11 +30,11 @@ public final class FragmentBuilder {
   private final Map<Integer, ProtectedScanDescription> protectedScans = new HashMap<>();
 
   /** The ids of the fragments that evaluate a row filter or mask. EXPLAIN omits these fragments. */
-  private final Set<Integer> hiddenFragments = new HashSet<>();
+  private final Set<Integer> hiddenFragmentIds = new HashSet<>();
 
   /**
    * Maps the id of each fragment that has several readers (consuming exchanges) to the number of
-   * its readers; see {@link #share}.
+   * its readers; see {@link #finishSharedFragment}.
    */
   private final Map<Integer, Integer> readerCountsByFragment = new HashMap<>();
 
@@ -68,7 +68,7 @@ public final class FragmentBuilder {
   }
 
   /** Returns the recorded details of a node; empty details if there are none. */
-  public NodeDetail detail(PlanNode node) {
+  public NodeDetail detailOf(PlanNode node) {
     return detailsByNodeId.getOrDefault(node.id(), new NodeDetail(List.of(), 0, List.of()));
   }
 
@@ -100,7 +100,7 @@ public final class FragmentBuilder {
       return input;
     }
     int fragment = finishFragment(input, OutputRouting.GATHER);
-    return exchangeSource(input, List.of(fragment), mergeKeys, Placement.SINGLE);
+    return startConsumerFragment(input, List.of(fragment), mergeKeys, Placement.SINGLE);
   }
 
   /** Sends rows that have equal values in the given columns to the same task. */
@@ -109,7 +109,7 @@ public final class FragmentBuilder {
         finishFragment(
             input,
             new OutputRouting(OutputRouting.Kind.HASH, columns, columnTypes(input, columns), 0));
-    return exchangeSource(
+    return startConsumerFragment(
         input, List.of(fragment), List.of(), new Placement.Hashed(Placement.keys(columns)));
   }
 
@@ -122,7 +122,7 @@ public final class FragmentBuilder {
     int fragment =
         finishFragment(
             input, new OutputRouting(OutputRouting.Kind.BROADCAST, List.of(), List.of(), 0));
-    return exchangeSource(input, List.of(fragment), List.of(), consumer);
+    return startConsumerFragment(input, List.of(fragment), List.of(), consumer);
   }
 
   /** Sends the rows of each bucket to the same task. Used for writing bucketed tables. */
@@ -146,7 +146,7 @@ public final class FragmentBuilder {
             input,
             new OutputRouting(
                 OutputRouting.Kind.BUCKET, columns, columnTypes(input, columns), bucketCount));
-    return exchangeSource(input, List.of(fragment), List.of(), consumer);
+    return startConsumerFragment(input, List.of(fragment), List.of(), consumer);
   }
 
   /** Combines the rows of several inputs and distributes them evenly over all executors. */
@@ -159,7 +159,7 @@ public final class FragmentBuilder {
               input, new OutputRouting(OutputRouting.Kind.ROUND_ROBIN, List.of(), List.of(), 0)));
     }
     PhysicalRel first = inputs.get(0);
-    return exchangeSource(
+    return startConsumerFragment(
         new PhysicalRel(first.node(), first.placement(), estimate),
         ids,
         List.of(),
@@ -177,15 +177,15 @@ public final class FragmentBuilder {
   /**
    * Finishes a fragment that has several consumers. Call {@link #addReader} once for each consumer.
    */
-  public SharedRel share(PhysicalRel input) {
+  public SharedRel finishSharedFragment(PhysicalRel input) {
     int fragment = finishFragment(input, OutputRouting.shared(0));
     readerCountsByFragment.put(fragment, 0);
     return new SharedRel(fragment, input);
   }
 
   /**
-   * Adds a reader (a consuming exchange) to a fragment that {@link #share} has finished. The rows
-   * stay on the executors that have computed them.
+   * Adds a reader (a consuming exchange) to a fragment that {@link #finishSharedFragment} has
+   * finished. The rows stay on the executors that have computed them.
    */
   public PhysicalRel addReader(SharedRel shared) {
     int number = readerCountsByFragment.merge(shared.fragmentId(), 1, Integer::sum) - 1;
@@ -226,7 +226,7 @@ public final class FragmentBuilder {
             fragment.id(), fragment.root(), fragment.distribution(), OutputRouting.shared(count));
   }
 
-  public Map<Integer, NodeDetail> details() {
+  public Map<Integer, NodeDetail> nodeDetails() {
     return Map.copyOf(detailsByNodeId);
   }
 
@@ -234,21 +234,21 @@ public final class FragmentBuilder {
     return Map.copyOf(protectedScans);
   }
 
-  public Set<Integer> hiddenFragments() {
-    return Set.copyOf(hiddenFragments);
+  public Set<Integer> hiddenFragmentIds() {
+    return Set.copyOf(hiddenFragmentIds);
   }
 
   private int finishFragment(PhysicalRel top, OutputRouting routing) {
     int id = fragments.size();
     fragments.add(new PlanFragment(id, top.node(), top.placement().distribution(), routing));
     if (protectedScanDepth > 0) {
-      hiddenFragments.add(id);
+      hiddenFragmentIds.add(id);
     }
     return id;
   }
 
   /** Starts a new fragment with a node that receives the rows of the producer fragments. */
-  private PhysicalRel exchangeSource(
+  private PhysicalRel startConsumerFragment(
       PhysicalRel input, List<Integer> producers, List<SortKey> mergeKeys, Placement placement) {
     PlanNode node =
         new PlanNode.ExchangeSource(allocateNodeId(), producers, input.types(), mergeKeys);

@@ -38,12 +38,13 @@ public record PhysicalRel(
    * placement {@link Placement.Bucketed}, so each task scans whole buckets. Returns empty if an
    * exchange is needed.
    */
-  public Optional<PhysicalRel> colocatedWithoutExchange(List<Integer> columns) {
+  public Optional<PhysicalRel> tryColocateWithoutExchange(List<Integer> columns) {
     if (placement.isColocatedBy(columns)) {
       return Optional.of(this);
     }
-    return placement instanceof Placement.Source source && source.bucketed().isColocatedBy(columns)
-        ? Optional.of(withPlacement(source.bucketed()))
+    return placement instanceof Placement.Source source
+            && source.toBucketedPlacement().isColocatedBy(columns)
+        ? Optional.of(withPlacement(source.toBucketedPlacement()))
         : Optional.empty();
   }
 

@@ -114,7 +114,7 @@ public sealed interface Placement {
     }
 
     /** Returns the placement that the rows have if each bucket is scanned by a single task. */
-    public Bucketed bucketed() {
+    public Bucketed toBucketedPlacement() {
       return new Bucketed(keys, bucketCount);
     }
   }

@@ -72,7 +72,7 @@ final class OriginTracer {
   }
 
   /** Returns the columns that filter, join, group or sort rows in the traced nodes. */
-  Set<Origin> conditions() {
+  Set<Origin> conditionOrigins() {
     return originsUsedInConditions;
   }
 
@@ -135,7 +135,7 @@ final class OriginTracer {
       return padToWidth(row.columns(), width, Set.of());
     } else if (node instanceof Unnest unnest) {
       return padToWidth(
-          row.columns(), width, asDerivedOrigins(row.columns().get(unnest.collectionField())));
+          row.columns(), width, asDerivedOrigins(row.columns().get(unnest.collectionFieldIndex())));
     } else if (!(node instanceof DistributeAndSort)) {
       // For any other node, each column may depend on each input column.
       Set<Origin> all = new LinkedHashSet<>();
@@ -163,7 +163,7 @@ final class OriginTracer {
     for (AggregateCall call : aggregate.getAggCallList()) {
       Set<Origin> origins = new LinkedHashSet<>();
       for (int argument : call.getArgList()) {
-        row.columns().get(argument).forEach(origin -> origins.add(origin.as(Use.AGGREGATION)));
+        row.columns().get(argument).forEach(origin -> origins.add(origin.withUse(Use.AGGREGATION)));
       }
       if (call.getArgList().isEmpty()) {
         row.datasets().forEach(each -> origins.add(new Origin(each, "", Use.AGGREGATION, false)));
@@ -234,11 +234,12 @@ final class OriginTracer {
     Set<Origin> derived = new LinkedHashSet<>();
     origins.forEach(
         origin ->
-            derived.add(origin.use() == Use.IDENTITY ? origin.as(Use.TRANSFORMATION) : origin));
+            derived.add(
+                origin.use() == Use.IDENTITY ? origin.withUse(Use.TRANSFORMATION) : origin));
     return derived;
   }
 
   private void addConditionOrigins(Set<Origin> origins, Use use) {
-    origins.forEach(origin -> originsUsedInConditions.add(origin.as(use)));
+    origins.forEach(origin -> originsUsedInConditions.add(origin.withUse(use)));
   }
 }

@@ -73,7 +73,7 @@ public record StatementLineage(
   public record Origin(Dataset dataset, String column, Use use, boolean isMasked) {
 
     /** Returns a copy of this origin with the given kind of use. */
-    Origin as(Use other) {
+    Origin withUse(Use other) {
       return new Origin(dataset, column, other, isMasked);
     }
   }
@@ -101,7 +101,7 @@ public record StatementLineage(
   public static StatementLineage ofQuery(
       Analysis analysis, Function<TableSnapshot, Optional<Dataset>> datasets) {
     List<Column> columns =
-        analysis.output().stream()
+        analysis.outputColumns().stream()
             .map(column -> new Column(column.label(), column.type(), ""))
             .toList();
     return of(analysis, Optional.empty(), columns, datasets);
@@ -135,7 +135,7 @@ public record StatementLineage(
         .filter(Analysis.ReadTable::isView)
         .forEach(view -> inputs.add(new TableDataset(view.name())));
     return new StatementLineage(
-        List.copyOf(inputs), target, fields, List.copyOf(tracer.conditions()));
+        List.copyOf(inputs), target, fields, List.copyOf(tracer.conditionOrigins()));
   }
 
   /**

@@ -32,7 +32,7 @@ public final class AggregateBuilder {
    * @param keyCount the number of grouping columns of the aggregate
    * @param arguments positions of the arguments in the input
    */
-  public static AggregateCall call(
+  public static AggregateCall createCall(
       RelNode input,
       int keyCount,
       SqlAggFunction function,

@@ -36,14 +36,14 @@ public final class ColumnLineage {
   /** Returns the origins of each output column, in order. */
   public static List<Set<SourceColumn>> of(RelNode rel) {
     if (rel instanceof SecureScan scan) {
-      return scanOrigins(scan, of(scan.inner()));
+      return scanOrigins(scan, of(scan.innerTree()));
     }
     if (rel instanceof RawTableScan scan) {
       return scanOrigins(scan);
     }
     if (rel instanceof Project project) {
       List<Set<SourceColumn>> input = of(project.getInput());
-      return project.getProjects().stream().map(each -> origins(each, input)).toList();
+      return project.getProjects().stream().map(each -> expressionOrigins(each, input)).toList();
     }
     if (rel instanceof Filter || rel instanceof Sort) {
       return of(rel.getInput(0));
@@ -135,7 +135,8 @@ public final class ColumnLineage {
     return columns;
   }
 
-  private static Set<SourceColumn> origins(RexNode expression, List<Set<SourceColumn>> input) {
+  private static Set<SourceColumn> expressionOrigins(
+      RexNode expression, List<Set<SourceColumn>> input) {
     Set<SourceColumn> origins = new LinkedHashSet<>();
     expression.accept(
         new RexVisitorImpl<Void>(true) {

@@ -15,17 +15,17 @@ import org.apache.calcite.rel.core.Project;
  * rows are sorted. The output has the same fields as the input.
  */
 public final class DistributeAndSort extends SingleRel {
-  private final List<Integer> keys;
+  private final List<Integer> distributionKeys;
   private final RelCollation collation;
 
   private DistributeAndSort(
       RelOptCluster cluster,
       RelTraitSet traits,
       RelNode input,
-      List<Integer> keys,
+      List<Integer> distributionKeys,
       RelCollation collation) {
     super(cluster, traits, input);
-    this.keys = List.copyOf(keys);
+    this.distributionKeys = List.copyOf(distributionKeys);
     this.collation = collation;
   }
 
@@ -44,7 +44,7 @@ public final class DistributeAndSort extends SingleRel {
    * Returns whether the root of a tree is a DistributeAndSort. Projections without window functions
    * at the top of the tree are skipped.
    */
-  public static boolean isAtTopOf(RelNode rel) {
+  public static boolean isRootOf(RelNode rel) {
     RelNode current = rel;
     while (current instanceof Project project && !project.containsOver()) {
       current = project.getInput();
@@ -52,8 +52,8 @@ public final class DistributeAndSort extends SingleRel {
     return current instanceof DistributeAndSort;
   }
 
-  public List<Integer> keys() {
-    return keys;
+  public List<Integer> distributionKeys() {
+    return distributionKeys;
   }
 
   public RelCollation collation() {
@@ -62,11 +62,11 @@ public final class DistributeAndSort extends SingleRel {
 
   @Override
   public RelNode copy(RelTraitSet traits, List<RelNode> inputs) {
-    return new DistributeAndSort(getCluster(), traits, sole(inputs), keys, collation);
+    return new DistributeAndSort(getCluster(), traits, sole(inputs), distributionKeys, collation);
   }
 
   @Override
   public RelWriter explainTerms(RelWriter writer) {
-    return super.explainTerms(writer).item("keys", keys).item("collation", collation);
+    return super.explainTerms(writer).item("keys", distributionKeys).item("collation", collation);
   }
 }

@@ -52,7 +52,7 @@ public final class NyalaAggregate extends SqlAggFunction {
    *     user's own SQL. If the call fails, the origin decides whether the user may see the error
    *     message
    */
-  public static SqlAggFunction operator(ResolvedFunction function, String origin) {
+  public static SqlAggFunction operatorFor(ResolvedFunction function, String origin) {
     return switch (function.name()) {
       case "count" -> SqlStdOperatorTable.COUNT;
       case "sum" -> SqlStdOperatorTable.SUM;
@@ -68,7 +68,7 @@ public final class NyalaAggregate extends SqlAggFunction {
    * COUNT, SUM, MIN and MAX, which never fail.
    */
   public static String originOf(SqlAggFunction operator) {
-    if (operator instanceof SingleValue value) {
+    if (operator instanceof SingleValueAggregate value) {
       return value.origin();
     }
     return operator instanceof NyalaAggregate aggregate ? aggregate.origin : "";

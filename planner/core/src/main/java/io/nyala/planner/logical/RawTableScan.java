@@ -2,7 +2,7 @@ package io.nyala.planner.logical;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import java.util.Collections;
 import java.util.List;
 import org.apache.calcite.plan.RelOptCluster;
@@ -21,14 +21,14 @@ public final class RawTableScan extends AbstractRelNode {
   private final TableSnapshot table;
   private final List<Integer> columnPositions;
   private final List<Column> scannableColumns;
-  private final List<ReadParts> nestedPartsToRead;
+  private final List<NestedColumnSelection> nestedPartsToRead;
 
   private RawTableScan(
       RelOptCluster cluster,
       RelTraitSet traits,
       TableSnapshot table,
       List<Integer> columnPositions,
-      List<ReadParts> nestedPartsToRead) {
+      List<NestedColumnSelection> nestedPartsToRead) {
     super(cluster, traits);
     this.table = table;
     this.columnPositions = List.copyOf(columnPositions);
@@ -47,14 +47,14 @@ public final class RawTableScan extends AbstractRelNode {
         cluster.traitSetOf(org.apache.calcite.plan.Convention.NONE),
         table,
         columnPositions,
-        Collections.nCopies(columnPositions.size(), ReadParts.WHOLE));
+        Collections.nCopies(columnPositions.size(), NestedColumnSelection.WHOLE));
   }
 
   /**
    * Returns a copy of this scan that reads only the given parts of its nested columns, such as
    * single struct fields. The other parts are NULL in the output, so the query must not use them.
    */
-  public RawTableScan withNestedPartsToRead(List<ReadParts> newParts) {
+  public RawTableScan withNestedPartsToRead(List<NestedColumnSelection> newParts) {
     return new RawTableScan(getCluster(), getTraitSet(), table, columnPositions, newParts);
   }
 
@@ -70,7 +70,7 @@ public final class RawTableScan extends AbstractRelNode {
   /**
    * Returns the parts to read of each output column: either the whole value or some nested fields.
    */
-  public List<ReadParts> nestedPartsToRead() {
+  public List<NestedColumnSelection> nestedPartsToRead() {
     return nestedPartsToRead;
   }
 
@@ -110,6 +110,9 @@ public final class RawTableScan extends AbstractRelNode {
         .item("table", table.name())
         .itemIf("version", table.snapshotId(), table.isTimeTravelOrMetadataTable())
         .item("columns", columnPositions.stream().map(i -> scannableColumns.get(i).name()).toList())
-        .itemIf("parts", nestedPartsToRead, !nestedPartsToRead.stream().allMatch(ReadParts::whole));
+        .itemIf(
+            "parts",
+            nestedPartsToRead,
+            !nestedPartsToRead.stream().allMatch(NestedColumnSelection::whole));
   }
 }

@@ -34,7 +34,7 @@ import org.apache.calcite.rex.RexNode;
  * AccessDecision#isPolicySubqueryScan} is true.
  */
 public final class SecureScan extends AbstractRelNode {
-  private final RelNode inner;
+  private final RelNode innerTree;
   private final TableSnapshot table;
   private final AccessDecision accessDecision;
   private final boolean isRowFiltered;
@@ -44,20 +44,20 @@ public final class SecureScan extends AbstractRelNode {
   private SecureScan(
       RelOptCluster cluster,
       RelTraitSet traits,
-      RelNode inner,
+      RelNode innerTree,
       TableSnapshot table,
       AccessDecision accessDecision,
       boolean isRowFiltered,
       Set<String> maskedColumns,
       List<RexNode> pushedConjuncts) {
     super(cluster, traits);
-    this.inner = inner;
+    this.innerTree = innerTree;
     this.table = table;
     this.accessDecision = accessDecision;
     this.isRowFiltered = isRowFiltered;
     this.maskedColumns = Set.copyOf(maskedColumns);
     this.pushedConjuncts = List.copyOf(pushedConjuncts);
-    this.rowType = inner.getRowType();
+    this.rowType = innerTree.getRowType();
   }
 
   /**
@@ -90,8 +90,8 @@ public final class SecureScan extends AbstractRelNode {
    * Returns the inner tree. Only two steps of planning may inspect it: the phase that optimises
    * inner trees, and the translation to a physical plan.
    */
-  public RelNode inner() {
-    return inner;
+  public RelNode innerTree() {
+    return innerTree;
   }
 
   public TableSnapshot table() {
@@ -143,7 +143,7 @@ public final class SecureScan extends AbstractRelNode {
     return new SecureScan(
         getCluster(),
         getTraitSet(),
-        inner,
+        innerTree,
         table,
         accessDecision,
         isRowFiltered,
@@ -153,7 +153,7 @@ public final class SecureScan extends AbstractRelNode {
 
   @Override
   protected RelDataType deriveRowType() {
-    return inner.getRowType();
+    return innerTree.getRowType();
   }
 
   @Override

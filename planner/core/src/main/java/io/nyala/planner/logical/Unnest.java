@@ -22,7 +22,7 @@ import org.apache.calcite.rel.type.RelDataTypeFactory;
  * </ol>
  */
 public final class Unnest extends SingleRel {
-  private final int collectionField;
+  private final int collectionFieldIndex;
   private final boolean keepsEmptyCollections;
   private final boolean addsPosition;
 
@@ -30,11 +30,11 @@ public final class Unnest extends SingleRel {
       RelOptCluster cluster,
       RelTraitSet traits,
       RelNode input,
-      int collectionField,
+      int collectionFieldIndex,
       boolean keepsEmptyCollections,
       boolean addsPosition) {
     super(cluster, traits, input);
-    this.collectionField = collectionField;
+    this.collectionFieldIndex = collectionFieldIndex;
     this.keepsEmptyCollections = keepsEmptyCollections;
     this.addsPosition = addsPosition;
   }
@@ -52,8 +52,8 @@ public final class Unnest extends SingleRel {
         cluster, cluster.traitSetOf(Convention.NONE), input, field, keepsEmpty, includesPosition);
   }
 
-  public int collectionField() {
-    return collectionField;
+  public int collectionFieldIndex() {
+    return collectionFieldIndex;
   }
 
   public boolean keepsEmptyCollections() {
@@ -78,7 +78,7 @@ public final class Unnest extends SingleRel {
     RelDataTypeFactory.Builder type = factory.builder();
     type.addAll(input.getRowType().getFieldList());
     DataType nested =
-        RelTypes.toDataType(input.getRowType().getFieldList().get(collectionField).getType());
+        RelTypes.toDataType(input.getRowType().getFieldList().get(collectionFieldIndex).getType());
     List<DataType> parts = nested.children();
     int count = input.getRowType().getFieldCount();
     if (addsPosition) {
@@ -93,13 +93,18 @@ public final class Unnest extends SingleRel {
   @Override
   public RelNode copy(RelTraitSet traits, List<RelNode> inputs) {
     return new Unnest(
-        getCluster(), traits, sole(inputs), collectionField, keepsEmptyCollections, addsPosition);
+        getCluster(),
+        traits,
+        sole(inputs),
+        collectionFieldIndex,
+        keepsEmptyCollections,
+        addsPosition);
   }
 
   @Override
   public RelWriter explainTerms(RelWriter writer) {
     return super.explainTerms(writer)
-        .item("field", collectionField)
+        .item("field", collectionFieldIndex)
         .item("keepsEmpty", keepsEmptyCollections)
         .item("numbered", addsPosition);
   }

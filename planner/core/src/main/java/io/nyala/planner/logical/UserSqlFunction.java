@@ -68,7 +68,7 @@ public final class UserSqlFunction extends SqlFunction {
    * a call of the kind {@link UserFunctionKind#EMPTY_AGGREGATE}, which only computes the function's
    * result for an empty input.
    */
-  public static boolean isAggregate(RexNode expression) {
+  public static boolean isUserAggregateCall(RexNode expression) {
     return expression instanceof RexCall call
         && call.getOperator() instanceof UserSqlFunction function
         && function.functionKind().isAggregate()

@@ -82,7 +82,7 @@ final class AggregateViewMatch {
    */
   static Optional<AggregateViewMatch> of(RelNode scan, RelNode query, Set<Integer> lossyFields) {
     RelNode current = query;
-    List<RexNode> fields = RelNodes.fields(query);
+    List<RexNode> fields = RelNodes.fieldReferences(query);
     while (current instanceof Project project) {
       fields =
           fields.stream().map(field -> RelNodes.substitute(field, project.getProjects())).toList();
@@ -106,7 +106,7 @@ final class AggregateViewMatch {
    * Returns all alternative trees that compute the query's aggregate from the view. Each tree has
    * the same fields as the aggregate.
    */
-  List<RelNode> replacements(Aggregate query) {
+  List<RelNode> findReplacements(Aggregate query) {
     // If the input is empty, a view without grouping keys still has one row. A query with grouping
     // keys must then return no rows, so it cannot use that view.
     boolean differsOnEmptyInput = viewAggregate.getGroupCount() == 0 && query.getGroupCount() > 0;
@@ -126,7 +126,7 @@ final class AggregateViewMatch {
     List<RelNode> found = new ArrayList<>();
     JoinBlock input = JoinBlock.of(query.getInput());
     for (JoinBlockMatch match : JoinBlockMatch.find(viewJoinBlock, input, viewScan, columns)) {
-      new ViewReplacement(query, input, match).build().ifPresent(found::add);
+      new ReplacementBuilder(query, input, match).build().ifPresent(found::add);
     }
     return found;
   }
@@ -135,7 +135,7 @@ final class AggregateViewMatch {
    * Builds one tree that computes the query's aggregate from the view, for one way of matching the
    * view's tables with the query's tables.
    */
-  private final class ViewReplacement {
+  private final class ReplacementBuilder {
     private final Aggregate queryAggregate;
     private final JoinBlock queryJoinBlock;
     private final JoinBlockMatch joinMatch;
@@ -150,16 +150,17 @@ final class AggregateViewMatch {
 
     private final List<AggregateCall> calls = new ArrayList<>();
 
-    ViewReplacement(Aggregate queryAggregate, JoinBlock queryJoinBlock, JoinBlockMatch joinMatch) {
+    ReplacementBuilder(
+        Aggregate queryAggregate, JoinBlock queryJoinBlock, JoinBlockMatch joinMatch) {
       this.queryAggregate = queryAggregate;
       this.queryJoinBlock = queryJoinBlock;
       this.joinMatch = joinMatch;
-      this.queryEqualities = joinMatch.equalities();
+      this.queryEqualities = joinMatch.queryColumnEqualities();
       this.builder = RelClusters.rexBuilder(queryAggregate.getCluster());
     }
 
     Optional<RelNode> build() {
-      Optional<RelNode> rows = joinMatch.buildRows(ExpressionTraits::isSameForEqualValues);
+      Optional<RelNode> rows = joinMatch.buildRows(ExpressionTraits::hasEqualResultsForEqualInputs);
       if (rows.isEmpty()) {
         return Optional.empty();
       }
@@ -170,7 +171,7 @@ final class AggregateViewMatch {
         }
         aggregateInputColumns.add(expressed.get());
       }
-      return isSameGrouping() ? readWithoutRegrouping(rows.get()) : regroup(rows.get());
+      return hasSameGroupsAsView() ? readWithoutRegrouping(rows.get()) : regroup(rows.get());
     }
 
     /**
@@ -180,16 +181,16 @@ final class AggregateViewMatch {
     private Optional<RexNode> expressOverView(int field) {
       return joinMatch
           .expressOverView(queryJoinBlock.outputs().get(field))
-          .filter(ExpressionTraits::isSameForEqualValues);
+          .filter(ExpressionTraits::hasEqualResultsForEqualInputs);
     }
 
     /** Returns whether each row of the view is exactly one group of the query. */
-    private boolean isSameGrouping() {
+    private boolean hasSameGroupsAsView() {
       if (!joinMatch.coversAllTables()) {
         return false;
       }
       if (queryAggregate.getGroupCount() == 0) {
-        return viewAggregate.getGroupCount() == 0 && joinMatch.hasExactlyQueryRows();
+        return viewAggregate.getGroupCount() == 0 && joinMatch.viewHasExactlyQueryRows();
       }
       List<RexNode> queryKeys = new ArrayList<>();
       for (int key : queryAggregate.getGroupSet()) {
@@ -243,7 +244,7 @@ final class AggregateViewMatch {
                     .map(joinMatch::toQueryExpression)
                     .map(queryEqualities::canonicalize)
                     .toList())) {
-          return Optional.of(RelNodes.field(viewScan, field));
+          return Optional.of(RelNodes.fieldReference(viewScan, field));
         }
       }
       return Optional.empty();
@@ -261,7 +262,7 @@ final class AggregateViewMatch {
       List<RexNode> results = new ArrayList<>();
       int keys = queryAggregate.getGroupCount();
       for (AggregateCall call : queryAggregate.getAggCallList()) {
-        Optional<RexNode> result = rollUp(call);
+        Optional<RexNode> result = rollUpCall(call);
         if (result.isEmpty()) {
           return Optional.empty();
         }
@@ -279,7 +280,7 @@ final class AggregateViewMatch {
       ImmutableBitSet groups = ImmutableBitSet.range(keys);
       RelNode grouped =
           LogicalAggregate.create(projected, List.of(), groups, List.of(groups), calls);
-      List<RexNode> outputs = new ArrayList<>(RelNodes.fields(grouped).subList(0, keys));
+      List<RexNode> outputs = new ArrayList<>(RelNodes.fieldReferences(grouped).subList(0, keys));
       outputs.addAll(results);
       return Optional.of(JoinBlockMatch.projectToReplacedFields(grouped, outputs, queryAggregate));
     }
@@ -289,7 +290,7 @@ final class AggregateViewMatch {
      * expression over the output of the new aggregate that merges these groups; empty if the call
      * cannot be computed from the view.
      */
-    private Optional<RexNode> rollUp(AggregateCall call) {
+    private Optional<RexNode> rollUpCall(AggregateCall call) {
       if (!hasNoModifiers(call)) {
         return Optional.empty();
       }
@@ -308,7 +309,7 @@ final class AggregateViewMatch {
         case SUM -> rollUpSum(call);
         case MIN, MAX ->
             findViewColumnForAggregate(call, call.getAggregation())
-                .map(value -> addCall(call.getAggregation(), value, call.getType()));
+                .map(value -> addRegroupingCall(call.getAggregation(), value, call.getType()));
         case COUNT ->
             findViewColumnForAggregate(call, call.getAggregation()).map(this::rollUpCount);
         default -> computeAverage(call, true);
@@ -323,7 +324,7 @@ final class AggregateViewMatch {
     private Optional<RexNode> rollUpSum(AggregateCall call) {
       Optional<RexNode> parts = findViewColumnForAggregate(call, SqlStdOperatorTable.SUM);
       if (!PartialSums.mayOverflow(queryJoinBlock.outputs().get(call.getArgList().get(0)))) {
-        return parts.map(part -> addCall(SqlStdOperatorTable.SUM, part, part.getType()));
+        return parts.map(part -> addRegroupingCall(SqlStdOperatorTable.SUM, part, part.getType()));
       }
       Optional<RexNode> counts = findViewColumnForAggregate(call, SqlStdOperatorTable.COUNT);
       if (parts.isEmpty() || counts.isEmpty()) {
@@ -333,8 +334,9 @@ final class AggregateViewMatch {
       return Optional.of(
           PartialSums.buildTotalSum(
               builder,
-              addCall(SqlStdOperatorTable.SUM, parts.get(), parts.get().getType()),
-              addCall(SqlStdOperatorTable.MAX, overflowedCount, overflowedCount.getType())));
+              addRegroupingCall(SqlStdOperatorTable.SUM, parts.get(), parts.get().getType()),
+              addRegroupingCall(
+                  SqlStdOperatorTable.MAX, overflowedCount, overflowedCount.getType())));
     }
 
     /**
@@ -342,7 +344,7 @@ final class AggregateViewMatch {
      * instead of NULL.
      */
     private RexNode rollUpCount(RexNode counts) {
-      RexNode sum = addCall(SqlStdOperatorTable.SUM, counts, counts.getType());
+      RexNode sum = addRegroupingCall(SqlStdOperatorTable.SUM, counts, counts.getType());
       return queryAggregate.getGroupCount() > 0
           ? sum
           : builder.makeCall(
@@ -380,7 +382,7 @@ final class AggregateViewMatch {
      * Adds a call to the aggregate that regroups the view's rows, and returns a reference to the
      * call's result.
      */
-    private RexNode addCall(SqlAggFunction function, RexNode value, RelDataType type) {
+    private RexNode addRegroupingCall(SqlAggFunction function, RexNode value, RelDataType type) {
       aggregateInputColumns.add(value);
       RelDataType result =
           function.getKind() == SqlKind.SUM
@@ -433,10 +435,10 @@ final class AggregateViewMatch {
       RexNode count = counts.get();
       if (needsRollUp) {
         DataType sumType = RelTypes.toDataType(sum.getType());
-        sum = builder.cast(addCall(SqlStdOperatorTable.SUM, sum, sum.getType()), sumType);
-        count = addCall(SqlStdOperatorTable.SUM, count, count.getType());
+        sum = builder.cast(addRegroupingCall(SqlStdOperatorTable.SUM, sum, sum.getType()), sumType);
+        count = addRegroupingCall(SqlStdOperatorTable.SUM, count, count.getType());
       }
-      return AverageRewrite.quotient(builder, sum, count, type);
+      return AverageRewrite.buildQuotient(builder, sum, count, type);
     }
   }
 

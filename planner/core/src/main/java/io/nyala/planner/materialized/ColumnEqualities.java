@@ -54,8 +54,8 @@ final class ColumnEqualities {
   }
 
   private void mergeEquivalenceClasses(int a, int b) {
-    int firstClass = representative(a);
-    int secondClass = representative(b);
+    int firstClass = representativeOf(a);
+    int secondClass = representativeOf(b);
     representativeByColumn.put(a, firstClass);
     representativeByColumn.put(b, secondClass);
     representativeByColumn.replaceAll(
@@ -65,7 +65,7 @@ final class ColumnEqualities {
                 : currentClass);
   }
 
-  private int representative(int column) {
+  private int representativeOf(int column) {
     return representativeByColumn.getOrDefault(column, column);
   }
 
@@ -89,7 +89,7 @@ final class ColumnEqualities {
     List<RexNode> operands = ((RexCall) conjunct).getOperands();
     int a = ((RexInputRef) operands.get(0)).getIndex();
     int b = ((RexInputRef) operands.get(1)).getIndex();
-    return equalsAnotherColumn(a) && representative(a) == representative(b);
+    return equalsAnotherColumn(a) && representativeOf(a) == representativeOf(b);
   }
 
   /**
@@ -110,7 +110,7 @@ final class ColumnEqualities {
           @Override
           public RexNode visitInputRef(RexInputRef reference) {
             return new RexInputRef(
-                representative(reference.getIndex()),
+                representativeOf(reference.getIndex()),
                 builder.getTypeFactory().createTypeWithNullability(reference.getType(), true));
           }
 

@@ -78,7 +78,7 @@ final class JoinBlock {
         && join.getJoinType() == JoinRelType.INNER
         && ExpressionTraits.isMovable(join.getCondition())) {
       JoinBlock block = of(join.getLeft());
-      block.append(of(join.getRight()));
+      block.appendRightInput(of(join.getRight()));
       block.addCondition(join.getCondition());
       return block;
     }
@@ -139,7 +139,7 @@ final class JoinBlock {
     }
   }
 
-  private void append(JoinBlock right) {
+  private void appendRightInput(JoinBlock right) {
     int offset = columnCount;
     for (Input input : right.inputs) {
       inputs.add(

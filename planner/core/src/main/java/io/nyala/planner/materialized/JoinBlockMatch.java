@@ -125,7 +125,7 @@ final class JoinBlockMatch {
   static List<JoinBlockMatch> find(
       JoinBlock view, JoinBlock query, RelNode scan, List<@Nullable RexNode> fieldDefinitions) {
     List<JoinBlockMatch> found = new ArrayList<>();
-    for (List<Input> assignedInputs : tableAssignments(view, query)) {
+    for (List<Input> assignedInputs : findTableAssignments(view, query)) {
       tryMatch(view, query, assignedInputs, scan, fieldDefinitions).ifPresent(found::add);
     }
     return found;
@@ -136,7 +136,7 @@ final class JoinBlockMatch {
    * No occurrence is used twice. Each returned list has one input of the query per table of the
    * view.
    */
-  private static List<List<Input>> tableAssignments(JoinBlock view, JoinBlock query) {
+  private static List<List<Input>> findTableAssignments(JoinBlock view, JoinBlock query) {
     List<List<Input>> assignedInputs = List.of(List.of());
     for (Input required : view.inputs()) {
       List<List<Input>> extendedAssignments = new ArrayList<>();
@@ -170,7 +170,7 @@ final class JoinBlockMatch {
             .toList();
     ColumnEqualities equalitiesInView = new ColumnEqualities(builder, viewConjuncts);
     ColumnEqualities equalitiesInQuery = new ColumnEqualities(builder, query.conjuncts());
-    if (!implies(query.conjuncts(), viewConjuncts, equalitiesInQuery)) {
+    if (!queryImpliesViewConditions(query.conjuncts(), viewConjuncts, equalitiesInQuery)) {
       return Optional.empty();
     }
     Set<RexNode> conjunctsAppliedByView = Set.copyOf(equalitiesInView.canonicalize(viewConjuncts));
@@ -225,7 +225,7 @@ final class JoinBlockMatch {
    * @param queryConjuncts the conjuncts of the query
    * @param viewConjuncts the conjuncts of the view
    */
-  private static boolean implies(
+  private static boolean queryImpliesViewConditions(
       List<RexNode> queryConjuncts, List<RexNode> viewConjuncts, ColumnEqualities equalities) {
     List<RexNode> canonicalQueryConjuncts = equalities.canonicalize(queryConjuncts);
     List<ValueSet> allowedValueSets = ValueSet.ofConjuncts(canonicalQueryConjuncts);
@@ -268,12 +268,12 @@ final class JoinBlockMatch {
   }
 
   /** Returns whether the view contains exactly the rows that the query's block needs. */
-  boolean hasExactlyQueryRows() {
+  boolean viewHasExactlyQueryRows() {
     return coversAllTables() && remainingConjuncts.isEmpty();
   }
 
   /** Returns the column equalities that follow from the query's conditions. */
-  ColumnEqualities equalities() {
+  ColumnEqualities queryColumnEqualities() {
     return queryEqualities;
   }
 
@@ -293,7 +293,7 @@ final class JoinBlockMatch {
     }
     Integer field = fields.get(equalities.canonicalize(expression));
     if (field != null) {
-      return fieldIfSameType(expression, RelNodes.field(viewWithUncoveredInputs, field));
+      return fieldIfSameType(expression, RelNodes.fieldReference(viewWithUncoveredInputs, field));
     }
     if (!(expression instanceof RexCall call)) {
       return null;
@@ -345,7 +345,7 @@ final class JoinBlockMatch {
    * Returns a node that reads the view and has the same fields as {@code replaced}. Returns empty
    * if the view lacks a required column.
    */
-  Optional<RelNode> replacement(RelNode replaced) {
+  Optional<RelNode> buildReplacement(RelNode replaced) {
     Optional<RelNode> rows = buildRows(condition -> true);
     if (rows.isEmpty()) {
       return Optional.empty();

@@ -12,9 +12,9 @@ import org.apache.calcite.rel.RelNode;
  *
  * @param scan the scan of the view's table
  * @param query the query of the view, with the same fields as {@code scan}
- * @param lossyFields the fields whose values can change when they are written to the view's table.
- *     For example, a NULL or empty string in a partition column is read back as the name of the
- *     default partition
+ * @param lossyFieldPositions the fields whose values can change when they are written to the view's
+ *     table. For example, a NULL or empty string in a partition column is read back as the name of
+ *     the default partition
  * @param access the user's privileges on the view and its source tables. If a plan uses the view,
  *     these privileges are checked repeatedly while the query runs, so that a revoked privilege
  *     takes effect
@@ -23,9 +23,9 @@ public record MaterializedViewCandidate(
     TableSnapshot view,
     RelNode scan,
     RelNode query,
-    Set<Integer> lossyFields,
+    Set<Integer> lossyFieldPositions,
     GrantedAccess access) {
   public MaterializedViewCandidate {
-    lossyFields = Set.copyOf(lossyFields);
+    lossyFieldPositions = Set.copyOf(lossyFieldPositions);
   }
 }

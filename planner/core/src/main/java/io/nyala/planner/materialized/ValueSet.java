@@ -5,7 +5,7 @@ import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import io.nyala.planner.logical.HiveOperators;
 import io.nyala.planner.logical.RelTypes;
-import io.nyala.planner.materialized.ValueSet.Value;
+import io.nyala.planner.materialized.ValueSet.ComparableConstant;
 import io.nyala.planner.translate.LiteralTranslator;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
@@ -25,26 +25,27 @@ import org.apache.calcite.rex.RexUtil;
  * the same expression. The supported types are integers, DECIMAL, DATE, TIMESTAMP, STRING and
  * VARCHAR.
  */
-record ValueSet(RexNode expression, RangeSet<Value> values) {
+record ValueSet(RexNode expression, RangeSet<ComparableConstant> values) {
 
   /**
    * A comparable constant. Numbers, dates and timestamps use {@code number}. Strings use {@code
    * text}. That text has one character per UTF-8 byte of the string, so that strings compare in
    * byte order.
    */
-  record Value(BigDecimal number, String text) implements Comparable<Value> {
+  record ComparableConstant(BigDecimal number, String text)
+      implements Comparable<ComparableConstant> {
     @Override
-    public int compareTo(Value other) {
+    public int compareTo(ComparableConstant other) {
       int numbers = number.compareTo(other.number);
       return numbers != 0 ? numbers : text.compareTo(other.text);
     }
 
-    Value next() {
-      return new Value(number.add(BigDecimal.ONE), text);
+    ComparableConstant plusOne() {
+      return new ComparableConstant(number.add(BigDecimal.ONE), text);
     }
 
-    Value previous() {
-      return new Value(number.subtract(BigDecimal.ONE), text);
+    ComparableConstant minusOne() {
+      return new ComparableConstant(number.subtract(BigDecimal.ONE), text);
     }
   }
 
@@ -86,7 +87,7 @@ record ValueSet(RexNode expression, RangeSet<Value> values) {
 
   /** Returns the intersection with another set for the same expression. */
   ValueSet intersect(ValueSet other) {
-    RangeSet<Value> intersection = TreeRangeSet.create(values);
+    RangeSet<ComparableConstant> intersection = TreeRangeSet.create(values);
     intersection.removeAll(other.values.complement());
     return new ValueSet(expression, intersection);
   }
@@ -97,15 +98,17 @@ record ValueSet(RexNode expression, RangeSet<Value> values) {
 
   private static Optional<ValueSet> ofComparison(RexCall call) {
     RexNode expression = call.getOperands().get(0);
-    Optional<Value> constant = constantValue(call.getOperands().get(1), expression);
+    Optional<ComparableConstant> constant = constantValue(call.getOperands().get(1), expression);
     if (constant.isEmpty() || expression instanceof RexLiteral) {
       return Optional.empty();
     }
-    Value value = constant.get();
+    ComparableConstant value = constant.get();
     boolean isDiscreteType = isDiscrete(RelTypes.toDataType(expression.getType()));
-    Range<Value> below = isDiscreteType ? Range.atMost(value.previous()) : Range.lessThan(value);
-    Range<Value> above = isDiscreteType ? Range.atLeast(value.next()) : Range.greaterThan(value);
-    RangeSet<Value> values = TreeRangeSet.create();
+    Range<ComparableConstant> below =
+        isDiscreteType ? Range.atMost(value.minusOne()) : Range.lessThan(value);
+    Range<ComparableConstant> above =
+        isDiscreteType ? Range.atLeast(value.plusOne()) : Range.greaterThan(value);
+    RangeSet<ComparableConstant> values = TreeRangeSet.create();
     switch (call.getKind()) {
       case EQUALS -> values.add(Range.singleton(value));
       case LESS_THAN -> values.add(below);
@@ -122,10 +125,11 @@ record ValueSet(RexNode expression, RangeSet<Value> values) {
 
   private static Optional<ValueSet> ofInList(RexCall in) {
     RexNode expression = in.getOperands().get(0);
-    RangeSet<Value> values = TreeRangeSet.create();
+    RangeSet<ComparableConstant> values = TreeRangeSet.create();
     for (RexNode element : in.getOperands().subList(1, in.getOperands().size())) {
       boolean isNull = element instanceof RexLiteral literal && literal.isNull();
-      Optional<Value> value = isNull ? Optional.empty() : constantValue(element, expression);
+      Optional<ComparableConstant> value =
+          isNull ? Optional.empty() : constantValue(element, expression);
       if (value.isEmpty() && !isNull) {
         return Optional.empty();
       }
@@ -149,7 +153,7 @@ record ValueSet(RexNode expression, RangeSet<Value> values) {
    * Returns the value of a non-NULL constant that has exactly the type of the expression; otherwise
    * empty.
    */
-  private static Optional<Value> constantValue(RexNode constant, RexNode expression) {
+  private static Optional<ComparableConstant> constantValue(RexNode constant, RexNode expression) {
     if (!(constant instanceof RexLiteral literal)
         || literal.isNull()
         || !RelTypes.toDataType(literal.getType())
@@ -159,17 +163,17 @@ record ValueSet(RexNode expression, RangeSet<Value> values) {
     Literal value = LiteralTranslator.toLiteral(literal);
     return switch (value.type().kind()) {
       case TINYINT, SMALLINT, INT, BIGINT, DATE ->
-          Optional.of(new Value(BigDecimal.valueOf((Long) value.value()), ""));
-      case DECIMAL -> Optional.of(new Value((BigDecimal) value.value(), ""));
+          Optional.of(new ComparableConstant(BigDecimal.valueOf((Long) value.value()), ""));
+      case DECIMAL -> Optional.of(new ComparableConstant((BigDecimal) value.value(), ""));
       case TIMESTAMP -> {
         TimestampValue time = (TimestampValue) value.value();
         yield Optional.of(
-            new Value(
+            new ComparableConstant(
                 BigDecimal.valueOf(time.seconds()).add(BigDecimal.valueOf(time.nanos(), 9)), ""));
       }
       case STRING, VARCHAR ->
           Optional.of(
-              new Value(
+              new ComparableConstant(
                   BigDecimal.ZERO,
                   new String(
                       ((String) value.value()).getBytes(StandardCharsets.UTF_8),

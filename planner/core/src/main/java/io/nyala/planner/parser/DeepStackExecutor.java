@@ -64,7 +64,7 @@ public final class DeepStackExecutor {
     try {
       return task.call();
     } catch (StackOverflowError e) {
-      ((Worker) thread).retire();
+      ((Worker) thread).endAfterCurrentTask();
       throw e;
     } finally {
       thread.setName(previousName);
@@ -103,7 +103,7 @@ public final class DeepStackExecutor {
     }
 
     /** Makes this thread end after its current task. */
-    void retire() {
+    void endAfterCurrentTask() {
       remainingTasks = 0;
     }
 

@@ -2,7 +2,7 @@ package io.nyala.planner.parser;
 
 import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.spi.catalog.PartitionTransform;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.type.DataType;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ public sealed interface DefinitionStatement extends Statement {
       List<TableConstraint> constraints,
       TransactionalKeyword transactionalKeyword,
       Optional<IcebergClause> iceberg,
-      Optional<RemoteKind> remoteKind)
+      Optional<RemoteTableKind> remoteKind)
       implements DefinitionStatement {
     public CreateTable {
       constraints = List.copyOf(constraints);

@@ -25,7 +25,7 @@ public record NamesInText(Set<TableName> tables, Set<String> columns) {
    */
   public static NamesInText of(Query query, String database) {
     NamesInText names = new NamesInText(new HashSet<>(), new HashSet<>());
-    names.visit(query, database, new HashSet<>());
+    names.collectNames(query, database, new HashSet<>());
     return names;
   }
 
@@ -37,11 +37,11 @@ public record NamesInText(Set<TableName> tables, Set<String> columns) {
    *     is still collected, because a view's stored text qualifies every real table with its
    *     database.
    */
-  private void visit(Object part, String database, Set<String> commonTableNames) {
+  private void collectNames(Object part, String database, Set<String> commonTableNames) {
     if (part instanceof Collection<?> parts) {
-      parts.forEach(each -> visit(each, database, commonTableNames));
+      parts.forEach(each -> collectNames(each, database, commonTableNames));
     } else if (part instanceof Optional<?> optional) {
-      optional.ifPresent(each -> visit(each, database, commonTableNames));
+      optional.ifPresent(each -> collectNames(each, database, commonTableNames));
     } else if (part instanceof Identifier identifier) {
       columns.add(identifier.name());
     } else if (part.getClass().isRecord() && part.getClass().getPackage() == SYNTAX_TREE_PACKAGE) {
@@ -56,7 +56,7 @@ public record NamesInText(Set<TableName> tables, Set<String> columns) {
         }
       }
       for (RecordComponent component : part.getClass().getRecordComponents()) {
-        visit(componentValue(part, component), database, commonTableNames);
+        collectNames(componentValue(part, component), database, commonTableNames);
       }
     }
   }

@@ -30,7 +30,7 @@ public record PreparedText(List<String> pieces) {
    */
   public String withLiterals(List<String> literals) {
     if (literals.size() != pieces.size() - 1) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "The prepared statement has "
               + (pieces.size() - 1)
               + " parameters, but EXECUTE passes "

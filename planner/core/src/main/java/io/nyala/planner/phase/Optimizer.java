@@ -1,7 +1,7 @@
 package io.nyala.planner.phase;
 
 import io.nyala.planner.logical.SecureScan;
-import io.nyala.planner.materialized.ViewRewriting;
+import io.nyala.planner.materialized.MaterializedViewRewriter;
 import io.nyala.planner.rule.ColumnPruning;
 import io.nyala.planner.rule.EmptyPropagation;
 import io.nyala.planner.rule.LimitPushDown;
@@ -112,22 +112,22 @@ public final class Optimizer {
    * nullability can differ. The inner tree of a protected scan is never rewritten to use
    * materialized views.
    */
-  public RelNode optimize(RelNode rel, ViewRewriting viewRewriting) {
+  public RelNode optimize(RelNode rel, MaterializedViewRewriter viewRewriting) {
     RelNode prepared = runPhasesBeforeViewRewriting(rel);
     RelNode rewritten = usesMaterializedViews ? viewRewriting.apply(prepared) : prepared;
     verifier.verify("materialized-views", rel.getRowType(), rewritten, false, true);
     RelNode optimized =
-        run(phases.subList(indexOfFirstPhaseAfterViews(), phases.size()), rewritten, false);
+        run(phases.subList(firstPhaseIndexAfterViewRewriting(), phases.size()), rewritten, false);
     verifier.verifyAccessDecisions(optimized);
     return optimized;
   }
 
   /** Runs the phases that precede the rewriting with materialized views. */
   public RelNode runPhasesBeforeViewRewriting(RelNode rel) {
-    return run(phases.subList(0, indexOfFirstPhaseAfterViews()), rel, false);
+    return run(phases.subList(0, firstPhaseIndexAfterViewRewriting()), rel, false);
   }
 
-  private int indexOfFirstPhaseAfterViews() {
+  private int firstPhaseIndexAfterViewRewriting() {
     for (int i = 0; i < phases.size(); i++) {
       if (phases.get(i).name().equals(FIRST_PHASE_AFTER_VIEW_REWRITING)) {
         return i;
@@ -149,9 +149,9 @@ public final class Optimizer {
       // the verifier's other checks would give the same result.
       if (next != current
           || lastVerifiedPhase == null
-          || lastVerifiedPhase.forbidsSubqueries() != phase.forbidsSubqueries()) {
+          || lastVerifiedPhase.leavesNoSubqueries() != phase.leavesNoSubqueries()) {
         verifier.verify(
-            phase.name(), rel.getRowType(), next, insideProtectedScan, phase.forbidsSubqueries());
+            phase.name(), rel.getRowType(), next, insideProtectedScan, phase.leavesNoSubqueries());
         lastVerifiedPhase = phase;
       }
       current = next;
@@ -161,8 +161,8 @@ public final class Optimizer {
 
   private RelNode optimizeProtectedScans(RelNode rel) {
     if (rel instanceof SecureScan scan) {
-      RelNode inner = run(phases, scan.inner(), true);
-      return inner == scan.inner() ? scan : scan.withInner(inner);
+      RelNode inner = run(phases, scan.innerTree(), true);
+      return inner == scan.innerTree() ? scan : scan.withInner(inner);
     }
     List<RelNode> inputs = new ArrayList<>();
     boolean changed = false;

@@ -10,8 +10,8 @@ import org.apache.calcite.rel.RelNode;
  *     phase
  * @param optional whether the phase can be skipped. Skipping an optional phase can make a query
  *     slower, but does not make its result wrong.
- * @param forbidsSubqueries whether the tree must be free of subqueries and correlation after this
+ * @param leavesNoSubqueries whether the tree must be free of subqueries and correlation after this
  *     phase
  */
 public record Phase(
-    String name, boolean optional, boolean forbidsSubqueries, UnaryOperator<RelNode> rewrite) {}
+    String name, boolean optional, boolean leavesNoSubqueries, UnaryOperator<RelNode> rewrite) {}

@@ -54,7 +54,7 @@ final class AggregatePlanner {
 
   PhysicalRel plan(Aggregate aggregate) {
     PhysicalRel input =
-        dependsOnOrder(aggregate)
+        dependsOnRowOrder(aggregate)
             ? planner.planKeepingTaskOrder(aggregate.getInput())
             : planner.plan(aggregate.getInput(), false);
     RelEstimate estimate = planner.estimate(aggregate);
@@ -65,7 +65,7 @@ final class AggregatePlanner {
             .anyMatch(call -> call.distinct() || call.function().equals(SINGLE_VALUE_FUNCTION));
     boolean hasFewGroups =
         !requiresSingleStep && estimate.rows() < input.estimate().rows() * FEW_GROUPS_RATIO;
-    Optional<PhysicalRel> colocated = input.colocatedWithoutExchange(keys);
+    Optional<PhysicalRel> colocated = input.tryColocateWithoutExchange(keys);
     if (colocated.isPresent() && (input.placement().isColocatedBy(keys) || !hasFewGroups)) {
       return planSingleStep(aggregate, colocated.get(), keys, calls, estimate);
     }
@@ -86,7 +86,7 @@ final class AggregatePlanner {
    * Returns whether the result depends on the order of the rows. This is the case for COLLECT_LIST:
    * users control the order of the collected values with DISTRIBUTE BY and SORT BY in a subquery.
    */
-  private static boolean dependsOnOrder(Aggregate aggregate) {
+  private static boolean dependsOnRowOrder(Aggregate aggregate) {
     return aggregate.getAggCallList().stream()
         .anyMatch(call -> call.getAggregation().getName().equalsIgnoreCase("collect_list"));
   }

@@ -45,7 +45,7 @@ final class BucketPruning {
    * @param conjuncts conditions over a scan's columns
    * @param scanColumnNames the names of the scan's columns
    */
-  Optional<Set<Integer>> prune(
+  Optional<Set<Integer>> selectBuckets(
       TableSnapshot table, List<Expression> conjuncts, List<String> scanColumnNames) {
     if (table.buckets().isEmpty() || table.buckets().get().version() != 2) {
       return Optional.empty();
@@ -58,14 +58,14 @@ final class BucketPruning {
       int columnIndex = scanColumnNames.indexOf(bucketColumn);
       if (column.isEmpty()
           || columnIndex < 0
-          || !BucketSpec.hashesEqualValuesToSameBucket(column.get().type())) {
+          || !BucketSpec.putsEqualValuesInSameBucket(column.get().type())) {
         return Optional.empty();
       }
       Optional<List<Literal>> values = allowedValues(conjuncts, columnIndex, column.get().type());
       if (values.isEmpty()) {
         return Optional.empty();
       }
-      combinations = extendCombinations(combinations, values.get());
+      combinations = combineWithValues(combinations, values.get());
       if (combinations.size() > MAX_KEY_COMBINATIONS) {
         return Optional.empty();
       }
@@ -81,7 +81,7 @@ final class BucketPruning {
     return buckets.size() < spec.count() ? Optional.of(buckets) : Optional.empty();
   }
 
-  private static List<List<Literal>> extendCombinations(
+  private static List<List<Literal>> combineWithValues(
       List<List<Literal>> combinations, List<Literal> values) {
     List<List<Literal>> extended = new ArrayList<>();
     for (List<Literal> combination : combinations) {

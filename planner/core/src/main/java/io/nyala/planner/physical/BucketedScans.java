@@ -52,7 +52,7 @@ final class BucketedScans {
     boolean hasHashableKeys =
         table.columns().stream()
             .filter(column -> buckets.columns().contains(column.name()))
-            .allMatch(column -> BucketSpec.hashesEqualValuesToSameBucket(column.type()));
+            .allMatch(column -> BucketSpec.putsEqualValuesInSameBucket(column.type()));
     List<Integer> positions = new ArrayList<>();
     buckets.columns().forEach(column -> positions.add(scanColumnNames.indexOf(column)));
     boolean hasEnoughBuckets =

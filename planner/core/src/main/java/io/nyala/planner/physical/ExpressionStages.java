@@ -27,8 +27,8 @@ import java.util.List;
  *
  * <p>A stage is computed for all rows. Some parts, such as a branch of CASE, are needed for only
  * some rows. Such a part must not raise an error for the other rows, so it is moved to a stage only
- * if its evaluation cannot fail. {@link io.nyala.planner.verify.PlanDepth} refuses expressions that
- * are still too deep after the splitting.
+ * if its evaluation cannot fail. {@link io.nyala.planner.verify.PlanDepthLimits} refuses
+ * expressions that are still too deep after the splitting.
  */
 final class ExpressionStages {
   /** The maximum depth of an expression within one stage. */
@@ -41,22 +41,22 @@ final class ExpressionStages {
   }
 
   /** Returns whether the expression fits into a single stage. */
-  static boolean isShallow(Expression expression) {
-    return isShallow(expression, MAX_STAGE_DEPTH);
+  static boolean fitsInOneStage(Expression expression) {
+    return fitsInOneStage(expression, MAX_STAGE_DEPTH);
   }
 
-  private static boolean isShallow(Expression expression, int height) {
+  private static boolean fitsInOneStage(Expression expression, int height) {
     return height >= 0
-        && expression.children().stream().allMatch(child -> isShallow(child, height - 1));
+        && expression.children().stream().allMatch(child -> fitsInOneStage(child, height - 1));
   }
 
-  PlanNode.Project project(PlanNode input, List<Expression> expressions) {
+  PlanNode.Project createProject(PlanNode input, List<Expression> expressions) {
     StagedExpressions staged = splitIntoStages(input, expressions);
     return new PlanNode.Project(fragments.allocateNodeId(), staged.input(), staged.expressions());
   }
 
   /** Returns a plan node that keeps only the input rows for which the predicate is true. */
-  PlanNode filter(PlanNode input, Expression predicate) {
+  PlanNode createFilter(PlanNode input, Expression predicate) {
     StagedExpressions staged = splitIntoStages(input, List.of(predicate));
     PlanNode filter =
         new PlanNode.Filter(
@@ -80,7 +80,7 @@ final class ExpressionStages {
   private record StagedExpressions(PlanNode input, List<Expression> expressions) {}
 
   private StagedExpressions splitIntoStages(PlanNode input, List<Expression> expressions) {
-    if (expressions.stream().allMatch(ExpressionStages::isShallow)) {
+    if (expressions.stream().allMatch(ExpressionStages::fitsInOneStage)) {
       return new StagedExpressions(input, expressions);
     }
     int columns = input.outputTypes().size();
@@ -110,7 +110,7 @@ final class ExpressionStages {
   }
 
   private void recordExplainDetail(PlanNode node, PlanNode stageInput, int parts) {
-    NodeDetail detail = fragments.detail(stageInput);
+    NodeDetail detail = fragments.detailOf(stageInput);
     List<String> names = new ArrayList<>(detail.columnNames());
     for (int i = 0; i < parts; i++) {
       names.add("$part" + (names.size() - detail.columnNames().size()));

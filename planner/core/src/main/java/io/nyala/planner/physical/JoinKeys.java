@@ -53,11 +53,11 @@ record JoinKeys(
       ReferencedFields aFields = ReferencedFields.of(a);
       ReferencedFields bFields = ReferencedFields.of(b);
       boolean isLeftFirst =
-          readsOnlySide(aFields, leftFieldCount, true)
-              && readsOnlySide(bFields, leftFieldCount, false);
+          refersOnlyToSide(aFields, leftFieldCount, true)
+              && refersOnlyToSide(bFields, leftFieldCount, false);
       boolean isRightFirst =
-          readsOnlySide(bFields, leftFieldCount, true)
-              && readsOnlySide(aFields, leftFieldCount, false);
+          refersOnlyToSide(bFields, leftFieldCount, true)
+              && refersOnlyToSide(aFields, leftFieldCount, false);
       Optional<DataType> type =
           commonType(RelTypes.toDataType(a.getType()), RelTypes.toDataType(b.getType()));
       if (!(isLeftFirst || isRightFirst) || type.isEmpty()) {
@@ -80,7 +80,7 @@ record JoinKeys(
             : Optional.of(RexUtil.composeConjunction(builder, residualConjuncts)));
   }
 
-  private static boolean readsOnlySide(
+  private static boolean refersOnlyToSide(
       ReferencedFields fields, int leftFieldCount, boolean isLeft) {
     return !fields.isEmpty()
         && (isLeft ? fields.areAllBelow(leftFieldCount) : fields.areAllAtLeast(leftFieldCount));

@@ -110,7 +110,7 @@ final class JoinPlanner {
     Side build = swap ? left : right;
     JoinKind plannedKind = swap ? swappedKind(kind) : kind;
     DistributedSides sides = distribute(plannedKind, probe, build, keys);
-    PlanNode node = joinNode(plannedKind, sides, keys, rangeOperands, swap);
+    PlanNode node = createJoinNode(plannedKind, sides, keys, rangeOperands, swap);
     RelEstimate estimate = planner.estimate(join);
     fragments.recordDetail(
         node,
@@ -184,7 +184,7 @@ final class JoinPlanner {
     }
     List<Expression> expressions = columnReferences(input.types(), 0);
     expressions.addAll(computed);
-    PlanNode node = new ExpressionStages(fragments).project(input.node(), expressions);
+    PlanNode node = new ExpressionStages(fragments).createProject(input.node(), expressions);
     List<String> names = new ArrayList<>(rel.getRowType().getFieldNames());
     for (int i = 0; i < computed.size(); i++) {
       names.add("$key" + i);
@@ -208,7 +208,7 @@ final class JoinPlanner {
       // A join without keys cannot be partitioned by hash, so it needs a broadcast. A RIGHT join
       // cannot use a broadcast, but swapping its inputs turns it into a LEFT join, which can.
       case RIGHT -> hasNoKeys || !isMuchSmaller(right, left);
-      case LEFT -> !hasNoKeys && isMuchSmaller(left, right) && !fitsBroadcast(right);
+      case LEFT -> !hasNoKeys && isMuchSmaller(left, right) && !fitsBroadcastLimit(right);
       case LEFT_SEMI, LEFT_ANTI -> !hasNoKeys && isMuchSmaller(left, right);
       case LEFT_MARK -> false;
       case RIGHT_SEMI, RIGHT_ANTI ->
@@ -223,7 +223,7 @@ final class JoinPlanner {
     return a.estimate().bytes() * 4 < b.estimate().bytes();
   }
 
-  private boolean fitsBroadcast(PhysicalRel build) {
+  private boolean fitsBroadcastLimit(PhysicalRel build) {
     return build.estimate().bytes() <= settings.broadcastLimitBytes();
   }
 
@@ -271,7 +271,7 @@ final class JoinPlanner {
       PhysicalRel copy = fragments.broadcast(build.rel(), probe.rel().placement());
       return new DistributedSides(probe, build.withRel(copy), probe.rel().placement(), "broadcast");
     }
-    return hashBothSides(kind, probe, build);
+    return partitionBothSidesByHash(kind, probe, build);
   }
 
   /**
@@ -291,7 +291,7 @@ final class JoinPlanner {
     Optional<Bucketing> right = Bucketing.of(build);
     double buildBytes = build.rel().estimate().bytes();
     double probeBytes = probe.rel().estimate().bytes();
-    boolean canBroadcast = !outputsBuildRowsAlone && fitsBroadcast(build.rel());
+    boolean canBroadcast = !outputsBuildRowsAlone && fitsBroadcastLimit(build.rel());
     if (canBroadcast && buildBytes * settings.executors() * NEGLIGIBLE_SIZE_RATIO < probeBytes) {
       return Optional.empty();
     }
@@ -308,7 +308,7 @@ final class JoinPlanner {
     if (canBroadcast && isBroadcastCheaper(probe, build)) {
       return Optional.empty();
     }
-    if (buildBytes < probeBytes && left.isPresent() && left.get().shouldReceiveRowsOf(build)) {
+    if (buildBytes < probeBytes && left.isPresent() && left.get().shouldReceiveRowsFrom(build)) {
       Bucketing target = left.get();
       return Optional.of(
           bucketedSides(
@@ -316,7 +316,7 @@ final class JoinPlanner {
               target.readByBucket(probe, target.bucketCount()),
               target.sendToBuckets(build, fragments)));
     }
-    if (probeBytes < buildBytes && right.isPresent() && right.get().shouldReceiveRowsOf(probe)) {
+    if (probeBytes < buildBytes && right.isPresent() && right.get().shouldReceiveRowsFrom(probe)) {
       Bucketing target = right.get();
       return Optional.of(
           bucketedSides(
@@ -339,7 +339,7 @@ final class JoinPlanner {
       Placement placement = side.rel().placement();
       Placement.Bucketed buckets =
           placement instanceof Placement.Source source
-              ? source.bucketed()
+              ? source.toBucketedPlacement()
               : placement instanceof Placement.Bucketed alreadyBucketed ? alreadyBucketed : null;
       if (buckets == null || !buckets.isColocatedBy(side.keyColumns())) {
         return Optional.empty();
@@ -385,8 +385,8 @@ final class JoinPlanner {
      * input's buckets. The key types must match, and the other input must not already be
      * hash-partitioned by the join keys.
      */
-    boolean shouldReceiveRowsOf(Side other) {
-      return !isHashedByKeys(other)
+    boolean shouldReceiveRowsFrom(Side other) {
+      return !isPartitionedByJoinKeys(other)
           && joinKeyIndexes.stream()
               .map(other.keyColumns()::get)
               .map(other.rel().types()::get)
@@ -422,12 +422,12 @@ final class JoinPlanner {
    */
   private boolean isBroadcastCheaper(Side probe, Side build) {
     double buildBytes = build.rel().estimate().bytes();
-    double probeBytes = isHashedByKeys(probe) ? 0 : probe.rel().estimate().bytes();
-    return fitsBroadcast(build.rel())
+    double probeBytes = isPartitionedByJoinKeys(probe) ? 0 : probe.rel().estimate().bytes();
+    return fitsBroadcastLimit(build.rel())
         && buildBytes * settings.executors() <= probeBytes + buildBytes;
   }
 
-  private static boolean isHashedByKeys(Side side) {
+  private static boolean isPartitionedByJoinKeys(Side side) {
     return side.rel().placement() instanceof Placement.Hashed hashed
         && hashed.isColocatedBy(side.keyColumns());
   }
@@ -437,11 +437,11 @@ final class JoinPlanner {
    * some or all of the join keys, that side needs no exchange, and the other side is partitioned to
    * match it.
    */
-  private DistributedSides hashBothSides(JoinKind kind, Side probe, Side build) {
+  private DistributedSides partitionBothSidesByHash(JoinKind kind, Side probe, Side build) {
     List<Integer> keyIndexesToHash;
-    if (isHashedByKeys(probe)) {
+    if (isPartitionedByJoinKeys(probe)) {
       keyIndexesToHash = hashedKeyIndexes(probe);
-    } else if (isHashedByKeys(build)) {
+    } else if (isPartitionedByJoinKeys(build)) {
       keyIndexesToHash = hashedKeyIndexes(build);
     } else {
       keyIndexesToHash = new ArrayList<>();
@@ -449,8 +449,8 @@ final class JoinPlanner {
         keyIndexesToHash.add(i);
       }
     }
-    Side hashedProbe = hashByKeys(probe, keyIndexesToHash);
-    Side hashedBuild = hashByKeys(build, keyIndexesToHash);
+    Side hashedProbe = partitionByKeys(probe, keyIndexesToHash);
+    Side hashedBuild = partitionByKeys(build, keyIndexesToHash);
     return new DistributedSides(
         hashedProbe,
         hashedBuild,
@@ -482,7 +482,7 @@ final class JoinPlanner {
     return side.joinKeyIndexesOf(hashed.keys());
   }
 
-  private Side hashByKeys(Side side, List<Integer> keyIndexesToHash) {
+  private Side partitionByKeys(Side side, List<Integer> keyIndexesToHash) {
     List<Integer> columns = keyIndexesToHash.stream().map(side.keyColumns()::get).toList();
     return side.rel().placement() instanceof Placement.Hashed hashed
             && hashed.isPartitionedBy(columns)
@@ -490,7 +490,7 @@ final class JoinPlanner {
         : side.withRel(fragments.partitionByHash(side.rel(), columns));
   }
 
-  private PlanNode joinNode(
+  private PlanNode createJoinNode(
       JoinKind kind,
       DistributedSides sides,
       JoinKeys keys,

@@ -30,7 +30,7 @@ public record OptimizerSettings(
   }
 
   /** Returns the default settings for a cluster with the given number of executors. */
-  public static OptimizerSettings forExecutors(int executors) {
+  public static OptimizerSettings defaultsForExecutors(int executors) {
     return new OptimizerSettings(
         Math.max(1, executors),
         DEFAULT_BROADCAST_LIMIT_BYTES,

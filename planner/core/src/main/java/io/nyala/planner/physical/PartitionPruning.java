@@ -85,7 +85,7 @@ final class PartitionPruning {
                 scanColumnNames,
                 readColumns,
                 List.copyOf(combinationIndexes.keySet()))
-            .possibleMatches(conjunct);
+            .findPossibleMatches(conjunct);
     return IntStream.range(0, combinationIndexByPartition.length)
         .filter(i -> possibleCombinations.get(combinationIndexByPartition[i]))
         .mapToObj(partitions::get)
@@ -104,7 +104,7 @@ final class PartitionPruning {
    * Returns the partition columns that are used for pruning. Only conjuncts that read nothing but
    * partition columns are considered.
    */
-  static Set<String> usedColumns(
+  static Set<String> columnsUsedForPruning(
       List<Expression> conjuncts, List<String> scanColumnNames, List<String> partitionColumnNames) {
     List<String> usedColumns = new ArrayList<>();
     for (Expression conjunct : conjuncts) {

@@ -61,10 +61,10 @@ final class PartitionValueIndex {
    * Returns the positions of the combinations for which the condition is true or cannot be
    * evaluated.
    */
-  BitSet possibleMatches(Expression condition) {
+  BitSet findPossibleMatches(Expression condition) {
     BitSet all = new BitSet();
     all.set(0, valueCombinations.size());
-    return possibleMatches(condition, all);
+    return findPossibleMatches(condition, all);
   }
 
   /**
@@ -72,11 +72,11 @@ final class PartitionValueIndex {
    *
    * @param candidates the combinations to consider; this set is not modified
    */
-  private BitSet possibleMatches(Expression condition, BitSet candidates) {
+  private BitSet findPossibleMatches(Expression condition, BitSet candidates) {
     if (condition instanceof Special special && special.form() == Form.AND) {
       BitSet remaining = candidates;
       for (Expression conjunct : special.arguments()) {
-        remaining = remaining.isEmpty() ? remaining : possibleMatches(conjunct, remaining);
+        remaining = remaining.isEmpty() ? remaining : findPossibleMatches(conjunct, remaining);
       }
       return remaining;
     }
@@ -84,7 +84,7 @@ final class PartitionValueIndex {
       BitSet unmatched = (BitSet) candidates.clone();
       for (Expression disjunct : special.arguments()) {
         if (!unmatched.isEmpty()) {
-          unmatched.andNot(possibleMatches(disjunct, unmatched));
+          unmatched.andNot(findPossibleMatches(disjunct, unmatched));
         }
       }
       BitSet found = (BitSet) candidates.clone();

@@ -1,12 +1,12 @@
 package io.nyala.planner.physical;
 
 import io.nyala.planner.context.MaterializedViewStaleness;
-import io.nyala.planner.explain.LogicalPrinter;
+import io.nyala.planner.explain.LogicalPlanPrinter;
 import io.nyala.planner.fragment.FragmentBuilder;
 import io.nyala.planner.fragment.PhysicalRel;
 import io.nyala.planner.logical.DistributeAndSort;
 import io.nyala.planner.logical.RelClusters;
-import io.nyala.planner.materialized.ViewRewriting;
+import io.nyala.planner.materialized.MaterializedViewRewriter;
 import io.nyala.planner.parser.DeepStackExecutor;
 import io.nyala.planner.phase.Optimizer;
 import io.nyala.planner.plan.PlannedQuery;
@@ -14,7 +14,7 @@ import io.nyala.planner.plan.PlannedQuery.LabeledColumn;
 import io.nyala.planner.rule.PlanConstantFolding;
 import io.nyala.planner.stats.Estimator;
 import io.nyala.planner.translate.RexTranslator;
-import io.nyala.planner.verify.PlanDepth;
+import io.nyala.planner.verify.PlanDepthLimits;
 import io.nyala.semantics.interpret.ConstantFolder;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.plan.DistributedPlan;
@@ -69,7 +69,7 @@ public final class PhysicalPlanner {
 
   private static PlannedQuery planOnCurrentThread(
       RelNode query, List<String> labels, Optional<WriteSpec> write, OptimizerContext context) {
-    PlanDepth.checkSubqueries(query);
+    PlanDepthLimits.checkSubqueryCount(query);
     ConstantFolder folder = ConstantFolder.forQuery(context.evaluationContext());
     UnaryOperator<Expression> interpreter = folder::apply;
     ScanEstimator selection = new ScanEstimator(context.catalog(), interpreter);
@@ -82,8 +82,8 @@ public final class PhysicalPlanner {
             settings.disabledPhases(),
             settings.maxInputsForExhaustiveSearch(),
             settings.executors());
-    ViewRewriting viewRewriting =
-        new ViewRewriting(
+    MaterializedViewRewriter viewRewriting =
+        new MaterializedViewRewriter(
             context.materializedViews(),
             optimizer::runPhasesBeforeViewRewriting,
             view ->
@@ -113,21 +113,21 @@ public final class PhysicalPlanner {
           new WritePlanner(fragments)
               .plan(
                   planner.planKeepingTaskOrder(optimized),
-                  DistributeAndSort.isAtTopOf(optimized),
+                  DistributeAndSort.isRootOf(optimized),
                   write.get());
     } else {
       root = planner.plan(optimized, true);
     }
     fragments.finishRoot(root);
-    PlanDepth.check(fragments.fragments());
+    PlanDepthLimits.check(fragments.fragments());
     return new PlannedQuery(
         new DistributedPlan(context.constants(), fragments.fragments()),
         scanPlanner.plannedScans(),
         labeledColumns(write.isPresent() ? List.of("file") : labels, root.types()),
-        fragments.details(),
+        fragments.nodeDetails(),
         fragments.protectedScans(),
-        fragments.hiddenFragments(),
-        LogicalPrinter.print(optimized, estimator),
+        fragments.hiddenFragmentIds(),
+        LogicalPlanPrinter.print(optimized, estimator),
         viewRewriting.usedViews(),
         !folder.isValidOnlyForThisQuery()
             && !planner.callsUserFunctions()

@@ -109,7 +109,7 @@ final class RelPlanner {
     int subtreeId = sharedSubtrees.structureId(rel);
     FragmentBuilder.SharedRel shared = sharedPlansBySubtreeId.get(subtreeId);
     if (shared == null) {
-      shared = fragments.share(planUnshared(rel, false));
+      shared = fragments.finishSharedFragment(planUnshared(rel, false));
       sharedPlansBySubtreeId.put(subtreeId, shared);
     }
     return fragments.addReader(shared);
@@ -129,13 +129,13 @@ final class RelPlanner {
       return scanPlanner.planSecureScan(scan, this);
     }
     if (rel instanceof RawTableScan scan) {
-      return scanPlanner.planStoredScan(scan, List.of(), this);
+      return scanPlanner.planRawScan(scan, List.of(), this);
     }
     if (rel instanceof Filter filter) {
       return planFilter(filter, needsOrder);
     }
     if (rel instanceof Project project) {
-      return project(project, needsOrder);
+      return planProjection(project, needsOrder);
     }
     if (rel instanceof Join join) {
       return joinPlanner.plan(join);
@@ -155,7 +155,7 @@ final class RelPlanner {
           new PlanNode.Unnest(
               fragments.allocateNodeId(),
               input.node(),
-              unnest.collectionField(),
+              unnest.collectionFieldIndex(),
               unnest.keepsEmptyCollections(),
               unnest.addsPosition());
       RelEstimate estimate = estimate(unnest);
@@ -186,12 +186,12 @@ final class RelPlanner {
    * these clauses specify.
    */
   PhysicalRel planKeepingTaskOrder(RelNode rel) {
-    if (!DistributeAndSort.isAtTopOf(rel)) {
+    if (!DistributeAndSort.isRootOf(rel)) {
       return plan(rel, false);
     }
     if (rel instanceof Project project) {
       PhysicalRel input = planKeepingTaskOrder(project.getInput());
-      return project(input, project.getProjects(), project.getRowType(), estimate(project));
+      return planProjection(input, project.getProjects(), project.getRowType(), estimate(project));
     }
     return sortPlanner.distributeAndSortPerTask((DistributeAndSort) rel, true);
   }
@@ -214,29 +214,29 @@ final class RelPlanner {
     RelEstimate estimate = estimate(filter);
     PhysicalRel input =
         filter.getInput() instanceof RawTableScan scan
-            ? scanPlanner.planStoredScan(scan, RelOptUtil.conjunctions(filter.getCondition()), this)
+            ? scanPlanner.planRawScan(scan, RelOptUtil.conjunctions(filter.getCondition()), this)
             : remotePlanner
-                .planInputOf(filter)
+                .planFilterInput(filter)
                 .orElseGet(() -> plan(filter.getInput(), needsOrder));
     PlanNode node =
-        expressionStages.filter(input.node(), rexTranslator.translate(filter.getCondition()));
+        expressionStages.createFilter(input.node(), rexTranslator.translate(filter.getCondition()));
     return input.withNode(
         recordExplainDetail(node, filter.getRowType(), estimate.rows(), List.of()), estimate);
   }
 
-  private PhysicalRel project(Project project, boolean needsOrder) {
+  private PhysicalRel planProjection(Project project, boolean needsOrder) {
     if (project.containsOver()) {
       return windowPlanner.plan(project);
     }
     PhysicalRel input = plan(project.getInput(), needsOrder);
-    return project(input, project.getProjects(), project.getRowType(), estimate(project));
+    return planProjection(input, project.getProjects(), project.getRowType(), estimate(project));
   }
 
   /**
    * Projects expressions over the fields of {@code input}. No node is added if the expressions only
    * repeat the input's columns in order.
    */
-  PhysicalRel project(
+  PhysicalRel planProjection(
       PhysicalRel input, List<RexNode> expressions, RelDataType rowType, RelEstimate estimate) {
     List<Expression> translated = new ArrayList<>();
     boolean identity = expressions.size() == input.types().size();
@@ -255,7 +255,7 @@ final class RelPlanner {
     if (identity) {
       return new PhysicalRel(input.node(), input.placement(), estimate);
     }
-    PlanNode node = expressionStages.project(input.node(), translated);
+    PlanNode node = expressionStages.createProject(input.node(), translated);
     recordExplainDetail(node, rowType, estimate.rows(), List.of());
     return new PhysicalRel(node, placementAfterProject(input.placement(), expressions), estimate);
   }
@@ -284,7 +284,7 @@ final class RelPlanner {
         rows.keys().isEmpty()
             ? fragments.gather(inputBeforeExchange, List.of())
             : inputBeforeExchange
-                .colocatedWithoutExchange(rows.keys())
+                .tryColocateWithoutExchange(rows.keys())
                 .orElseGet(() -> fragments.partitionByHash(inputBeforeExchange, rows.keys()));
     RelEstimate estimate = estimate(rows);
     PlanNode node = new PlanNode.GroupedRows(fragments.allocateNodeId(), input.node(), rows.keys());
@@ -356,7 +356,7 @@ final class RelPlanner {
       for (int i = 0; i < input.getRowType().getFieldCount(); i++) {
         fields.add(RexInputRef.of(i, input.getRowType()));
       }
-      inputs.add(project(planned, fields, union.getRowType(), planned.estimate()));
+      inputs.add(planProjection(planned, fields, union.getRowType(), planned.estimate()));
     }
     if (inputs.size() == 1) {
       return inputs.get(0);
@@ -375,7 +375,7 @@ final class RelPlanner {
             inputs.stream().map(PhysicalRel::node).toList(),
             inputs.get(0).types());
     recordExplainDetail(node, union.getRowType(), estimate.rows(), List.of());
-    return new PhysicalRel(node, combinedPlacement(inputs), estimate);
+    return new PhysicalRel(node, placementOfUnion(inputs), estimate);
   }
 
   /**
@@ -393,7 +393,7 @@ final class RelPlanner {
    * Returns the placement of the combined rows. The partitioning keys are known only if all inputs
    * have the same placement.
    */
-  private static Placement combinedPlacement(List<PhysicalRel> inputs) {
+  private static Placement placementOfUnion(List<PhysicalRel> inputs) {
     Placement first = inputs.get(0).placement();
     boolean haveSamePlacement = inputs.stream().allMatch(input -> input.placement().equals(first));
     return haveSamePlacement ? first : Placement.withoutKeys(first);

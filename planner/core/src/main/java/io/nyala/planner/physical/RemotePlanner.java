@@ -124,7 +124,7 @@ final class RemotePlanner {
    * condition. The database then returns all matching rows and possibly others, so the caller must
    * still apply the whole filter.
    */
-  Optional<PhysicalRel> planInputOf(Filter filter) {
+  Optional<PhysicalRel> planFilterInput(Filter filter) {
     return plan(
         filter.getInput(),
         query -> new PushedQuery.Where(query, rexTranslator.translate(filter.getCondition()), true),
@@ -149,7 +149,7 @@ final class RemotePlanner {
   private Optional<PhysicalRel> plan(
       RelNode rel, UnaryOperator<PushedQuery> addTopOperator, Supplier<RelEstimate> estimate) {
     Optional<PushableSubtree> subtree =
-        scanPlanner.isInsideProtectedScan() ? Optional.empty() : findPushableSubtree(rel);
+        scanPlanner.isInsideSecureScan() ? Optional.empty() : findPushableSubtree(rel);
     if (subtree.isEmpty()) {
       return Optional.empty();
     }
@@ -162,7 +162,7 @@ final class RemotePlanner {
   private PhysicalRel planRemoteScan(
       RelNode rel, PushableSubtree subtree, RemoteSelect select, RelEstimate estimate) {
     List<String> names = rel.getRowType().getFieldNames();
-    List<DataType> types = subtree.query().types();
+    List<DataType> types = subtree.query().outputTypes();
     List<Column> columns = new ArrayList<>();
     List<ScanColumn> output = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
@@ -172,14 +172,14 @@ final class RemotePlanner {
     int id = fragments.allocateNodeId();
     List<AuthorizedRead> reads = new ArrayList<>();
     for (SecureScan scan : subtree.scans()) {
-      List<String> read = rawTableScanBelow(scan.inner()).getRowType().getFieldNames();
+      List<String> read = rawTableScanBelow(scan.innerTree()).getRowType().getFieldNames();
       reads.add(new AuthorizedRead(scan.table().name().toString(), read, scan.accessDecision()));
       scanPlanner.plannedScans().add(PlannedScan.ofRemoteSelect(id, scan.table(), select));
     }
     ScanSpec spec = new ScanSpec(columns, output, List.of(), Map.of(), Optional.empty(), reads);
     PlanNode node = new PlanNode.TableScan(id, reads.get(0).table(), spec, reads.get(0).decision());
     fragments.recordDetail(
-        node, new NodeDetail(names, estimate.rows(), List.of("remote: " + select.explanation())));
+        node, new NodeDetail(names, estimate.rows(), List.of("remote: " + select.explainText())));
     return new PhysicalRel(node, Placement.SOURCE, estimate);
   }
 
@@ -220,7 +220,8 @@ final class RemotePlanner {
                       new PushedQuery.Group(
                           input.query(),
                           aggregate.getGroupSet().toList(),
-                          AggregatePlanner.translateCalls(aggregate, input.query().types()))));
+                          AggregatePlanner.translateCalls(
+                              aggregate, input.query().outputTypes()))));
     }
     return rel instanceof Join join ? convertJoin(join) : Optional.empty();
   }
@@ -229,10 +230,10 @@ final class RemotePlanner {
     if (scan.hasRowFilter()
         || !scan.maskedColumns().isEmpty()
         || scan.accessDecision().isPolicySubqueryScan()
-        || !translator.handles(scan.table())) {
+        || !translator.supportsTable(scan.table())) {
       return Optional.empty();
     }
-    return convertContentsOfSecureScan(scan.inner())
+    return convertContentsOfSecureScan(scan.innerTree())
         .map(query -> new PushableSubtree(query, List.of(scan), 1));
   }
 

@@ -90,7 +90,7 @@ final class ScanEstimator implements TableEstimates {
   }
 
   @Override
-  public RelEstimate estimateStoredScan(RawTableScan scan) {
+  public RelEstimate estimateRawScan(RawTableScan scan) {
     return estimate(
         scan.table(), catalog.partitions(scan.table()), scan.getRowType().getFieldList());
   }

@@ -16,7 +16,7 @@ import io.nyala.planner.stats.RelEstimate;
 import io.nyala.planner.translate.RexTranslator;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.ErrorCode;
@@ -77,7 +77,7 @@ final class ScanPlanner {
   }
 
   /** Returns whether the nodes that are being planned are the contents of a SecureScan. */
-  boolean isInsideProtectedScan() {
+  boolean isInsideSecureScan() {
     return !enclosingScans.isEmpty();
   }
 
@@ -87,7 +87,7 @@ final class ScanPlanner {
     if (isProtected) {
       fragments.beginProtectedScan();
     }
-    PhysicalRel inner = planner.plan(scan.inner(), false);
+    PhysicalRel inner = planner.plan(scan.innerTree(), false);
     enclosingScans.pop();
     RelEstimate estimate = planner.estimate(scan);
     if (isProtected) {
@@ -128,7 +128,7 @@ final class ScanPlanner {
    * @param policyConjuncts the conjuncts of the policy's row filter, which is the filter directly
    *     above the scan; empty if there is no such filter
    */
-  PhysicalRel planStoredScan(RawTableScan scan, List<RexNode> policyConjuncts, RelPlanner planner) {
+  PhysicalRel planRawScan(RawTableScan scan, List<RexNode> policyConjuncts, RelPlanner planner) {
     SecureScan secureScan = enclosingScans.peek();
     if (secureScan == null || !secureScan.table().name().equals(scan.table().name())) {
       throw new NyalaException(
@@ -142,14 +142,14 @@ final class ScanPlanner {
     // No conditions are pushed into the scan of a JDBC table, because they may come from a security
     // policy. Only RemotePlanner sends conditions to a remote database.
     List<Expression> conjuncts =
-        table.remoteKind().equals(Optional.of(RemoteKind.JDBC))
+        table.remoteKind().equals(Optional.of(RemoteTableKind.JDBC))
             ? List.of()
             : pruningConjuncts(scan, secureScan, policyConjuncts);
     List<PartitionSnapshot> partitions = scanEstimator.remainingPartitions(table, conjuncts, names);
     // A scan without matching partitions is replaced by an empty result, except if the table has a
     // row filter. In that case, the plan must not reveal whether any partition matches.
     boolean canSkipScan = partitions.isEmpty() && !secureScan.hasRowFilter();
-    Optional<Set<Integer>> remainingBuckets = bucketPruning.prune(table, conjuncts, names);
+    Optional<Set<Integer>> remainingBuckets = bucketPruning.selectBuckets(table, conjuncts, names);
     if (canSkipScan || remainingBuckets.map(Set::isEmpty).orElse(false)) {
       return emptyResult(scan, planner);
     }
@@ -159,7 +159,7 @@ final class ScanPlanner {
                 c ->
                     !PartitionPruning.readsOnlyPartitionColumns(
                         c, names, partitionColumnNames(table)))
-            .filter(ExpressionStages::isShallow)
+            .filter(ExpressionStages::fitsInOneStage)
             .toList();
     ScanSpec spec =
         new ScanSpec(
@@ -184,7 +184,7 @@ final class ScanPlanner {
             remainingBuckets,
             readsRowIds,
             Optional.empty(),
-            PartitionPruning.usedColumns(conjuncts, names, partitionColumnNames(table)),
+            PartitionPruning.columnsUsedForPruning(conjuncts, names, partitionColumnNames(table)),
             scanEstimator.knownStatistics(table, partitions, names)));
     RelEstimate estimate = scanEstimator.estimatePrunedScan(scan, partitions);
     fragments.recordDetail(

@@ -215,7 +215,7 @@ final class SharedSubtrees {
     key.add(decision.expiresAtMillis());
     key.add(scan.hasRowFilter());
     key.add(scan.maskedColumns());
-    key.add(structureId(scan.inner()));
+    key.add(structureId(scan.innerTree()));
     key.add(scan.pushedConjuncts().size());
     expressions.addAll(scan.pushedConjuncts());
   }

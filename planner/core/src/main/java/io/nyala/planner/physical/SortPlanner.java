@@ -71,7 +71,7 @@ final class SortPlanner {
     PhysicalRel merged = fragments.gather(sorted, keys);
     boolean needsLimitNode =
         offset > 0 || (hasLimit && (!input.isInSingleTask() || !isTopN(sorted, count)));
-    return needsLimitNode ? limitNode(sort, merged, offset, count, estimate) : merged;
+    return needsLimitNode ? addLimitNode(sort, merged, offset, count, estimate) : merged;
   }
 
   /**
@@ -93,11 +93,11 @@ final class SortPlanner {
     PhysicalRel input = planner.plan(distributeAndSort.getInput(), false);
     boolean isAlreadyPartitioned =
         input.placement() instanceof Placement.Hashed hashed
-            && hashed.isPartitionedBy(distributeAndSort.keys());
+            && hashed.isPartitionedBy(distributeAndSort.distributionKeys());
     PhysicalRel hashed =
-        distributeAndSort.keys().isEmpty() || isAlreadyPartitioned
+        distributeAndSort.distributionKeys().isEmpty() || isAlreadyPartitioned
             ? input
-            : fragments.partitionByHash(input, distributeAndSort.keys());
+            : fragments.partitionByHash(input, distributeAndSort.distributionKeys());
     List<SortKey> keys = toSortKeys(distributeAndSort.collation().getFieldCollations());
     if (!sorted || keys.isEmpty()) {
       return hashed;
@@ -128,13 +128,13 @@ final class SortPlanner {
   private PhysicalRel planLimit(
       Sort sort, PhysicalRel input, long offset, long count, RelEstimate estimate) {
     if (input.isInSingleTask()) {
-      return limitNode(sort, input, offset, count, estimate);
+      return addLimitNode(sort, input, offset, count, estimate);
     }
-    PhysicalRel partial = limitNode(sort, input, 0, offsetPlusCount(offset, count), estimate);
-    return limitNode(sort, fragments.gather(partial, List.of()), offset, count, estimate);
+    PhysicalRel partial = addLimitNode(sort, input, 0, offsetPlusCount(offset, count), estimate);
+    return addLimitNode(sort, fragments.gather(partial, List.of()), offset, count, estimate);
   }
 
-  private PhysicalRel limitNode(
+  private PhysicalRel addLimitNode(
       Sort sort, PhysicalRel input, long offset, long count, RelEstimate estimate) {
     PlanNode node = new PlanNode.Limit(fragments.allocateNodeId(), input.node(), offset, count);
     return input.withNode(

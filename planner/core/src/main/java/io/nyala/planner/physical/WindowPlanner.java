@@ -54,7 +54,7 @@ final class WindowPlanner {
    * Limit on the number of window operators. Each operator passes on the result columns of all
    * operators below it, so the cost grows with the square of the number of operators.
    */
-  private static final int MAX_WINDOWS = 500;
+  private static final int MAX_WINDOW_OPERATORS = 500;
 
   private final RelPlanner planner;
   private final FragmentBuilder fragments;
@@ -87,7 +87,7 @@ final class WindowPlanner {
         .values()
         .forEach(
             windowCalls ->
-                windowCalls.forEach(over -> over.getOperands().forEach(columns::positionOf)));
+                windowCalls.forEach(over -> over.getOperands().forEach(columns::assignPosition)));
     PhysicalRel current = columns.projectComputedColumns(input, names);
     for (Map.Entry<WindowGroup, List<RexOver>> group : groups.entrySet()) {
       int first = current.types().size();
@@ -108,17 +108,17 @@ final class WindowPlanner {
                 }
               }));
     }
-    return planner.project(current, expressions, project.getRowType(), estimate);
+    return planner.planProjection(current, expressions, project.getRowType(), estimate);
   }
 
   private static void checkWindowCount(int windows) {
-    if (windows > MAX_WINDOWS) {
+    if (windows > MAX_WINDOW_OPERATORS) {
       throw new NyalaException(
           ErrorCode.STATEMENT_TOO_LARGE,
           "The SELECT has "
               + windows
               + " windows with different PARTITION BY and ORDER BY; the limit is "
-              + MAX_WINDOWS
+              + MAX_WINDOW_OPERATORS
               + ". Compute some of the window functions in a separate statement, and store the"
               + " result in a table");
     }
@@ -165,14 +165,14 @@ final class WindowPlanner {
       return fragments.gather(input, List.of());
     }
     return input
-        .colocatedWithoutExchange(partition)
+        .tryColocateWithoutExchange(partition)
         .orElseGet(() -> fragments.partitionByHash(input, partition));
   }
 
   private static WindowCall translateCall(
       RexOver over, WindowColumns columns, List<DataType> types) {
     String name = over.getAggOperator().getName().toLowerCase(Locale.ROOT);
-    List<Integer> arguments = over.getOperands().stream().map(columns::positionOf).toList();
+    List<Integer> arguments = over.getOperands().stream().map(columns::assignPosition).toList();
     long parameter = 0;
     boolean isLagOrLead = name.equals("lag") || name.equals("lead");
     if (isLagOrLead || name.equals("ntile")) {
@@ -231,7 +231,7 @@ final class WindowPlanner {
       this.inputColumnCount = inputColumnCount;
     }
 
-    int positionOf(RexNode node) {
+    int assignPosition(RexNode node) {
       if (node instanceof RexInputRef reference) {
         return reference.getIndex();
       }
@@ -240,7 +240,7 @@ final class WindowPlanner {
 
     WindowGroup windowGroupOf(RexOver over) {
       List<Integer> partition =
-          over.getWindow().partitionKeys.stream().map(this::positionOf).distinct().toList();
+          over.getWindow().partitionKeys.stream().map(this::assignPosition).distinct().toList();
       List<SortKey> order = new ArrayList<>();
       for (RexFieldCollation key : over.getWindow().orderKeys) {
         boolean ascending = !key.getDirection().isDescending();
@@ -250,7 +250,7 @@ final class WindowPlanner {
               case LAST -> false;
               case UNSPECIFIED -> !ascending;
             };
-        order.add(new SortKey(positionOf(key.getKey()), ascending, nullsFirst));
+        order.add(new SortKey(assignPosition(key.getKey()), ascending, nullsFirst));
       }
       return new WindowGroup(partition, order);
     }
@@ -267,7 +267,7 @@ final class WindowPlanner {
         names.add("$window" + (names.size() - inputColumnCount));
         expressions.add(rexTranslator.translate(node));
       }
-      PlanNode node = new ExpressionStages(fragments).project(input.node(), expressions);
+      PlanNode node = new ExpressionStages(fragments).createProject(input.node(), expressions);
       fragments.recordDetail(node, new NodeDetail(names, input.estimate().rows(), List.of()));
       return input.withNode(node, input.estimate());
     }

@@ -70,15 +70,15 @@ final class WritePlanner {
   PhysicalRel plan(PhysicalRel input, boolean hasExplicitDistribution, WriteSpec write) {
     List<Column> columns = new ArrayList<>(write.columns());
     columns.addAll(write.dynamicPartitionColumns());
-    if (write.changesRows()) {
+    if (write.isAcidUpdateDeleteOrMerge()) {
       columns.addAll(AcidWrite.CHANGE_COLUMNS);
-    } else if (write.icebergWrite().filter(IcebergWrite::changesRows).isPresent()) {
+    } else if (write.icebergWrite().filter(IcebergWrite::isUpdateDeleteOrMerge).isPresent()) {
       columns.addAll(IcebergWrite.CHANGE_COLUMNS);
     }
     List<String> columnNames = columns.stream().map(Column::name).toList();
-    checkTypes(input, write, columns);
+    checkInputTypes(input, write, columns);
     PhysicalRel routed =
-        write.changesRows()
+        write.isAcidUpdateDeleteOrMerge()
             ? routeChangedRows(input, write, columnNames)
             : routeToWriters(input, hasExplicitDistribution, write, columnNames);
     PlanNode node = new PlanNode.TableWrite(fragments.allocateNodeId(), routed.node(), write);
@@ -94,14 +94,14 @@ final class WritePlanner {
    */
   static RelNode withPartitionValues(RelNode rows, WriteSpec write) {
     return write.icebergWrite().isPresent()
-        ? withIcebergPartitions(rows, write)
+        ? withIcebergPartitionValues(rows, write)
         : withNullForDefaultPartition(rows, write);
   }
 
   /**
    * Inserts the results of an Iceberg table's partition transforms after the table's own columns.
    */
-  private static RelNode withIcebergPartitions(RelNode rows, WriteSpec write) {
+  private static RelNode withIcebergPartitionValues(RelNode rows, WriteSpec write) {
     HiveRexBuilder builder = RelClusters.rexBuilder(rows.getCluster());
     List<RexNode> row = new ArrayList<>(builder.identityProjects(rows.getRowType()));
     for (int i = 0; i < write.columns().size(); i++) {
@@ -187,7 +187,7 @@ final class WritePlanner {
         : List.of("", DEFAULT_PARTITION_NAME);
   }
 
-  private static void checkTypes(PhysicalRel input, WriteSpec write, List<Column> columns) {
+  private static void checkInputTypes(PhysicalRel input, WriteSpec write, List<Column> columns) {
     List<DataType> expected = columns.stream().map(Column::type).toList();
     if (!expected.equals(input.types())) {
       throw new NyalaException(

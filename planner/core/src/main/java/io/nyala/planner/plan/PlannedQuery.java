@@ -32,8 +32,8 @@ import java.util.function.UnaryOperator;
  * @param protectedScans the scans with a row filter or column masks. Such a scan consists of
  *     several plan nodes, and the map key is the id of the topmost one. EXPLAIN does not show the
  *     nodes below that topmost node.
- * @param hiddenFragments the ids of the fragments that only evaluate a row filter or mask. EXPLAIN
- *     does not show these fragments.
+ * @param hiddenFragmentIds the ids of the fragments that only evaluate a row filter or mask.
+ *     EXPLAIN does not show these fragments.
  * @param logicalPlanText the optimised tree as EXPLAIN LOGICAL prints it
  * @param usedMaterializedViews the materialized views that the plan reads instead of tables
  * @param isReusable whether later runs of the statement can use this plan. A plan is not reusable
@@ -45,7 +45,7 @@ public record PlannedQuery(
     List<LabeledColumn> columns,
     Map<Integer, NodeDetail> details,
     Map<Integer, ProtectedScanDescription> protectedScans,
-    Set<Integer> hiddenFragments,
+    Set<Integer> hiddenFragmentIds,
     String logicalPlanText,
     Set<TableName> usedMaterializedViews,
     boolean isReusable) {
@@ -54,7 +54,7 @@ public record PlannedQuery(
     columns = List.copyOf(columns);
     details = Map.copyOf(details);
     protectedScans = Map.copyOf(protectedScans);
-    hiddenFragments = Set.copyOf(hiddenFragments);
+    hiddenFragmentIds = Set.copyOf(hiddenFragmentIds);
     usedMaterializedViews = Set.copyOf(usedMaterializedViews);
   }
 
@@ -91,7 +91,7 @@ public record PlannedQuery(
         columns,
         details,
         protectedScans,
-        hiddenFragments,
+        hiddenFragmentIds,
         logicalPlanText,
         usedMaterializedViews,
         isReusable);
@@ -102,7 +102,7 @@ public record PlannedQuery(
    * files. A reused plan needs this check, because files can change without the catalog being
    * notified.
    */
-  public boolean isStillBucketed(CatalogSnapshot catalog) {
+  public boolean areTablesStillBucketed(CatalogSnapshot catalog) {
     Set<Integer> bucketedScanIds = new HashSet<>();
     for (PlanFragment fragment : plan.fragments()) {
       if (fragment.distribution() == Distribution.BUCKETS) {

@@ -84,7 +84,7 @@ public final class ColumnPruning {
       return position;
     }
 
-    RexNode remap(RexNode rex) {
+    RexNode remapFieldReferences(RexNode rex) {
       return RelNodes.remapFields(rex, this::newPositionOf);
     }
   }
@@ -122,7 +122,7 @@ public final class ColumnPruning {
       return pruneSecureScan(scan, neededFields);
     }
     if (rel instanceof RawTableScan scan) {
-      return pruneStoredScan(scan, neededFields);
+      return pruneRawScan(scan, neededFields);
     }
     List<RelNode> inputs = new ArrayList<>();
     rel.getInputs().forEach(input -> inputs.add(apply(input)));
@@ -155,7 +155,7 @@ public final class ColumnPruning {
     List<String> names = new ArrayList<>();
     boolean identity = true;
     for (int field : neededFields) {
-      RexNode expression = input.remap(project.getProjects().get(field));
+      RexNode expression = input.remapFieldReferences(project.getProjects().get(field));
       identity &=
           expression instanceof RexInputRef reference && reference.getIndex() == expressions.size();
       expressions.add(expression);
@@ -230,7 +230,7 @@ public final class ColumnPruning {
     PrunedNode input = prune(filter.getInput(), neededFields.union(readFields));
     List<RexNode> conjuncts = new ArrayList<>();
     for (RexNode conjunct : RelOptUtil.conjunctions(filter.getCondition())) {
-      conjuncts.add(input.remap(conjunct));
+      conjuncts.add(input.remapFieldReferences(conjunct));
     }
     RelNode rebuilt = RelNodes.filter(input.rel(), conjuncts, filter.getVariablesSet());
     return dropUnneededFields(new PrunedNode(rebuilt, input.originalFields()), neededFields);
@@ -346,12 +346,12 @@ public final class ColumnPruning {
       DistributeAndSort distributeAndSort, ImmutableBitSet neededFields) {
     ImmutableBitSet keys =
         ImmutableBitSet.of(RelCollations.ordinals(distributeAndSort.collation()))
-            .union(ImmutableBitSet.of(distributeAndSort.keys()));
+            .union(ImmutableBitSet.of(distributeAndSort.distributionKeys()));
     PrunedNode input = prune(distributeAndSort.getInput(), neededFields.union(keys));
     RelNode rebuilt =
         DistributeAndSort.create(
             input.rel(),
-            distributeAndSort.keys().stream().map(input::newPositionOf).toList(),
+            distributeAndSort.distributionKeys().stream().map(input::newPositionOf).toList(),
             remapCollation(distributeAndSort.collation(), input));
     return dropUnneededFields(new PrunedNode(rebuilt, input.originalFields()), neededFields);
   }
@@ -364,11 +364,12 @@ public final class ColumnPruning {
     int width = unnest.getInput().getRowType().getFieldCount();
     int count = unnest.getRowType().getFieldCount();
     ImmutableBitSet readFields =
-        neededFields.intersect(ImmutableBitSet.range(width)).set(unnest.collectionField());
+        neededFields.intersect(ImmutableBitSet.range(width)).set(unnest.collectionFieldIndex());
     PrunedNode input = prune(unnest.getInput(), readFields);
     List<Integer> keptFields = new ArrayList<>(input.originalFields());
     keptFields.addAll(ImmutableBitSet.range(width, count).toList());
-    RelNode rebuilt = unnest.withInput(input.rel(), input.newPositionOf(unnest.collectionField()));
+    RelNode rebuilt =
+        unnest.withInput(input.rel(), input.newPositionOf(unnest.collectionFieldIndex()));
     return dropUnneededFields(new PrunedNode(rebuilt, keptFields), neededFields);
   }
 
@@ -423,15 +424,16 @@ public final class ColumnPruning {
     if (keptFields.size() == scan.getRowType().getFieldCount()) {
       return keepAllFields(scan);
     }
-    RelNode narrowed = apply(RelNodes.projectFields(scan.inner(), keptFields));
+    RelNode narrowed = apply(RelNodes.projectFields(scan.innerTree(), keptFields));
     PrunedNode pruned = new PrunedNode(scan, keptFields);
     SecureScan result =
         scan.withInner(narrowed)
-            .withPushedConjuncts(scan.pushedConjuncts().stream().map(pruned::remap).toList());
+            .withPushedConjuncts(
+                scan.pushedConjuncts().stream().map(pruned::remapFieldReferences).toList());
     return new PrunedNode(result, keptFields);
   }
 
-  private static PrunedNode pruneStoredScan(RawTableScan scan, ImmutableBitSet neededFields) {
+  private static PrunedNode pruneRawScan(RawTableScan scan, ImmutableBitSet neededFields) {
     List<Integer> keptFields = neededFieldsOrElseCheapest(scan, neededFields);
     if (keptFields.size() == scan.columnPositions().size()) {
       return keepAllFields(scan);

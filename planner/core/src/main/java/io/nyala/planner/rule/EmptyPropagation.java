@@ -39,17 +39,19 @@ public final class EmptyPropagation {
       boolean isNeverTrue =
           RelOptUtil.conjunctions(filter.getCondition()).stream()
               .anyMatch(c -> c.isAlwaysFalse() || RexUtil.isNullLiteral(c, true));
-      return isNeverTrue || RelNodes.isEmpty(filter.getInput()) ? RelNodes.empty(filter) : filter;
+      return isNeverTrue || RelNodes.isEmpty(filter.getInput())
+          ? RelNodes.emptyValuesLike(filter)
+          : filter;
     }
     if (current instanceof Project
         || current instanceof Sort
         || current instanceof Unnest
         || current instanceof DistributeAndSort) {
-      return RelNodes.isEmpty(current.getInput(0)) ? RelNodes.empty(current) : current;
+      return RelNodes.isEmpty(current.getInput(0)) ? RelNodes.emptyValuesLike(current) : current;
     }
     if (current instanceof Aggregate aggregate) {
       return !aggregate.getGroupSet().isEmpty() && RelNodes.isEmpty(aggregate.getInput())
-          ? RelNodes.empty(aggregate)
+          ? RelNodes.emptyValuesLike(aggregate)
           : aggregate;
     }
     if (current instanceof Union union) {
@@ -65,7 +67,7 @@ public final class EmptyPropagation {
       return union;
     }
     if (nonEmptyInputs.isEmpty()) {
-      return RelNodes.empty(union);
+      return RelNodes.emptyValuesLike(union);
     }
     return nonEmptyInputs.size() == 1 && union.all
         ? nonEmptyInputs.get(0)
@@ -79,17 +81,19 @@ public final class EmptyPropagation {
       return join;
     }
     return switch (join.getJoinType()) {
-      case INNER, SEMI -> RelNodes.empty(join);
-      case LEFT -> isLeftEmpty ? RelNodes.empty(join) : padWithNulls(join, join.getLeft(), false);
-      case RIGHT -> isRightEmpty ? RelNodes.empty(join) : padWithNulls(join, join.getRight(), true);
+      case INNER, SEMI -> RelNodes.emptyValuesLike(join);
+      case LEFT ->
+          isLeftEmpty ? RelNodes.emptyValuesLike(join) : padWithNulls(join, join.getLeft(), false);
+      case RIGHT ->
+          isRightEmpty ? RelNodes.emptyValuesLike(join) : padWithNulls(join, join.getRight(), true);
       case FULL ->
           isLeftEmpty && isRightEmpty
-              ? RelNodes.empty(join)
+              ? RelNodes.emptyValuesLike(join)
               : isLeftEmpty
                   ? padWithNulls(join, join.getRight(), true)
                   : padWithNulls(join, join.getLeft(), false);
-      case ANTI -> isLeftEmpty ? RelNodes.empty(join) : join.getLeft();
-      case LEFT_MARK -> isLeftEmpty ? RelNodes.empty(join) : appendFalseMark(join);
+      case ANTI -> isLeftEmpty ? RelNodes.emptyValuesLike(join) : join.getLeft();
+      case LEFT_MARK -> isLeftEmpty ? RelNodes.emptyValuesLike(join) : appendFalseMark(join);
       default -> join;
     };
   }
@@ -108,8 +112,8 @@ public final class EmptyPropagation {
               builder.getTypeFactory().createTypeWithNullability(field.getType(), true)));
     }
     List<RexNode> outputs =
-        new ArrayList<>(isLeftSideEmpty ? nulls : RelNodes.fields(preservedSide));
-    outputs.addAll(isLeftSideEmpty ? RelNodes.fields(preservedSide) : nulls);
+        new ArrayList<>(isLeftSideEmpty ? nulls : RelNodes.fieldReferences(preservedSide));
+    outputs.addAll(isLeftSideEmpty ? RelNodes.fieldReferences(preservedSide) : nulls);
     return RelNodes.project(preservedSide, outputs, join.getRowType().getFieldNames());
   }
 
@@ -119,7 +123,7 @@ public final class EmptyPropagation {
    * false.
    */
   private static RelNode appendFalseMark(Join join) {
-    List<RexNode> outputs = new ArrayList<>(RelNodes.fields(join.getLeft()));
+    List<RexNode> outputs = new ArrayList<>(RelNodes.fieldReferences(join.getLeft()));
     outputs.add(join.getCluster().getRexBuilder().makeLiteral(false));
     return RelNodes.project(join.getLeft(), outputs, join.getRowType().getFieldNames());
   }

@@ -43,8 +43,8 @@ public final class ExpressionTraits {
    * counterexample is the cast of a floating-point number to a string: 0.0 and -0.0 are equal, but
    * their strings differ.
    */
-  public static boolean isSameForEqualValues(RexNode rex) {
-    return isSameForEqualValues(rex, true);
+  public static boolean hasEqualResultsForEqualInputs(RexNode rex) {
+    return hasEqualResultsForEqualInputs(rex, true);
   }
 
   /**
@@ -54,7 +54,7 @@ public final class ExpressionTraits {
    * @param isOnlyCompared true if the enclosing expression cannot tell equal values of {@code rex}
    *     apart. For example, a comparison cannot tell 0.0 from -0.0.
    */
-  private static boolean isSameForEqualValues(RexNode rex, boolean isOnlyCompared) {
+  private static boolean hasEqualResultsForEqualInputs(RexNode rex, boolean isOnlyCompared) {
     if (rex instanceof RexInputRef) {
       return isOnlyCompared || !hasDistinguishableEqualValues(RelTypes.toDataType(rex.getType()));
     }
@@ -83,7 +83,7 @@ public final class ExpressionTraits {
                   || (isOnlyCompared && ignoresSignOfZero(call));
         };
     return call.getOperands().stream()
-        .allMatch(operand -> isSameForEqualValues(operand, operandsAreOnlyCompared));
+        .allMatch(operand -> hasEqualResultsForEqualInputs(operand, operandsAreOnlyCompared));
   }
 
   private static boolean ignoresSignOfZero(RexCall call) {

@@ -51,7 +51,7 @@ public final class LimitPushDown {
       return sort;
     }
     if (literalValueOrZero(sort.fetch) == 0) {
-      return RelNodes.empty(sort);
+      return RelNodes.emptyValuesLike(sort);
     }
     RelNode input = sort.getInput();
     boolean hasNoSortKeys = sort.getCollation().getFieldCollations().isEmpty();
@@ -72,7 +72,7 @@ public final class LimitPushDown {
     }
     return input instanceof Union union && union.all
         ? pushIntoUnion(sort, union)
-        : pushIntoJoin(sort);
+        : pushIntoLeftJoin(sort);
   }
 
   /**
@@ -80,10 +80,10 @@ public final class LimitPushDown {
    * at least once. If all sort keys are left columns, the first n rows of the sorted join result
    * come from the first n sorted left rows.
    */
-  private static RelNode pushIntoJoin(Sort sort) {
+  private static RelNode pushIntoLeftJoin(Sort sort) {
     RelNode input = sort.getInput();
     List<RexNode> outputs =
-        input instanceof Project project ? project.getProjects() : RelNodes.fields(input);
+        input instanceof Project project ? project.getProjects() : RelNodes.fieldReferences(input);
     RelNode below = input instanceof Project ? input.getInput(0) : input;
     if (!(below instanceof Join join)
         || (join.getJoinType() != JoinRelType.LEFT && join.getJoinType() != JoinRelType.LEFT_MARK)
@@ -99,7 +99,7 @@ public final class LimitPushDown {
       }
       keys.add(key.withFieldIndex(field.getIndex()));
     }
-    if (isLimited(join.getLeft(), neededRows)) {
+    if (isLimitedTo(join.getLeft(), neededRows)) {
       return sort;
     }
     RexNode fetch =
@@ -120,7 +120,7 @@ public final class LimitPushDown {
     List<RelNode> inputs = new ArrayList<>();
     boolean changed = false;
     for (RelNode input : union.getInputs()) {
-      boolean isAlreadyLimited = isLimited(input, neededRows);
+      boolean isAlreadyLimited = isLimitedTo(input, neededRows);
       changed |= !isAlreadyLimited;
       inputs.add(
           isAlreadyLimited ? input : LogicalSort.create(input, sort.getCollation(), null, fetch));
@@ -132,7 +132,7 @@ public final class LimitPushDown {
   }
 
   /** Returns whether a LIMIT already restricts the node to at most {@code neededRows} rows. */
-  private static boolean isLimited(RelNode rel, long neededRows) {
+  private static boolean isLimitedTo(RelNode rel, long neededRows) {
     RelNode below = rel;
     while (below instanceof Project project) {
       below = project.getInput();

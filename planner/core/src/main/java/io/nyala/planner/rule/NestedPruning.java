@@ -4,7 +4,7 @@ import io.nyala.planner.logical.DistributeAndSort;
 import io.nyala.planner.logical.RawTableScan;
 import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.logical.Unnest;
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.RelCollations;
@@ -53,8 +53,8 @@ public final class NestedPruning {
       for (RexNode conjunct : scan.pushedConjuncts()) {
         usedParts.markRead(conjunct);
       }
-      RelNode inner = pruneParts(scan.inner(), usedParts);
-      return inner == scan.inner() ? scan : scan.withInner(inner);
+      RelNode inner = pruneParts(scan.innerTree(), usedParts);
+      return inner == scan.innerTree() ? scan : scan.withInner(inner);
     }
     List<RelNode> inputs = new ArrayList<>();
     boolean changed = false;
@@ -69,7 +69,7 @@ public final class NestedPruning {
   }
 
   private static RelNode pruneScan(RawTableScan scan, UsedParts usedParts) {
-    List<ReadParts> parts = new ArrayList<>();
+    List<NestedColumnSelection> parts = new ArrayList<>();
     for (int i = 0; i < scan.columnPositions().size(); i++) {
       parts.add(usedParts.partsOf(i).normalized(scan.column(i).type()));
     }
@@ -102,13 +102,15 @@ public final class NestedPruning {
     }
     if (rel instanceof Sort sort) {
       RelCollations.ordinals(sort.getCollation())
-          .forEach(key -> usedParts.markRead(key, ReadParts.WHOLE));
+          .forEach(key -> usedParts.markRead(key, NestedColumnSelection.WHOLE));
       return List.of(usedParts);
     }
     if (rel instanceof DistributeAndSort distributeAndSort) {
       RelCollations.ordinals(distributeAndSort.collation())
-          .forEach(key -> usedParts.markRead(key, ReadParts.WHOLE));
-      distributeAndSort.keys().forEach(key -> usedParts.markRead(key, ReadParts.WHOLE));
+          .forEach(key -> usedParts.markRead(key, NestedColumnSelection.WHOLE));
+      distributeAndSort
+          .distributionKeys()
+          .forEach(key -> usedParts.markRead(key, NestedColumnSelection.WHOLE));
       return List.of(usedParts);
     }
     if (rel instanceof Unnest unnest) {
@@ -137,15 +139,16 @@ public final class NestedPruning {
 
   private static UsedParts partsUsedByAggregate(Aggregate aggregate) {
     UsedParts input = UsedParts.none(aggregate.getInput());
-    aggregate.getGroupSet().forEach(key -> input.markRead(key, ReadParts.WHOLE));
+    aggregate.getGroupSet().forEach(key -> input.markRead(key, NestedColumnSelection.WHOLE));
     for (AggregateCall call : aggregate.getAggCallList()) {
       boolean isPlainCount = call.getAggregation().getKind() == SqlKind.COUNT && !call.isDistinct();
-      ReadParts parts = isPlainCount ? ReadParts.NULLS_AND_LENGTHS : ReadParts.WHOLE;
+      NestedColumnSelection parts =
+          isPlainCount ? NestedColumnSelection.NULLS_AND_LENGTHS : NestedColumnSelection.WHOLE;
       call.getArgList().forEach(argument -> input.markRead(argument, parts));
       RelCollations.ordinals(call.getCollation())
-          .forEach(key -> input.markRead(key, ReadParts.WHOLE));
+          .forEach(key -> input.markRead(key, NestedColumnSelection.WHOLE));
       if (call.filterArg >= 0) {
-        input.markRead(call.filterArg, ReadParts.WHOLE);
+        input.markRead(call.filterArg, NestedColumnSelection.WHOLE);
       }
     }
     return input;
@@ -154,12 +157,13 @@ public final class NestedPruning {
   private static UsedParts partsUsedByUnnest(Unnest unnest, UsedParts usedParts) {
     int width = unnest.getInput().getRowType().getFieldCount();
     UsedParts input = usedParts.copyOfRange(0, width);
-    input.markRead(unnest.collectionField(), ReadParts.NULLS_AND_LENGTHS);
+    input.markRead(unnest.collectionFieldIndex(), NestedColumnSelection.NULLS_AND_LENGTHS);
     int first = width + (unnest.addsPosition() ? 1 : 0);
     for (int i = first; i < unnest.getRowType().getFieldCount(); i++) {
       if (usedParts.isRead(i)) {
         input.markRead(
-            unnest.collectionField(), ReadParts.ofChild(i - first, usedParts.partsOf(i)));
+            unnest.collectionFieldIndex(),
+            NestedColumnSelection.ofChild(i - first, usedParts.partsOf(i)));
       }
     }
     return input;

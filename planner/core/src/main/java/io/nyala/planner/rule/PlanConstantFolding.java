@@ -53,7 +53,7 @@ public final class PlanConstantFolding {
     RelNode current = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
     ConstantFolder folder = new ConstantFolder(RelClusters.rexBuilder(rel.getCluster()));
     if (current instanceof Project project) {
-      return foldColumns(project, folder);
+      return foldProjection(project, folder);
     }
     return current instanceof Filter || current instanceof Join ? current.accept(folder) : current;
   }
@@ -63,7 +63,7 @@ public final class PlanConstantFolding {
    * nullability. A folded constant would otherwise be NOT NULL, which would change the types of the
    * nodes above.
    */
-  private static RelNode foldColumns(Project project, ConstantFolder folder) {
+  private static RelNode foldProjection(Project project, ConstantFolder folder) {
     List<RexNode> columns = new ArrayList<>();
     for (RexNode column : project.getProjects()) {
       RexNode folded = column.accept(folder);
@@ -104,7 +104,7 @@ public final class PlanConstantFolding {
     }
 
     private RexNode evaluateIfOperandsAreConstant(RexCall original) {
-      RexCall call = DateComparison.withoutCast(builder, original);
+      RexCall call = DateCastRemoval.withoutCast(builder, original);
       boolean foldable =
           !(call.getOperator() instanceof UserSqlFunction)
               && call.getOperands().stream().allMatch(RexLiteral.class::isInstance)

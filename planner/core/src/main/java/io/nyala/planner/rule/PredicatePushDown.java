@@ -38,12 +38,12 @@ public final class PredicatePushDown {
   private PredicatePushDown() {}
 
   public static RelNode apply(RelNode rel) {
-    return push(rel, List.of());
+    return pushPredicates(rel, List.of());
   }
 
-  private static RelNode push(RelNode rel, List<RexNode> predicates) {
+  private static RelNode pushPredicates(RelNode rel, List<RexNode> predicates) {
     if (predicates.stream().anyMatch(PredicatePushDown::isNeverTrue)) {
-      return RelNodes.empty(rel);
+      return RelNodes.emptyValuesLike(rel);
     }
     if (rel instanceof Filter filter) {
       return pushThroughFilter(filter, predicates);
@@ -54,7 +54,7 @@ public final class PredicatePushDown {
     if (rel instanceof Join join) {
       return switch (join.getJoinType()) {
         case INNER, LEFT, RIGHT, FULL, SEMI, ANTI, LEFT_MARK -> pushThroughJoin(join, predicates);
-        default -> keepAbove(rel, predicates);
+        default -> keepPredicatesAbove(rel, predicates);
       };
     }
     if (rel instanceof Aggregate aggregate) {
@@ -64,27 +64,28 @@ public final class PredicatePushDown {
       return pushThroughUnion(union, predicates);
     }
     if (rel instanceof Sort sort && sort.fetch == null && sort.offset == null) {
-      return sort.copy(sort.getTraitSet(), List.of(push(sort.getInput(), predicates)));
+      return sort.copy(sort.getTraitSet(), List.of(pushPredicates(sort.getInput(), predicates)));
     }
     if (rel instanceof DistributeAndSort distributeAndSort) {
       return distributeAndSort.copy(
-          distributeAndSort.getTraitSet(), List.of(push(distributeAndSort.getInput(), predicates)));
+          distributeAndSort.getTraitSet(),
+          List.of(pushPredicates(distributeAndSort.getInput(), predicates)));
     }
     if (rel instanceof Unnest unnest) {
       return pushThroughUnnest(unnest, predicates);
     }
-    return keepAbove(rel, predicates);
+    return keepPredicatesAbove(rel, predicates);
   }
 
   private static RelNode pushThroughUnion(Union union, List<RexNode> predicates) {
     List<RexNode> below = new ArrayList<>();
     List<RexNode> above = new ArrayList<>();
     for (RexNode predicate : predicates) {
-      boolean canPushDown = union.all || ExpressionTraits.isSameForEqualValues(predicate);
+      boolean canPushDown = union.all || ExpressionTraits.hasEqualResultsForEqualInputs(predicate);
       (canPushDown ? below : above).add(predicate);
     }
     List<RelNode> inputs = new ArrayList<>();
-    union.getInputs().forEach(input -> inputs.add(push(input, below)));
+    union.getInputs().forEach(input -> inputs.add(pushPredicates(input, below)));
     return RelNodes.filter(union.copy(union.getTraitSet(), inputs), above);
   }
 
@@ -103,19 +104,19 @@ public final class PredicatePushDown {
               && ExpressionTraits.isMovable(predicate);
       (canPushDown ? below : above).add(predicate);
     }
-    RelNode input = push(unnest.getInput(), below);
-    return RelNodes.filter(unnest.withInput(input, unnest.collectionField()), above);
+    RelNode input = pushPredicates(unnest.getInput(), below);
+    return RelNodes.filter(unnest.withInput(input, unnest.collectionFieldIndex()), above);
   }
 
   /**
    * Places the predicates in a filter directly above the node. Filters inside the node's inputs are
    * still pushed down.
    */
-  private static RelNode keepAbove(RelNode rel, List<RexNode> predicates) {
+  private static RelNode keepPredicatesAbove(RelNode rel, List<RexNode> predicates) {
     List<RelNode> inputs = new ArrayList<>();
     boolean changed = false;
     for (RelNode input : rel.getInputs()) {
-      RelNode pushed = push(input, List.of());
+      RelNode pushed = pushPredicates(input, List.of());
       changed |= pushed != input;
       inputs.add(pushed);
     }
@@ -133,10 +134,12 @@ public final class PredicatePushDown {
       List<RexNode> unpushedConjuncts = new ArrayList<>(conjuncts);
       unpushedConjuncts.addAll(predicates);
       return RelNodes.filter(
-          push(filter.getInput(), List.of()), unpushedConjuncts, filter.getVariablesSet());
+          pushPredicates(filter.getInput(), List.of()),
+          unpushedConjuncts,
+          filter.getVariablesSet());
     }
     conjuncts.addAll(predicates);
-    return push(filter.getInput(), removeDuplicateAndAlwaysTrueConjuncts(conjuncts));
+    return pushPredicates(filter.getInput(), removeDuplicateAndAlwaysTrueConjuncts(conjuncts));
   }
 
   private static RelNode pushThroughProject(Project project, List<RexNode> predicates) {
@@ -147,7 +150,8 @@ public final class PredicatePushDown {
       ReferencedFields fields = ReferencedFields.of(predicate);
       boolean canPushDown =
           fields.areAllIn(keys)
-              && (!project.containsOver() || ExpressionTraits.isSameForEqualValues(predicate));
+              && (!project.containsOver()
+                  || ExpressionTraits.hasEqualResultsForEqualInputs(predicate));
       for (int field : fields) {
         RexNode expression = project.getProjects().get(field);
         canPushDown &= ExpressionTraits.isMovable(expression);
@@ -159,7 +163,7 @@ public final class PredicatePushDown {
         above.add(predicate);
       }
     }
-    RelNode input = push(project.getInput(), below);
+    RelNode input = pushPredicates(project.getInput(), below);
     RelNode rebuilt =
         RelNodes.project(
             input,
@@ -179,13 +183,13 @@ public final class PredicatePushDown {
       if (isSimpleGroupBy
           && !fields.isEmpty()
           && fields.areAllBelow(keys.size())
-          && ExpressionTraits.isSameForEqualValues(predicate)) {
+          && ExpressionTraits.hasEqualResultsForEqualInputs(predicate)) {
         below.add(RelNodes.remapFields(predicate, keys::get));
       } else {
         above.add(predicate);
       }
     }
-    RelNode input = push(aggregate.getInput(), below);
+    RelNode input = pushPredicates(aggregate.getInput(), below);
     return RelNodes.filter(aggregate.copy(aggregate.getTraitSet(), List.of(input)), above);
   }
 
@@ -194,9 +198,10 @@ public final class PredicatePushDown {
     JoinPredicates placement =
         new JoinPredicates(join, type, predicates, RelOptUtil.conjunctions(join.getCondition()));
     RelNode left =
-        push(join.getLeft(), removeDuplicateAndAlwaysTrueConjuncts(placement.leftInputConjuncts()));
+        pushPredicates(
+            join.getLeft(), removeDuplicateAndAlwaysTrueConjuncts(placement.leftInputConjuncts()));
     RelNode right =
-        push(
+        pushPredicates(
             join.getRight(),
             removeDuplicateAndAlwaysTrueConjuncts(placement.rightInputConjuncts()));
     RelNode rebuilt =

@@ -100,20 +100,20 @@ public final class RelNodes {
     List<String> names = new ArrayList<>();
     for (int i = 0; i < fields.size(); i++) {
       identity &= fields.get(i) == i;
-      expressions.add(field(input, fields.get(i)));
+      expressions.add(fieldReference(input, fields.get(i)));
       names.add(input.getRowType().getFieldNames().get(fields.get(i)));
     }
     return identity ? input : project(input, expressions, names);
   }
 
-  public static RexNode field(RelNode input, int index) {
+  public static RexNode fieldReference(RelNode input, int index) {
     return RexInputRef.of(index, input.getRowType());
   }
 
-  public static List<RexNode> fields(RelNode input) {
+  public static List<RexNode> fieldReferences(RelNode input) {
     List<RexNode> fields = new ArrayList<>();
     for (int i = 0; i < input.getRowType().getFieldCount(); i++) {
-      fields.add(field(input, i));
+      fields.add(fieldReference(input, i));
     }
     return fields;
   }
@@ -137,7 +137,7 @@ public final class RelNodes {
   }
 
   /** Returns an empty VALUES node with the row type of the given node. */
-  public static RelNode empty(RelNode rel) {
+  public static RelNode emptyValuesLike(RelNode rel) {
     return LogicalValues.createEmpty(rel.getCluster(), rel.getRowType());
   }
 

@@ -30,7 +30,7 @@ public final class RepeatableRows {
       return !scan.hasRowFilter()
           && scan.maskedColumns().isEmpty()
           && !dependsOnTimeZone(scan)
-          && isRepeatable(scan.inner());
+          && isRepeatable(scan.innerTree());
     }
     if (rel instanceof RawTableScan scan && scan.hasVirtualColumns()) {
       // Virtual columns hold file names and offsets, which can change while the data stays the
@@ -78,7 +78,7 @@ public final class RepeatableRows {
 
     private static boolean isZoneDependentCast(RexCall call) {
       return call.getKind() == SqlKind.CAST
-          && CastRules.dependsOnZone(
+          && CastRules.dependsOnTimeZone(
               RelTypes.toDataType(call.getOperands().get(0).getType()),
               RelTypes.toDataType(call.getType()));
     }

@@ -70,7 +70,7 @@ public final class ScanPushDown {
    */
   private static RelNode pushIntoView(SecureScan view, List<RexNode> conjuncts) {
     RelNode filtered =
-        RelNodes.filter(view.inner(), conjuncts, com.google.common.collect.ImmutableSet.of());
+        RelNodes.filter(view.innerTree(), conjuncts, com.google.common.collect.ImmutableSet.of());
     return apply(PredicatePushDown.apply(filtered));
   }
 }

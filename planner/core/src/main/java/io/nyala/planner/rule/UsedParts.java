@@ -3,7 +3,7 @@ package io.nyala.planner.rule;
 import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.planner.logical.ReferencedFields;
 import io.nyala.planner.logical.RelTypes;
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.ArrayType;
 import io.nyala.spi.type.DataType.MapType;
@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class UsedParts {
   /** The used parts of each field; null for an unused field. */
-  private final @Nullable ReadParts[] partsByField;
+  private final @Nullable NestedColumnSelection[] partsByField;
 
   UsedParts(int fieldCount) {
-    this.partsByField = new ReadParts[fieldCount];
+    this.partsByField = new NestedColumnSelection[fieldCount];
   }
 
   /** Returns an instance in which no field of the node is used. */
@@ -37,7 +37,7 @@ final class UsedParts {
   /** Returns an instance in which all parts of all fields of the node are used. */
   static UsedParts whole(RelNode rel) {
     UsedParts all = none(rel);
-    Arrays.fill(all.partsByField, ReadParts.WHOLE);
+    Arrays.fill(all.partsByField, NestedColumnSelection.WHOLE);
     return all;
   }
 
@@ -49,9 +49,9 @@ final class UsedParts {
    * Returns the used parts of a field. For an unused field, returns {@code NULLS_AND_LENGTHS},
    * because a scan always reads which values are NULL and how many elements they have.
    */
-  ReadParts partsOf(int field) {
-    ReadParts parts = partsByField[field];
-    return parts == null ? ReadParts.NULLS_AND_LENGTHS : parts;
+  NestedColumnSelection partsOf(int field) {
+    NestedColumnSelection parts = partsByField[field];
+    return parts == null ? NestedColumnSelection.NULLS_AND_LENGTHS : parts;
   }
 
   UsedParts copy() {
@@ -64,13 +64,13 @@ final class UsedParts {
     return subset;
   }
 
-  void markRead(int field, ReadParts parts) {
-    ReadParts previousParts = partsByField[field];
+  void markRead(int field, NestedColumnSelection parts) {
+    NestedColumnSelection previousParts = partsByField[field];
     partsByField[field] = previousParts == null ? parts : previousParts.union(parts);
   }
 
   void markRead(RexNode expression) {
-    markRead(expression, ReadParts.WHOLE);
+    markRead(expression, NestedColumnSelection.WHOLE);
   }
 
   /**
@@ -78,69 +78,74 @@ final class UsedParts {
    *
    * @param parts the parts of the expression's value that are used
    */
-  void markRead(RexNode expression, ReadParts parts) {
+  void markRead(RexNode expression, NestedColumnSelection parts) {
     if (expression instanceof RexInputRef reference) {
       markRead(reference.getIndex(), parts);
     } else if (expression instanceof RexCall call && !(call instanceof RexOver)) {
       markOperandsRead(call, parts);
     } else {
       for (int field : ReferencedFields.of(expression)) {
-        markRead(field, ReadParts.WHOLE);
+        markRead(field, NestedColumnSelection.WHOLE);
       }
     }
   }
 
-  private void markOperandsRead(RexCall call, ReadParts parts) {
+  private void markOperandsRead(RexCall call, NestedColumnSelection parts) {
     switch (call.getKind()) {
-      case IS_NULL, IS_NOT_NULL -> markRead(call.getOperands().get(0), ReadParts.NULLS_AND_LENGTHS);
+      case IS_NULL, IS_NOT_NULL ->
+          markRead(call.getOperands().get(0), NestedColumnSelection.NULLS_AND_LENGTHS);
       case CASE -> {
         int last = call.getOperands().size() - 1;
         for (int i = 0; i <= last; i++) {
           boolean isResultBranch = i % 2 == 1 || i == last;
-          markRead(call.getOperands().get(i), isResultBranch ? parts : ReadParts.WHOLE);
+          markRead(call.getOperands().get(i), isResultBranch ? parts : NestedColumnSelection.WHOLE);
         }
       }
       default -> {
-        ReadParts first =
+        NestedColumnSelection first =
             call.getOperator() instanceof NyalaFunction function
                 ? partsOfFirstArgument(function.function().name(), call, parts)
-                : ReadParts.WHOLE;
+                : NestedColumnSelection.WHOLE;
         for (int i = 0; i < call.getOperands().size(); i++) {
-          markRead(call.getOperands().get(i), i == 0 ? first : ReadParts.WHOLE);
+          markRead(call.getOperands().get(i), i == 0 ? first : NestedColumnSelection.WHOLE);
         }
       }
     }
   }
 
   /** Returns which parts of its first argument a function reads. */
-  private static ReadParts partsOfFirstArgument(String function, RexCall call, ReadParts parts) {
+  private static NestedColumnSelection partsOfFirstArgument(
+      String function, RexCall call, NestedColumnSelection parts) {
     if (call.getOperands().isEmpty()) {
-      return ReadParts.WHOLE;
+      return NestedColumnSelection.WHOLE;
     }
     DataType type = RelTypes.toDataType(call.getOperands().get(0).getType());
     return switch (function) {
       case "." -> partsForFieldAccess(call, type, parts);
       case "index" ->
           type instanceof MapType
-              ? ReadParts.ofChild(0, ReadParts.WHOLE).union(ReadParts.ofChild(1, parts))
-              : ReadParts.ofChild(0, parts);
-      case "size" -> ReadParts.NULLS_AND_LENGTHS;
+              ? NestedColumnSelection.ofChild(0, NestedColumnSelection.WHOLE)
+                  .union(NestedColumnSelection.ofChild(1, parts))
+              : NestedColumnSelection.ofChild(0, parts);
+      case "size" -> NestedColumnSelection.NULLS_AND_LENGTHS;
       case "map_keys" -> partsOfMap(parts, 0);
       case "map_values" -> partsOfMap(parts, 1);
-      default -> ReadParts.WHOLE;
+      default -> NestedColumnSelection.WHOLE;
     };
   }
 
-  private static ReadParts partsForFieldAccess(RexCall call, DataType type, ReadParts parts) {
+  private static NestedColumnSelection partsForFieldAccess(
+      RexCall call, DataType type, NestedColumnSelection parts) {
     String name = RexLiteral.stringValue(call.getOperands().get(1));
     if (type instanceof StructType struct) {
-      return ReadParts.ofChild(struct.indexOf(name), parts);
+      return NestedColumnSelection.ofChild(struct.indexOf(name), parts);
     }
     StructType element = (StructType) ((ArrayType) type).element();
-    ReadParts elements = parts.child(0);
+    NestedColumnSelection elements = parts.child(0);
     return elements == null
-        ? ReadParts.NULLS_AND_LENGTHS
-        : ReadParts.ofChild(0, ReadParts.ofChild(element.indexOf(name), elements));
+        ? NestedColumnSelection.NULLS_AND_LENGTHS
+        : NestedColumnSelection.ofChild(
+            0, NestedColumnSelection.ofChild(element.indexOf(name), elements));
   }
 
   /**
@@ -149,8 +154,10 @@ final class UsedParts {
    * @param array the used parts of the array that the function returns
    * @param childIndex 0 for the keys, 1 for the values
    */
-  private static ReadParts partsOfMap(ReadParts array, int childIndex) {
-    ReadParts elements = array.child(0);
-    return elements == null ? ReadParts.NULLS_AND_LENGTHS : ReadParts.ofChild(childIndex, elements);
+  private static NestedColumnSelection partsOfMap(NestedColumnSelection array, int childIndex) {
+    NestedColumnSelection elements = array.child(0);
+    return elements == null
+        ? NestedColumnSelection.NULLS_AND_LENGTHS
+        : NestedColumnSelection.ofChild(childIndex, elements);
   }
 }

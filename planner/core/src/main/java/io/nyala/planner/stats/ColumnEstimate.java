@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param distinctValues the number of distinct values; {@link Double#NaN} if unknown
  * @param nullFraction the share of NULLs, from 0 to 1
- * @param low the smallest value as a number, in days for dates and timestamps; NaN if unknown or
- *     not numeric
- * @param high the largest value in the same unit; NaN if unknown or not numeric
+ * @param minValue the smallest value as a number, in days for dates and timestamps; NaN if unknown
+ *     or not numeric
+ * @param maxValue the largest value in the same unit; NaN if unknown or not numeric
  * @param widthBytes the average size of a value in memory, in bytes
  * @param histogram the distribution of the values in the table; null if unknown or if a filter
  *     above the scan has narrowed the range of the values
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public record ColumnEstimate(
     double distinctValues,
     double nullFraction,
-    double low,
-    double high,
+    double minValue,
+    double maxValue,
     double widthBytes,
     @Nullable Histogram histogram,
     @Nullable SourceScan sourceScan) {
@@ -43,8 +43,12 @@ public record ColumnEstimate(
   }
 
   public ColumnEstimate(
-      double distinctValues, double nullFraction, double low, double high, double widthBytes) {
-    this(distinctValues, nullFraction, low, high, widthBytes, null, null);
+      double distinctValues,
+      double nullFraction,
+      double minValue,
+      double maxValue,
+      double widthBytes) {
+    this(distinctValues, nullFraction, minValue, maxValue, widthBytes, null, null);
   }
 
   public static ColumnEstimate unknown(double width) {
@@ -56,7 +60,7 @@ public record ColumnEstimate(
   }
 
   public boolean hasRange() {
-    return !Double.isNaN(low) && !Double.isNaN(high) && high >= low;
+    return !Double.isNaN(minValue) && !Double.isNaN(maxValue) && maxValue >= minValue;
   }
 
   /** Caps the number of distinct values at {@code rows}, the row count of the column's relation. */
@@ -68,7 +72,7 @@ public record ColumnEstimate(
 
   ColumnEstimate withDistinctCount(double newDistinct) {
     return new ColumnEstimate(
-        newDistinct, nullFraction, low, high, widthBytes, histogram, sourceScan);
+        newDistinct, nullFraction, minValue, maxValue, widthBytes, histogram, sourceScan);
   }
 
   ColumnEstimate withRange(double newLow, double newHigh) {
@@ -83,8 +87,8 @@ public record ColumnEstimate(
     return new ColumnEstimate(
         distinctValues,
         share + (1 - share) * nullFraction,
-        low,
-        high,
+        minValue,
+        maxValue,
         widthBytes,
         histogram,
         sourceScan);
@@ -92,11 +96,12 @@ public record ColumnEstimate(
 
   ColumnEstimate withWidth(double newWidth) {
     return new ColumnEstimate(
-        distinctValues, nullFraction, low, high, newWidth, histogram, sourceScan);
+        distinctValues, nullFraction, minValue, maxValue, newWidth, histogram, sourceScan);
   }
 
   ColumnEstimate withSourceScan(SourceScan scan) {
-    return new ColumnEstimate(distinctValues, nullFraction, low, high, widthBytes, histogram, scan);
+    return new ColumnEstimate(
+        distinctValues, nullFraction, minValue, maxValue, widthBytes, histogram, scan);
   }
 
   /**
@@ -107,12 +112,12 @@ public record ColumnEstimate(
     if (histogram != null) {
       return histogram.fractionBelow(value, inclusive);
     }
-    if (value < low || value > high) {
-      return value < low ? 0 : 1;
+    if (value < minValue || value > maxValue) {
+      return value < minValue ? 0 : 1;
     }
-    double span = high - low;
+    double span = maxValue - minValue;
     double shareOfOneValue = hasDistinctCount() ? 1 / Math.max(1, distinctValues) : 0;
-    double share = span == 0 ? 0 : (value - low) / span * (1 - shareOfOneValue);
+    double share = span == 0 ? 0 : (value - minValue) / span * (1 - shareOfOneValue);
     return inclusive ? share + shareOfOneValue : share;
   }
 }

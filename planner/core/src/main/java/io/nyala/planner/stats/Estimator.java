@@ -54,13 +54,13 @@ public final class Estimator {
   public RelEstimate estimate(RelNode rel) {
     RelEstimate estimate = estimatesByNode.get(rel);
     if (estimate == null) {
-      estimate = compute(rel);
+      estimate = computeEstimate(rel);
       estimatesByNode.put(rel, estimate);
     }
     return estimate;
   }
 
-  private RelEstimate compute(RelNode rel) {
+  private RelEstimate computeEstimate(RelNode rel) {
     CancellationToken.checkThreadInterrupt();
     if (rel instanceof HepRelVertex vertex) {
       return estimate(vertex.stripped());
@@ -70,7 +70,7 @@ public final class Estimator {
       return maskedView ? estimateMaskedView(scan) : tableEstimates.estimateSecureScan(scan);
     }
     if (rel instanceof RawTableScan scan) {
-      return tableEstimates.estimateStoredScan(scan);
+      return tableEstimates.estimateRawScan(scan);
     }
     if (rel instanceof Filter filter) {
       return estimateFilter(
@@ -80,7 +80,7 @@ public final class Estimator {
       return estimateProject(project);
     }
     if (rel instanceof Join join) {
-      return JoinEstimate.of(
+      return JoinEstimator.estimateJoin(
           estimate(join.getLeft()),
           estimate(join.getRight()),
           RelOptUtil.conjunctions(join.getCondition()),
@@ -120,7 +120,7 @@ public final class Estimator {
     for (RelNode input : rel.getInputs()) {
       rows = Math.max(rows, estimate(input).rows());
     }
-    return withUnknownColumns(rel, rows, false);
+    return estimateWithoutColumnStatistics(rel, rows, false);
   }
 
   /**
@@ -132,7 +132,7 @@ public final class Estimator {
     double rows = input.rows() * ASSUMED_COLLECTION_SIZE;
     List<ColumnEstimate> columns = new ArrayList<>(input.columns());
     columns.addAll(
-        withUnknownColumns(unnest, rows, false)
+        estimateWithoutColumnStatistics(unnest, rows, false)
             .columns()
             .subList(columns.size(), unnest.getRowType().getFieldCount()));
     return new RelEstimate(rows, columns, false);
@@ -153,7 +153,7 @@ public final class Estimator {
 
   private static void narrowColumnEstimates(List<ColumnEstimate> columns, RexNode conjunct) {
     for (int field : ReferencedFields.of(conjunct)) {
-      double maxValues = Selectivity.maxMatchingValues(conjunct, field);
+      double maxValues = Selectivity.maxMatchingDistinctValues(conjunct, field);
       ColumnEstimate previousEstimate = columns.get(field);
       if (maxValues < Double.POSITIVE_INFINITY) {
         double previousDistinct =
@@ -171,7 +171,7 @@ public final class Estimator {
       return;
     }
     ColumnEstimate previousEstimate = columns.get(column);
-    if (value <= previousEstimate.low() || value >= previousEstimate.high()) {
+    if (value <= previousEstimate.minValue() || value >= previousEstimate.maxValue()) {
       return;
     }
     switch (call.getKind()) {
@@ -180,7 +180,7 @@ public final class Estimator {
         columns.set(
             column,
             previousEstimate
-                .withRange(previousEstimate.low(), value)
+                .withRange(previousEstimate.minValue(), value)
                 .withDistinctCount(Math.max(1, previousEstimate.distinctValues() * share)));
       }
       case GREATER_THAN, GREATER_THAN_OR_EQUAL -> {
@@ -188,7 +188,7 @@ public final class Estimator {
         columns.set(
             column,
             previousEstimate
-                .withRange(value, previousEstimate.high())
+                .withRange(value, previousEstimate.maxValue())
                 .withDistinctCount(Math.max(1, previousEstimate.distinctValues() * share)));
       }
       default -> {}
@@ -200,7 +200,7 @@ public final class Estimator {
    * query. Masked columns are treated as having no statistics.
    */
   private RelEstimate estimateMaskedView(SecureScan scan) {
-    RelEstimate inner = estimate(scan.inner());
+    RelEstimate inner = estimate(scan.innerTree());
     List<ColumnEstimate> columns = new ArrayList<>(inner.columns());
     for (int i = 0; i < columns.size(); i++) {
       if (scan.isMasked(i)) {
@@ -252,7 +252,7 @@ public final class Estimator {
   private RelEstimate estimateAggregate(Aggregate aggregate) {
     RelEstimate input = estimate(aggregate.getInput());
     List<Integer> keys = aggregate.getGroupSet().toList();
-    double groups = keys.isEmpty() ? 1 : estimateGroups(input, keys);
+    double groups = keys.isEmpty() ? 1 : estimateGroupCount(input, keys);
     List<ColumnEstimate> columns = new ArrayList<>();
     for (int key : keys) {
       columns.add(input.columns().get(key).withDistinctCountAtMost(groups));
@@ -269,7 +269,7 @@ public final class Estimator {
    * table. For example, grouping by customer number and customer name gives at most one group per
    * row of the customer table.
    */
-  public static double estimateGroups(RelEstimate input, List<Integer> keys) {
+  public static double estimateGroupCount(RelEstimate input, List<Integer> keys) {
     double product = 1;
     IdentityHashMap<SourceScan, Double> combinationsByScan = new IdentityHashMap<>();
     for (int key : keys) {
@@ -323,14 +323,14 @@ public final class Estimator {
     return new ColumnEstimate(
         a.distinctValues() + b.distinctValues(),
         Math.max(a.nullFraction(), b.nullFraction()),
-        Math.min(a.low(), b.low()),
-        Math.max(a.high(), b.high()),
+        Math.min(a.minValue(), b.minValue()),
+        Math.max(a.maxValue(), b.maxValue()),
         Math.max(a.widthBytes(), b.widthBytes()));
   }
 
   private static RelEstimate estimateValues(Values values) {
     List<ColumnEstimate> columns = new ArrayList<>();
-    List<ColumnEstimate> unknown = withUnknownColumns(values, 0, true).columns();
+    List<ColumnEstimate> unknown = estimateWithoutColumnStatistics(values, 0, true).columns();
     for (int i = 0; i < unknown.size(); i++) {
       int column = i;
       double distinct = values.getTuples().stream().map(row -> row.get(column)).distinct().count();
@@ -339,7 +339,7 @@ public final class Estimator {
     return new RelEstimate(values.getTuples().size(), columns, true);
   }
 
-  private static RelEstimate withUnknownColumns(
+  private static RelEstimate estimateWithoutColumnStatistics(
       RelNode rel, double rows, boolean isFromStatistics) {
     List<ColumnEstimate> columns = new ArrayList<>();
     rel.getRowType()

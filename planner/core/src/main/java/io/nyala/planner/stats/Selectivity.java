@@ -42,7 +42,7 @@ public final class Selectivity {
     for (RexNode conjunct : conjuncts) {
       double selectivity = of(conjunct, columns);
       Integer range = columnOfRangeComparison(conjunct);
-      Integer singleColumn = range == null ? onlyColumn(conjunct) : null;
+      Integer singleColumn = range == null ? onlyReferencedColumn(conjunct) : null;
       if (singleColumn != null) {
         minSelectivityByColumn.merge(singleColumn, selectivity, Math::min);
         continue;
@@ -56,13 +56,13 @@ public final class Selectivity {
     for (double selectivity : minSelectivityByColumn.values()) {
       product *= selectivity;
     }
-    return clamp(product);
+    return clampToZeroOne(product);
   }
 
   /**
    * Returns the index of the column if the condition reads exactly one column, and null otherwise.
    */
-  static @Nullable Integer onlyColumn(RexNode condition) {
+  static @Nullable Integer onlyReferencedColumn(RexNode condition) {
     ReferencedFields columns = ReferencedFields.of(condition);
     return columns.size() == 1 ? columns.first() : null;
   }
@@ -71,7 +71,7 @@ public final class Selectivity {
    * Returns the maximum number of distinct values of a column that can satisfy a condition, for
    * example 2 for {@code x IN (1, 5)}. Returns infinity if the condition sets no such limit.
    */
-  static double maxMatchingValues(RexNode condition, int column) {
+  static double maxMatchingDistinctValues(RexNode condition, int column) {
     if (!(condition instanceof RexCall call)) {
       return Double.POSITIVE_INFINITY;
     }
@@ -79,10 +79,13 @@ public final class Selectivity {
     return switch (call.getKind()) {
       case AND ->
           operands.stream()
-              .mapToDouble(operand -> maxMatchingValues(operand, column))
+              .mapToDouble(operand -> maxMatchingDistinctValues(operand, column))
               .min()
               .orElse(Double.POSITIVE_INFINITY);
-      case OR -> operands.stream().mapToDouble(operand -> maxMatchingValues(operand, column)).sum();
+      case OR ->
+          operands.stream()
+              .mapToDouble(operand -> maxMatchingDistinctValues(operand, column))
+              .sum();
       case EQUALS, IS_NOT_DISTINCT_FROM ->
           isColumn(operands.get(0), column) && RexUtil.isConstant(operands.get(1))
               ? 1
@@ -112,11 +115,11 @@ public final class Selectivity {
     }
     double firstShare = of(first, columns);
     double both =
-        Math.max(firstShare + selectivity - 1, 0.5 / distinctOrDefault(columns, column, 100));
+        Math.max(firstShare + selectivity - 1, 0.5 / distinctCountOrDefault(columns, column, 100));
     return both / Math.max(firstShare, 1e-9);
   }
 
-  private static double distinctOrDefault(
+  private static double distinctCountOrDefault(
       List<ColumnEstimate> columns, int column, double defaultValue) {
     ColumnEstimate estimate = columns.get(column);
     return estimate.hasDistinctCount() ? Math.max(1, estimate.distinctValues()) : defaultValue;
@@ -139,7 +142,7 @@ public final class Selectivity {
       return 0.5;
     }
     List<RexNode> operands = call.getOperands();
-    return clamp(
+    return clampToZeroOne(
         switch (call.getKind()) {
           case AND -> of(RexUtil.flattenAnd(operands), columns);
           case OR -> ofDisjunction(RexUtil.flattenOr(operands), columns);
@@ -189,7 +192,9 @@ public final class Selectivity {
     }
     if (left != null && right != null) {
       double distinct =
-          Math.max(distinctOrDefault(columns, left, 10), distinctOrDefault(columns, right, 10));
+          Math.max(
+              distinctCountOrDefault(columns, left, 10),
+              distinctCountOrDefault(columns, right, 10));
       return 1 / Math.max(1, distinct);
     }
     Integer column = left != null ? left : right;
@@ -201,8 +206,8 @@ public final class Selectivity {
     ColumnEstimate estimate = columns.get(column);
     if (!Double.isNaN(value)
         && estimate.hasRange()
-        && (value < estimate.low() || value > estimate.high())) {
-      return 0.5 / Math.max(1, distinctOrDefault(columns, column, 100));
+        && (value < estimate.minValue() || value > estimate.maxValue())) {
+      return 0.5 / Math.max(1, distinctCountOrDefault(columns, column, 100));
     }
     return equalitySelectivity(estimate);
   }
@@ -233,7 +238,7 @@ public final class Selectivity {
           case GREATER_THAN -> 1 - estimate.shareBelow(value, true);
           default -> 1 - estimate.shareBelow(value, false);
         };
-    return clamp(share) * (1 - estimate.nullFraction());
+    return clampToZeroOne(share) * (1 - estimate.nullFraction());
   }
 
   private static double nullShare(RexNode operand, List<ColumnEstimate> columns) {
@@ -290,7 +295,7 @@ public final class Selectivity {
     return Double.NaN;
   }
 
-  private static double clamp(double share) {
+  private static double clampToZeroOne(double share) {
     return Math.min(1, Math.max(0, share));
   }
 }

@@ -17,5 +17,5 @@ public interface TableEstimates {
    * without a row filter or masks. The estimate is based on the statistics of all partitions of the
    * table.
    */
-  RelEstimate estimateStoredScan(RawTableScan scan);
+  RelEstimate estimateRawScan(RawTableScan scan);
 }

@@ -60,13 +60,13 @@ public final class PlanTemplate {
    *     must get a placeholder
    * @return {@code first} with placeholders; empty if the plans differ in anything else
    */
-  public static Optional<PlannedQuery> of(
+  public static Optional<PlannedQuery> tryCreate(
       PlannedQuery first,
       PlannedQuery other,
       List<Object> values,
       List<Object> otherValues,
       BitSet free) {
-    if (!readSameData(first.scans(), other.scans())
+    if (!doScansReadSameData(first.scans(), other.scans())
         || first.plan().fragments().size() != other.plan().fragments().size()) {
       return Optional.empty();
     }
@@ -151,7 +151,7 @@ public final class PlanTemplate {
         scan.fileColumns(), scan.outputColumns(), pushed, scan.tableParameters(), scan.buckets());
   }
 
-  private static boolean readSameData(List<PlannedScan> scans, List<PlannedScan> others) {
+  private static boolean doScansReadSameData(List<PlannedScan> scans, List<PlannedScan> others) {
     if (scans.size() != others.size()) {
       return false;
     }
@@ -181,14 +181,14 @@ public final class PlanTemplate {
   private static final class PlanComparison {
     private final List<Object> values;
     private final List<Object> otherValues;
-    private final BitSet freeConstants;
+    private final BitSet differingConstants;
     private final BitSet constantsWithPlaceholder = new BitSet();
     private boolean plansMatch = true;
 
-    PlanComparison(List<Object> values, List<Object> otherValues, BitSet freeConstants) {
+    PlanComparison(List<Object> values, List<Object> otherValues, BitSet differingConstants) {
       this.values = values;
       this.otherValues = otherValues;
-      this.freeConstants = freeConstants;
+      this.differingConstants = differingConstants;
     }
 
     PlanFragment mergeFragments(PlanFragment first, PlanFragment other) {
@@ -282,7 +282,8 @@ public final class PlanTemplate {
         return first;
       }
       boolean isComparison =
-          first instanceof Call call && ReplaceableConstants.COMPARISONS.contains(call.name());
+          first instanceof Call call
+              && ReplaceableConstants.COMPARISON_OPERATORS.contains(call.name());
       List<Expression> children = new ArrayList<>();
       for (int i = 0; i < first.children().size(); i++) {
         Expression child = first.children().get(i);
@@ -307,7 +308,9 @@ public final class PlanTemplate {
      */
     private Expression placeholderFor(Literal literal, Literal counterpart) {
       int found = -1;
-      for (int i = freeConstants.nextSetBit(0); i >= 0; i = freeConstants.nextSetBit(i + 1)) {
+      for (int i = differingConstants.nextSetBit(0);
+          i >= 0;
+          i = differingConstants.nextSetBit(i + 1)) {
         if (values.get(i).equals(literal.value())
             && otherValues.get(i).equals(counterpart.value())) {
           plansMatch &= found < 0;

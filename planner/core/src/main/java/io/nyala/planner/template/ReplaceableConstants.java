@@ -40,7 +40,7 @@ import java.util.regex.Pattern;
  * </ul>
  */
 public final class ReplaceableConstants {
-  static final Set<String> COMPARISONS = Set.of("=", "<", "<=", ">", ">=");
+  static final Set<String> COMPARISON_OPERATORS = Set.of("=", "<", "<=", ">", ">=");
   private static final Pattern SELECT_KEYWORD =
       Pattern.compile("\\bselect\\b", Pattern.CASE_INSENSITIVE);
   private static final Pattern WHERE_KEYWORD =
@@ -67,7 +67,7 @@ public final class ReplaceableConstants {
    *
    * @param plan the plan of the query
    */
-  public static BitSet of(
+  public static BitSet findIndexes(
       Query query, StatementConstants text, PlannedQuery plan, String database) {
     if (!query.with().isEmpty()
         || !(query.body() instanceof Query.Select select)
@@ -113,7 +113,7 @@ public final class ReplaceableConstants {
     List<SqlExpression> conjuncts =
         where instanceof AndOr logical && logical.isAnd() ? logical.operands() : List.of(where);
     for (SqlExpression conjunct : conjuncts) {
-      if (conjunct instanceof Call call && COMPARISONS.contains(call.name())) {
+      if (conjunct instanceof Call call && COMPARISON_OPERATORS.contains(call.name())) {
         SqlExpression left = call.arguments().get(0);
         SqlExpression right = call.arguments().get(1);
         Optional<Column> column = eligibleColumn(left instanceof ColumnName ? left : right);

@@ -125,7 +125,7 @@ public final class RexTranslator {
     }
     return switch (call.getKind()) {
       case AND -> arguments.size() == 1 ? arguments.get(0) : specialForm(Form.AND, type, arguments);
-      case OR -> or(type, EqualityLists.mergeEqualities(arguments));
+      case OR -> or(type, EqualitiesToInList.mergeEqualities(arguments));
       case NOT -> not(arguments.get(0));
       case IS_NULL, IS_UNKNOWN -> specialForm(Form.IS_NULL, DataType.BOOLEAN, arguments);
       case IS_NOT_NULL -> specialForm(Form.IS_NOT_NULL, DataType.BOOLEAN, arguments);
@@ -133,7 +133,7 @@ public final class RexTranslator {
       case IS_NOT_TRUE -> not(coalesce(arguments.get(0), FALSE));
       case IS_FALSE -> not(coalesce(arguments.get(0), TRUE));
       case IS_NOT_FALSE -> coalesce(arguments.get(0), TRUE);
-      case CASE -> caseForm(type, arguments);
+      case CASE -> translateCase(type, arguments);
       case COALESCE -> specialForm(Form.COALESCE, type, cast(arguments, type));
       case CAST ->
           arguments.get(0).type().equals(type)
@@ -223,7 +223,7 @@ public final class RexTranslator {
    * the type of the branch. A CASE in the ELSE branch is merged into the outer CASE, because
    * generated statements can nest thousands of CASE expressions.
    */
-  private static Expression caseForm(DataType type, List<Expression> arguments) {
+  private static Expression translateCase(DataType type, List<Expression> arguments) {
     List<Expression> castArguments = new ArrayList<>(arguments);
     for (int i = 1; i < castArguments.size(); i += 2) {
       castArguments.set(i, cast(castArguments.get(i), type));

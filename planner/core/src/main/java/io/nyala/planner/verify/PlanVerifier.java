@@ -155,7 +155,7 @@ public final class PlanVerifier {
             phase, "a condition that is not leakproof was pushed into a protected scan");
       }
     }
-    verifyScansAndCollectColumns(phase, scan, scan.inner(), new HashSet<>());
+    verifyScansAndCollectColumns(phase, scan, scan.innerTree(), new HashSet<>());
     if (!scan.accessDecision().table().equals(scan.table().name().toString())) {
       throw violationError(phase, "a scan and its access decision name different tables");
     }
@@ -168,12 +168,12 @@ public final class PlanVerifier {
   public void verifyAccessDecisions(RelNode rel) {
     if (rel instanceof SecureScan scan) {
       Set<String> readColumns = new HashSet<>();
-      verifyScansAndCollectColumns("all", scan, scan.inner(), readColumns);
+      verifyScansAndCollectColumns("all", scan, scan.innerTree(), readColumns);
       if (!new HashSet<>(scan.accessDecision().columns()).containsAll(readColumns)) {
         throw violationError(
             "all", "the access decision of a scan lacks a column that the scan reads");
       }
-      verifyAccessDecisions(scan.inner());
+      verifyAccessDecisions(scan.innerTree());
     }
     rel.getInputs().forEach(this::verifyAccessDecisions);
   }

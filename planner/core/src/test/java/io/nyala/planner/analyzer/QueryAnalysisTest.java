@@ -41,7 +41,7 @@ class QueryAnalysisTest {
   private String columns(String text) {
     return String.join(
         " ",
-        fixture.analyze(text).output().stream()
+        fixture.analyze(text).outputColumns().stream()
             .map(column -> column.label() + ":" + column.type().hiveName())
             .toList());
   }
@@ -331,7 +331,9 @@ class QueryAnalysisTest {
     assertThat(create.columns())
         .containsExactly(new Column("a", DataType.INT, ""), new Column("z", DataType.STRING, ""));
     assertThat(create.partitionColumns()).containsExactly(new Column("b", DataType.STRING, ""));
-    assertThat(analysis.output()).extracting(OutputColumn::label).containsExactly("a", "z", "b");
+    assertThat(analysis.outputColumns())
+        .extracting(OutputColumn::label)
+        .containsExactly("a", "z", "b");
     create =
         (Analysis.CreateTable)
             fixture.analyze("create table n as select a, a from t").destination().orElseThrow();
@@ -393,18 +395,23 @@ class QueryAnalysisTest {
   void survivesHostileSizes() {
     assertThat(plan("select 1 from t where a = 1" + " and a = 1".repeat(9_999))).contains("AND(");
     assertThat(
-            fixture.analyze("select 1 from t where a in (0" + ", 1".repeat(99_999) + ")").output())
+            fixture
+                .analyze("select 1 from t where a in (0" + ", 1".repeat(99_999) + ")")
+                .outputColumns())
         .hasSize(1);
-    assertThat(fixture.analyze("select a" + " + 1".repeat(5_000) + " from t").output()).hasSize(1);
+    assertThat(fixture.analyze("select a" + " + 1".repeat(5_000) + " from t").outputColumns())
+        .hasSize(1);
     assertThat(
             fixture
                 .analyze("select " + "(".repeat(900) + "a" + ")".repeat(900) + " from t")
-                .output())
+                .outputColumns())
         .hasSize(1);
-    assertThat(fixture.analyze("values (1, 'x')" + ", (1, 'x')".repeat(20_000)).output())
+    assertThat(fixture.analyze("values (1, 'x')" + ", (1, 'x')".repeat(20_000)).outputColumns())
         .hasSize(2);
     assertThat(
-            fixture.analyze("select a from t" + " union all select a from t".repeat(500)).output())
+            fixture
+                .analyze("select a from t" + " union all select a from t".repeat(500))
+                .outputColumns())
         .hasSize(1);
   }
 }

@@ -85,7 +85,7 @@ class AuthorizationTest {
           public RelNode visit(RelNode other) {
             if (other instanceof SecureScan scan) {
               found.add(scan);
-              found.addAll(scans(scan.inner()));
+              found.addAll(scans(scan.innerTree()));
             }
             other.accept(expressions);
             return super.visit(other);
@@ -353,7 +353,7 @@ class AuthorizationTest {
         .containsExactly("cost", "delay", "dest", "origin");
     assertThat(flights.accessDecision().filterDigest()).hasSize(64);
     assertThat(flights.accessDecision().maskDigest()).hasSize(64);
-    assertThat(PlannerFixture.explain(flights.inner()))
+    assertThat(PlannerFixture.explain(flights.innerTree()))
         .contains("LogicalFilter(condition=[IN($0, {")
         .contains("CAST(CAST($2):VARCHAR(65536) CHARACTER SET \"UTF-8\"):DECIMAL(10, 2)");
     SecureScan airports = scans.get(1);
@@ -462,10 +462,10 @@ class AuthorizationTest {
     assertThat(view.table().name()).hasToString("default.v_flights");
     assertThat(view.hasRowFilter()).isTrue();
     assertThat(view.maskedColumns()).containsExactly("origin");
-    assertThat(PlannerFixture.explain(view.inner()))
+    assertThat(PlannerFixture.explain(view.innerTree()))
         .contains("LogicalFilter(condition=[>($1, 9)])");
     assertThat(PlannerFixture.explain(analysis.root())).doesNotContain("9)").doesNotContain("'?'");
-    assertThat(scans(view.inner()).get(0).table().name()).hasToString("default.flights");
+    assertThat(scans(view.innerTree()).get(0).table().name()).hasToString("default.flights");
   }
 
   @Test
@@ -502,7 +502,8 @@ class AuthorizationTest {
     Statement.MultiInsert several = (Statement.MultiInsert) fixture.planner().parse(text);
     return fixture
         .planner()
-        .analyzeInserts(several.inserts(), List.of(fixture.context("ann"), fixture.context("ann")));
+        .analyzeMultiInsert(
+            several.inserts(), List.of(fixture.context("ann"), fixture.context("ann")));
   }
 
   @Test
@@ -614,7 +615,9 @@ class AuthorizationTest {
             own.accessControl());
     RelNode root = fixture.planner().analyze(fixture.planner().parse(text), context).root();
     String inner =
-        scans(root).stream().map(scan -> PlannerFixture.explain(scan.inner())).collect(joining());
+        scans(root).stream()
+            .map(scan -> PlannerFixture.explain(scan.innerTree()))
+            .collect(joining());
     return PlannerFixture.explain(root) + inner;
   }
 

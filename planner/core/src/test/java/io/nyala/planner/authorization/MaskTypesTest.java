@@ -57,7 +57,7 @@ final class MaskTypesTest {
           .singleElement()
           .satisfies(
               scan ->
-                  assertThat(PlannerFixture.explain(scan.inner()))
+                  assertThat(PlannerFixture.explain(scan.innerTree()))
                       .as(mask)
                       .containsPattern("(?i)c=\\[.*(mask|null:)"));
     }

@@ -54,7 +54,7 @@ class MaterializedViewRightsTest {
     access.allow("ann", "default/flights/origin");
     assertDenied(() -> create("ann", CREATE));
     access.allow("ann", "default/flights/delay");
-    assertThat(create("ann", CREATE).sources())
+    assertThat(create("ann", CREATE).sourceTables())
         .containsExactly(new TableName("default", "flights"));
     assertDenied(() -> create("ann", CREATE.replace(" mv ", " other ")));
   }
@@ -88,7 +88,7 @@ class MaterializedViewRightsTest {
             fixture
                 .planner()
                 .analyzeMaterializedViewRebuild(catalog.get("mv"), fixture.context("ann"))
-                .output())
+                .outputColumns())
         .hasSize(2);
     assertDenied(
         () ->
@@ -103,7 +103,7 @@ class MaterializedViewRightsTest {
     access.allow("bob", "default/flights");
     assertDenied(() -> fixture.analyze("bob", "select d from mv"));
     access.allow("eve", "default/mv");
-    assertThat(fixture.analyze("eve", "select d from mv").output()).hasSize(1);
+    assertThat(fixture.analyze("eve", "select d from mv").outputColumns()).hasSize(1);
     access.mask("eve", "default.mv", "d", "0");
     assertThat(PlannerFixture.explain(fixture.analyze("eve", "select d from mv").root()))
         .contains("masked");

@@ -81,7 +81,7 @@ final class NestedAuthorizationTest {
               .plan(
                   fixture.analyze("ann", text),
                   fixture.context("ann"),
-                  OptimizerSettings.forExecutors(2));
+                  OptimizerSettings.defaultsForExecutors(2));
       assertThat(planned.details().values())
           .flatExtracting(NodeDetail::notes)
           .contains("only legs?, person.age");
@@ -100,7 +100,7 @@ final class NestedAuthorizationTest {
         .singleElement()
         .satisfies(
             scan ->
-                assertThat(PlannerFixture.explain(scan.inner()))
+                assertThat(PlannerFixture.explain(scan.innerTree()))
                     .contains("null:struct<name:string,age:int>"));
   }
 }

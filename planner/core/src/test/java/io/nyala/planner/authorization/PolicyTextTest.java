@@ -38,7 +38,7 @@ final class PolicyTextTest {
   private String underPolicies(String user, String text) {
     return fixture
         .planner()
-        .textWithFiltersAndMasks(fixture.planner().parse(text), text, fixture.context(user));
+        .inlineRowFiltersAndMasks(fixture.planner().parse(text), text, fixture.context(user));
   }
 
   @ParameterizedTest

@@ -59,7 +59,7 @@ class NullLiteralPlanTest {
                     .plan(
                         analysis,
                         fixture.context(TestAccessControl.ADMIN),
-                        OptimizerSettings.forExecutors(2).withDisabledPhases(disabled));
+                        OptimizerSettings.defaultsForExecutors(2).withDisabledPhases(disabled));
               })
           .as("%s without %s", text, disabled)
           .doesNotThrowAnyException();

@@ -49,12 +49,12 @@ class PartitionValueIndexTest {
     return new PartitionValueIndex(
             expression -> {
               evaluated++;
-              return ConstantFolder.fold(expression);
+              return ConstantFolder.foldForAllQueries(expression);
             },
             COLUMNS,
             KEYS,
             combinations)
-        .possibleMatches(condition);
+        .findPossibleMatches(condition);
   }
 
   @Test

@@ -35,7 +35,8 @@ class PhysicalPlannerTest {
       new TestCatalog()
           .table(
               "create table flights (carrier string, origin string, dest string, delay int)"
-                  + " partitioned by (month int) clustered by (origin) into 8 buckets stored as orc")
+                  + " partitioned by (month int) clustered by (origin) into 8 buckets stored as"
+                  + " orc")
           .table("create table airports (iata string, state string, city string)")
           .table("create table strikes (id int, airport string, cost int)")
           .partition("flights", "month=1", 1L)
@@ -54,8 +55,8 @@ class PhysicalPlannerTest {
     Analysis analysis = fixture.analyze(user, text);
     OptimizerContext context =
         new OptimizerContext(
-            catalog, fixture.context(user).constants(), OptimizerSettings.forExecutors(2));
-    List<String> labels = analysis.output().stream().map(OutputColumn::label).toList();
+            catalog, fixture.context(user).constants(), OptimizerSettings.defaultsForExecutors(2));
+    List<String> labels = analysis.outputColumns().stream().map(OutputColumn::label).toList();
     return PhysicalPlanner.plan(analysis.root(), labels, context);
   }
 
@@ -102,7 +103,7 @@ class PhysicalPlannerTest {
         new OptimizerContext(
             catalog,
             fixture.context(TestAccessControl.ADMIN).constants(),
-            OptimizerSettings.forExecutors(2));
+            OptimizerSettings.defaultsForExecutors(2));
     return PhysicalPlanner.planWrite(
         fixture.analyze(TestAccessControl.ADMIN, text).root(), write, context);
   }
@@ -427,7 +428,8 @@ class PhysicalPlannerTest {
   void outerJoinWhosePaddedRowsAreFilteredIsInner() {
     PlannedQuery planned =
         plan(
-            "select * from strikes s left join airports a on s.airport = a.iata where a.state = 'TX'");
+            "select * from strikes s left join airports a on s.airport = a.iata where a.state ="
+                + " 'TX'");
     assertThat(nodes(planned, PlanNode.Join.class))
         .extracting(PlanNode.Join::kind)
         .containsExactly(JoinKind.INNER);
@@ -464,7 +466,7 @@ class PhysicalPlannerTest {
         new OptimizerContext(
             catalog,
             fixture.context(TestAccessControl.ADMIN).constants(),
-            OptimizerSettings.forExecutors(2).withDisabledPhases(Set.of("all")));
+            OptimizerSettings.defaultsForExecutors(2).withDisabledPhases(Set.of("all")));
     PlannedQuery planned =
         PhysicalPlanner.plan(analysis.root(), List.of("carrier", "count"), context);
     assertThat(planned.plan().fragments()).isNotEmpty();

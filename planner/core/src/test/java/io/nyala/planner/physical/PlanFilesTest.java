@@ -127,7 +127,7 @@ class PlanFilesTest {
             .plan(
                 analysis,
                 fixture.context(TestAccessControl.ADMIN),
-                OptimizerSettings.forExecutors(executors).withDisabledPhases(disabled));
+                OptimizerSettings.defaultsForExecutors(executors).withDisabledPhases(disabled));
     return block + ";\n" + PlanPrinter.print(planned, PlanPrinter.Format.FRAGMENTS).strip();
   }
 }

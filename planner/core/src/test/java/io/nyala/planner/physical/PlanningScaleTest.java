@@ -36,7 +36,9 @@ class PlanningScaleTest {
     return fixture
         .planner()
         .plan(
-            analysis, fixture.context(TestAccessControl.ADMIN), OptimizerSettings.forExecutors(2));
+            analysis,
+            fixture.context(TestAccessControl.ADMIN),
+            OptimizerSettings.defaultsForExecutors(2));
   }
 
   private static String list(

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 class SharedSubtreesTest {
   private static final String TWICE =
-      "with q as (select k, sum(v) s from t group by k) select a.k, b.s from q a join q b on a.s = b.s";
+      "with q as (select k, sum(v) s from t group by k) select a.k, b.s from q a join q b on a.s"
+          + " = b.s";
 
   private final TestCatalog catalog =
       new TestCatalog()
@@ -40,7 +41,7 @@ class SharedSubtreesTest {
         .plan(
             analysis,
             fixture.context(user),
-            OptimizerSettings.forExecutors(2).withDisabledPhases(disabled));
+            OptimizerSettings.defaultsForExecutors(2).withDisabledPhases(disabled));
   }
 
   private String fragments(String user, String text) {

@@ -35,7 +35,7 @@ class TpcdsPlanTest {
               .plan(
                   analysis,
                   fixture.context(TestAccessControl.ADMIN),
-                  OptimizerSettings.forExecutors(10));
+                  OptimizerSettings.defaultsForExecutors(10));
       shapes.append(query.name()).append('\n').append(PlanShape.of(planned.plan()));
     }
     if (Boolean.getBoolean("plans.rewrite")) {

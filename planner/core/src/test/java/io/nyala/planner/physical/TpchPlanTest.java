@@ -87,8 +87,8 @@ class TpchPlanTest {
         new OptimizerContext(
             catalog,
             fixture.context(TestAccessControl.ADMIN).constants(),
-            OptimizerSettings.forExecutors(2).withDisabledPhases(disabled));
-    List<String> labels = analysis.output().stream().map(OutputColumn::label).toList();
+            OptimizerSettings.defaultsForExecutors(2).withDisabledPhases(disabled));
+    List<String> labels = analysis.outputColumns().stream().map(OutputColumn::label).toList();
     return PhysicalPlanner.plan(analysis.root(), labels, context);
   }
 

@@ -40,9 +40,11 @@ class UserFunctionPlanTest {
     PlannedQuery planned =
         PhysicalPlanner.plan(
             analysis.root(),
-            analysis.output().stream().map(OutputColumn::label).toList(),
+            analysis.outputColumns().stream().map(OutputColumn::label).toList(),
             new OptimizerContext(
-                catalog, fixture.context(user).constants(), OptimizerSettings.forExecutors(2)));
+                catalog,
+                fixture.context(user).constants(),
+                OptimizerSettings.defaultsForExecutors(2)));
     return PlanPrinter.print(planned, PlanPrinter.Format.PHYSICAL)
         .replaceAll("  rows≈\\S+", "")
         .replaceAll("(?m)^ +", "");
@@ -120,7 +122,8 @@ class UserFunctionPlanTest {
   void evaluatesOnTheSideOfAJoin() {
     assertThat(
             plan(
-                "select state from flights left join airports on iata = origin and f(state) = delay"))
+                "select state from flights left join airports on iata = origin and f(state) ="
+                    + " delay"))
         .containsSubsequence("Join left", "UserFunctions default.f(state)", "TableScan");
     assertThat(plan("select state from flights join airports on f(state, delay) = 1"))
         .containsSubsequence("Filter", "UserFunctions default.f(", "Join");

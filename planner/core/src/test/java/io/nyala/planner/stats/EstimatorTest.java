@@ -93,8 +93,8 @@ class EstimatorTest {
         new OptimizerContext(
             catalog,
             fixture.context(TestAccessControl.ADMIN).constants(),
-            OptimizerSettings.forExecutors(2));
-    List<String> labels = analysis.output().stream().map(OutputColumn::label).toList();
+            OptimizerSettings.defaultsForExecutors(2));
+    List<String> labels = analysis.outputColumns().stream().map(OutputColumn::label).toList();
     String plan = PhysicalPlanner.plan(analysis.root(), labels, context).logicalPlanText();
     Matcher first = ROWS.matcher(plan);
     assertThat(first.find()).as(plan).isTrue();

@@ -174,7 +174,7 @@ public final class TestAccessControl implements AccessControl {
       }
 
       @Override
-      public Map<String, String> masks(
+      public Map<String, String> columnMasks(
           AccessContext context, TableObject table, Map<String, Set<String>> names) {
         return Map.of();
       }
@@ -199,7 +199,7 @@ public final class TestAccessControl implements AccessControl {
     if (deniedColumns.contains(user + " " + request.object().path())) {
       return grants.contains(user + " " + request.action() + " " + request.object().path());
     }
-    if (request.isByOwner()
+    if (request.isRequestedByOwner()
         && isAllowed(OWNER, new AccessRequest(request.action(), request.object()))) {
       return true;
     }
@@ -271,7 +271,7 @@ public final class TestAccessControl implements AccessControl {
   }
 
   @Override
-  public boolean grantsToOwners() {
+  public boolean hasOwnerPolicies() {
     return grants.stream().anyMatch(grant -> grant.startsWith(OWNER));
   }
 

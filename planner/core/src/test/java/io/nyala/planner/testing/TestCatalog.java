@@ -143,7 +143,11 @@ public final class TestCatalog implements CatalogSnapshot {
             Optional.of(view.expandedText()),
             Optional.of(
                 new Materialization(
-                    view.originalText(), rewriting, created.sources(), Instant.EPOCH, "proof")),
+                    view.originalText(),
+                    rewriting,
+                    created.sourceTables(),
+                    Instant.EPOCH,
+                    "proof")),
             tables.size() + 1L));
     return this;
   }

@@ -52,7 +52,7 @@ public final class TestFunctions implements UserFunctionCatalog {
   }
 
   @Override
-  public UserFunctionKind kind(UserFunction function) {
+  public UserFunctionKind kindOf(UserFunction function) {
     return switch (function.name()) {
       case "default.total" -> UserFunctionKind.AGGREGATE;
       case "default.parts" -> UserFunctionKind.TABLE;
@@ -61,14 +61,14 @@ public final class TestFunctions implements UserFunctionCatalog {
   }
 
   @Override
-  public Signature signature(
+  public Signature signatureOf(
       UserFunction function, UserFunctionKind called, List<Expression> arguments) {
-    return kind(function) == UserFunctionKind.TABLE
+    return kindOf(function) == UserFunctionKind.TABLE
         ? new Signature(
             UserFunctionKind.TABLE,
             true,
             List.of(DataType.BIGINT, DataType.STRING),
             List.of("n", "s"))
-        : new Signature(kind(function), true, List.of(DataType.BIGINT), List.of());
+        : new Signature(kindOf(function), true, List.of(DataType.BIGINT), List.of());
   }
 }

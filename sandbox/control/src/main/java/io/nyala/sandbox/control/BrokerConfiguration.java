@@ -24,7 +24,7 @@ final class BrokerConfiguration {
   }
 
   /** Returns the file with the settings for Nyala's connections to the broker. */
-  Path clientFile() {
+  Path clientSettingsFile() {
     return layout.configurationDirectory("kafka").resolve("nyala-client.properties");
   }
 
@@ -54,11 +54,11 @@ final class BrokerConfiguration {
     // The first INSERT into a Kafka table creates its topic, so users need no Kafka tools.
     broker.put("auto.create.topics.enable", "true");
     broker.put("num.partitions", "3");
-    store(broker, clientFile().resolveSibling("server.properties"));
+    store(broker, clientSettingsFile().resolveSibling("server.properties"));
 
     Properties clients = new Properties();
     clients.put("security.protocol", "SASL_PLAINTEXT");
-    store(clients, clientFile());
+    store(clients, clientSettingsFile());
     clients.put("sasl.kerberos.service.name", "kafka");
     clients.put("sasl.jaas.config", jaasLoginSetting(SandboxPrincipals.ETL));
     store(clients, layout.clientConfigurationDirectory().resolve("kafka-etl.properties"));

@@ -39,7 +39,7 @@ public final class HdfsControl {
    * Returns the state of each role: {@code active}, {@code standby}, {@code running} or {@code
    * stopped}. The result omits the roles of processes that are not running.
    */
-  public Map<String, String> states() {
+  public Map<String, String> statesByRole() {
     Map<String, String> states = new TreeMap<>();
     for (ManagedProcess process : processes) {
       tryReadStates(process).ifPresent(states::putAll);
@@ -57,7 +57,7 @@ public final class HdfsControl {
 
   /** Returns the role of the active NameNode, such as {@code namenode1}. */
   public Optional<String> activeNameNode() {
-    return states().entrySet().stream()
+    return statesByRole().entrySet().stream()
         .filter(entry -> entry.getValue().equals("active"))
         .map(Map.Entry::getKey)
         .findFirst();

@@ -85,7 +85,7 @@ public final class Installation {
       entries.add(libraryClassPath("udf"));
     }
     if (processKind.equals("coordinator") || processKind.equals("executor")) {
-      entries.addAll(sampleDatabaseDriver());
+      entries.addAll(sampleDatabaseDriverJars());
     }
     return String.join(File.pathSeparator, entries);
   }
@@ -94,7 +94,7 @@ public final class Installation {
    * Returns the jar with H2's JDBC driver, for the sandbox's sample database. In a real cluster,
    * the administrator installs JDBC drivers.
    */
-  private List<String> sampleDatabaseDriver() throws IOException {
+  private List<String> sampleDatabaseDriverJars() throws IOException {
     Optional<Path> library = home.map(path -> path.resolve("lib/database")).filter(Files::exists);
     if (library.isEmpty()) {
       return List.of();
@@ -107,7 +107,7 @@ public final class Installation {
   }
 
   /** Returns the script {@code bin/nyala}. */
-  Path launcher() {
+  Path launcherScript() {
     return home.orElseThrow().resolve("bin/nyala");
   }
 

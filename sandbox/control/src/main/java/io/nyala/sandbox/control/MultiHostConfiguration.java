@@ -28,7 +28,7 @@ public final class MultiHostConfiguration {
       List<String> hosts,
       UnaryOperator<String> hostOfPort)
       throws IOException, InterruptedException {
-    layout.create();
+    layout.createAllDirectories();
     SecureRandom random = new SecureRandom();
     for (Path file : List.of(layout.controlTokenFile(), layout.decisionKeyFile())) {
       byte[] secret = new byte[32];
@@ -36,7 +36,7 @@ public final class MultiHostConfiguration {
       SandboxLayout.writeOwnerOnlyFile(file, HexFormat.of().formatHex(secret));
     }
     SandboxPorts ports = SandboxPorts.choose(layout.portsFile(), random);
-    ports.placeOnHosts(hostOfPort, layout.portsFile());
+    ports.assignHosts(hostOfPort, layout.portsFile());
     new SandboxConfiguration(layout, ports, options)
         .write(Certificates.createStoresIfMissing(layout, hosts));
   }

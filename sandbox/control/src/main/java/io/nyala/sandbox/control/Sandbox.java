@@ -56,8 +56,8 @@ public final class Sandbox {
   }
 
   /** Returns the script {@code bin/nyala} of the distribution that runs this sandbox. */
-  public Path launcher() {
-    return installation.launcher();
+  public Path launcherScript() {
+    return installation.launcherScript();
   }
 
   /** Returns the ports of the sandbox. They are chosen when the sandbox is first started. */
@@ -66,15 +66,15 @@ public final class Sandbox {
   }
 
   /**
-   * Returns a process by its name, such as {@code hdfs}, {@code namenode1}, {@code metastore},
-   * {@code coordinator} or {@code executor1}.
+   * Returns a process by its name, such as {@code hdfsControl}, {@code namenode1}, {@code
+   * metastore}, {@code coordinator} or {@code executor1}.
    */
   public ManagedProcess process(String name) {
     return new ManagedProcess(layout, name);
   }
 
   /** Returns the object that stops and starts individual HDFS daemons and reports their state. */
-  public HdfsControl hdfs() {
+  public HdfsControl hdfsControl() {
     return new HdfsControl(
         layout, List.of(process("hdfs"), process("namenode1"), process("namenode2")));
   }
@@ -93,7 +93,7 @@ public final class Sandbox {
   public void start(SandboxOptions options, StartupProgress progress)
       throws IOException, InterruptedException {
     long begin = System.nanoTime();
-    layout.create();
+    layout.createAllDirectories();
     try (FileChannel channel =
             FileChannel.open(
                 layout.runDirectory().resolve("lock"),
@@ -111,7 +111,7 @@ public final class Sandbox {
       }
       try {
         if (!isRunning()) {
-          configure(options);
+          writeKeysAndConfiguration(options);
         }
         progress.onStepDone("configuration", elapsedSince(begin));
         startProcesses(new SandboxProcesses(options), progress);
@@ -134,7 +134,8 @@ public final class Sandbox {
     }
   }
 
-  private void configure(SandboxOptions options) throws IOException, InterruptedException {
+  private void writeKeysAndConfiguration(SandboxOptions options)
+      throws IOException, InterruptedException {
     for (String service : options.services()) {
       // Throws if the service's jars are missing, before any process is started.
       installation.classPath(SandboxProcesses.libraryDirectoryOf(service));
@@ -165,7 +166,7 @@ public final class Sandbox {
         () -> {
           awaitKdc();
           List<Callable<Void>> services = new ArrayList<>();
-          for (ProcessSpecification specification : processes.metadataProcesses()) {
+          for (ProcessSpecification specification : processes.supportingProcesses()) {
             services.add(() -> startAndWait(specification, progress));
           }
           services.add(() -> refreshTickets(progress));
@@ -321,7 +322,8 @@ public final class Sandbox {
   public Map<String, String> endpoints() throws IOException {
     Map<String, String> endpoints =
         new TreeMap<>(
-            new SandboxConfiguration(layout, ports(), SandboxOptions.allServices()).endpoints());
+            new SandboxConfiguration(layout, ports(), SandboxOptions.ofDefaultServices())
+                .endpoints());
     if (process(SandboxOptions.SECOND_COORDINATOR).isRunning()) {
       endpoints.put("thrift2", ports().address("coordinator2.thrift"));
       endpoints.put("http2", "http://" + ports().address("coordinator2.http"));
@@ -373,7 +375,7 @@ public final class Sandbox {
    * Returns the TPC-H scale factor of the sample data that was loaded; empty if no data was loaded.
    * The scale is read from the file {@code loaded}, which is written when loading has succeeded.
    */
-  public Optional<String> loadedScale() throws IOException {
+  public Optional<String> loadedScaleFactor() throws IOException {
     return Files.exists(layout.root().resolve("loaded"))
         ? Optional.of(Files.readString(layout.root().resolve("loaded")).trim())
         : Optional.empty();

@@ -81,26 +81,26 @@ final class SandboxConfiguration {
   }
 
   void write(String tlsPassword) throws IOException {
-    writeKrb5();
+    writeKrb5Conf();
     hadoopConfiguration.writeClientFiles(layout.clientConfigurationDirectory());
     hadoopConfiguration.writeTlsClientFile(layout.clientConfigurationDirectory(), tlsPassword);
-    writeHdfs(tlsPassword);
-    writeMetastore();
-    writeLogging(layout.configurationDirectory("kafka"));
+    writeHdfsConfiguration(tlsPassword);
+    writeMetastoreConfiguration();
+    writeLoggingConfiguration(layout.configurationDirectory("kafka"));
     new BrokerConfiguration(layout, ports).write();
     new SampleDatabase(layout, ports).writeConfiguration();
-    writePolicyAdmin();
-    writeCoordinator("coordinator");
-    writeCoordinator(SandboxOptions.SECOND_COORDINATOR);
+    writePolicyAdminConfiguration();
+    writeCoordinatorConfiguration("coordinator");
+    writeCoordinatorConfiguration(SandboxOptions.SECOND_COORDINATOR);
     for (String process : List.of("coordinator", SandboxOptions.SECOND_COORDINATOR)) {
       // The web interface reads the state of HDFS from the NameNode's HTTPS port.
       hadoopConfiguration.writeTlsClientFile(layout.configurationDirectory(process), tlsPassword);
     }
-    writeExecutor("executor1", "nyala-exec1", "dn1", "/rack1");
-    writeExecutor("executor2", "nyala-exec2", "dn3", "/rack2");
+    writeExecutorConfiguration("executor1", "nyala-exec1", "dn1", "/rack1");
+    writeExecutorConfiguration("executor2", "nyala-exec2", "dn3", "/rack2");
   }
 
-  private void writeKrb5() throws IOException {
+  private void writeKrb5Conf() throws IOException {
     String encryptionTypes = "aes256-cts-hmac-sha1-96 aes128-cts-hmac-sha1-96";
     Files.writeString(
         layout.krb5Conf(),
@@ -128,10 +128,10 @@ final class SandboxConfiguration {
             .formatted(SandboxLayout.REALM, ports.get("kdc"), encryptionTypes));
   }
 
-  private void writeHdfs(String tlsPassword) throws IOException {
+  private void writeHdfsConfiguration(String tlsPassword) throws IOException {
     Path directory = layout.configurationDirectory("hdfs");
     hadoopConfiguration.writeDaemonFiles(directory, tlsPassword);
-    writeLogging(directory);
+    writeLoggingConfiguration(directory);
     Files.writeString(
         directory.resolve("jaas.conf"),
         jaasSection("Server", "zookeeper", "isInitiator=false")
@@ -172,10 +172,10 @@ final class SandboxConfiguration {
         .formatted(section, option, layout.keytab(service), SandboxPrincipals.of(service));
   }
 
-  private void writeMetastore() throws IOException {
+  private void writeMetastoreConfiguration() throws IOException {
     Path directory = layout.configurationDirectory("metastore");
     hadoopConfiguration.writeClientFiles(directory);
-    writeLogging(directory);
+    writeLoggingConfiguration(directory);
     Path derby = layout.root().resolve("metastore").resolve("derby");
     new ConfigurationFile()
         .set("metastore.thrift.uris", "thrift://" + ports.address("metastore"))
@@ -205,7 +205,7 @@ final class SandboxConfiguration {
         .set("nyala.work.dir", layout.workDirectory(process));
   }
 
-  private void writePolicyAdmin() throws IOException {
+  private void writePolicyAdminConfiguration() throws IOException {
     writeProcessConfiguration(
         "policy-admin",
         settingsOfAllNyalaProcesses("policy-admin", "nyala")
@@ -226,7 +226,7 @@ final class SandboxConfiguration {
    * Writes the configuration of a coordinator. The sandbox's coordinators all run on one host, so
    * they share one Kerberos principal.
    */
-  private void writeCoordinator(String process) throws IOException {
+  private void writeCoordinatorConfiguration(String process) throws IOException {
     writeProcessConfiguration(
         process,
         addCoordinatorAndExecutorSettings(settingsOfAllNyalaProcesses(process, "nyala"))
@@ -247,7 +247,7 @@ final class SandboxConfiguration {
             .setAll(coordinatorOnlyOverrides));
   }
 
-  private void writeExecutor(String process, String service, String host, String rack)
+  private void writeExecutorConfiguration(String process, String service, String host, String rack)
       throws IOException {
     ConfigurationFile site =
         addCoordinatorAndExecutorSettings(settingsOfAllNyalaProcesses(process, service))
@@ -284,7 +284,9 @@ final class SandboxConfiguration {
                 "h2://" + ports.address("database"),
                 extraRemoteServers))
         .set("nyala.kafka.sandbox.servers", ports.address("kafka"))
-        .set("nyala.kafka.sandbox.client.file", new BrokerConfiguration(layout, ports).clientFile())
+        .set(
+            "nyala.kafka.sandbox.client.file",
+            new BrokerConfiguration(layout, ports).clientSettingsFile())
         .set(
             "nyala.internal.allowed.principals",
             NYALA_SERVICES.stream().map(SandboxPrincipals::of).collect(Collectors.joining(",")));
@@ -294,12 +296,12 @@ final class SandboxConfiguration {
       throws IOException {
     Path directory = layout.configurationDirectory(process);
     hadoopConfiguration.writeClientFiles(directory);
-    writeLogging(directory);
+    writeLoggingConfiguration(directory);
     site.write(directory.resolve("nyala-site.xml"));
     Files.createDirectories(layout.workDirectory(process));
   }
 
-  private static void writeLogging(Path directory) throws IOException {
+  private static void writeLoggingConfiguration(Path directory) throws IOException {
     Files.createDirectories(directory);
     try (InputStream template =
         SandboxConfiguration.class.getResourceAsStream("process-log4j2.xml")) {

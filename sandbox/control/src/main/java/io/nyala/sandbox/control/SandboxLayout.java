@@ -108,7 +108,7 @@ public record SandboxLayout(Path root) {
   }
 
   /** Creates the directories. Only their owner can access them. */
-  void create() throws IOException {
+  void createAllDirectories() throws IOException {
     Files.createDirectories(root);
     Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
     for (String name :

@@ -72,7 +72,7 @@ public record SandboxOptions(
   }
 
   /** Returns options that start all {@link #DEFAULT_SERVICES}, with all HDFS daemons in one JVM. */
-  public static SandboxOptions allServices() {
+  public static SandboxOptions ofDefaultServices() {
     return of(DEFAULT_SERVICES);
   }
 

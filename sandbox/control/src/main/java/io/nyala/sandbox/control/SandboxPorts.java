@@ -150,7 +150,7 @@ public final class SandboxPorts {
   }
 
   /**
-   * Returns the host that serves a port. The host is {@code localhost} unless {@code placeOnHosts}
+   * Returns the host that serves a port. The host is {@code localhost} unless {@code assignHosts}
    * has assigned another one.
    */
   public String host(String name) {
@@ -163,7 +163,7 @@ public final class SandboxPorts {
   }
 
   /** Assigns a host to each port, and stores the hosts in the file beside the port numbers. */
-  void placeOnHosts(UnaryOperator<String> hostOfPort, Path file) throws IOException {
+  void assignHosts(UnaryOperator<String> hostOfPort, Path file) throws IOException {
     for (String name : NAMES) {
       ports.setProperty(HOST_KEY_PREFIX + name, hostOfPort.apply(name));
     }

@@ -118,7 +118,7 @@ final class SandboxProcesses {
    * Returns the metastore, the policy admin (the server that stores access policies), the Kafka
    * broker and the database, if they were requested.
    */
-  List<ProcessSpecification> metadataProcesses() {
+  List<ProcessSpecification> supportingProcesses() {
     return filterRequested(
         new ProcessSpecification(
             "metastore",
@@ -186,7 +186,7 @@ final class SandboxProcesses {
   }
 
   ProcessSpecification byName(SandboxLayout layout, String name) {
-    return Stream.of(storageProcesses(layout), metadataProcesses(), queryProcesses())
+    return Stream.of(storageProcesses(layout), supportingProcesses(), queryProcesses())
         .flatMap(List::stream)
         .filter(specification -> specification.name().equals(name))
         .findFirst()

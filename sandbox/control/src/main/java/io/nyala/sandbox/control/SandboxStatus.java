@@ -114,7 +114,7 @@ public record SandboxStatus(
         layout.krb5Conf().toString(),
         layout.clientConfigurationDirectory().toString(),
         processes,
-        sandbox.hdfs().states(),
+        sandbox.hdfsControl().statesByRole(),
         hasPorts ? sandbox.endpoints() : Map.of(),
         hasPorts ? sandbox.jdbcUrl("nyala", "default") : "",
         hasPorts ? sandbox.jdbcUrl("hive2", "default") : "",

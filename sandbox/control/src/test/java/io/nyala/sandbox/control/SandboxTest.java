@@ -44,7 +44,7 @@ class SandboxTest {
 
   @Test
   void aStartThatFindsTheLockHeldLeavesTheProcessesAlone() throws Exception {
-    sandbox.layout().create();
+    sandbox.layout().createAllDirectories();
     java.nio.file.Path run = sandbox.layout().runDirectory();
     // This process stands for one that another command has just started.
     Process other = new ProcessBuilder("cat").start();
@@ -73,12 +73,12 @@ class SandboxTest {
     assertThat(catchAccess(login("alice"), files -> write(files, "/data/two", "denied")))
         .isInstanceOf(AccessControlException.class);
 
-    String active = sandbox.hdfs().awaitActiveNameNode(Optional.empty(), FAILOVER);
-    sandbox.hdfs().stop(active);
-    String next = sandbox.hdfs().awaitActiveNameNode(Optional.of(active), FAILOVER);
+    String active = sandbox.hdfsControl().awaitActiveNameNode(Optional.empty(), FAILOVER);
+    sandbox.hdfsControl().stop(active);
+    String next = sandbox.hdfsControl().awaitActiveNameNode(Optional.of(active), FAILOVER);
     assertThat(next).isNotEqualTo(active);
     as(etl, files -> write(files, "/data/two", "second"));
-    sandbox.hdfs().start(active);
+    sandbox.hdfsControl().start(active);
     awaitActiveAndStandby();
 
     List<ManagedProcess> processes = List.of(sandbox.process("hdfs"), sandbox.process("metastore"));
@@ -90,7 +90,7 @@ class SandboxTest {
     sandbox.start(
         SandboxOptions.of("hdfs").withSeparateNameNodeProcesses(), StartupProgress.SILENT);
     UserGroupInformation again = login("etl");
-    String role = sandbox.hdfs().awaitActiveNameNode(Optional.empty(), FAILOVER);
+    String role = sandbox.hdfsControl().awaitActiveNameNode(Optional.empty(), FAILOVER);
     sandbox.process(role).kill();
     String first = as(again, files -> read(files, "/data/one"));
     assertThat(first).isEqualTo("first");
@@ -105,8 +105,14 @@ class SandboxTest {
   /** Which is which is up to them: a pause of the machine may make them change. */
   private void awaitActiveAndStandby() throws Exception {
     long deadline = System.nanoTime() + FAILOVER.toNanos();
-    while (!sandbox.hdfs().states().values().containsAll(List.of("active", "standby"))) {
-      assertThat(System.nanoTime()).as("%s", sandbox.hdfs().states()).isLessThan(deadline);
+    while (!sandbox
+        .hdfsControl()
+        .statesByRole()
+        .values()
+        .containsAll(List.of("active", "standby"))) {
+      assertThat(System.nanoTime())
+          .as("%s", sandbox.hdfsControl().statesByRole())
+          .isLessThan(deadline);
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
     }
   }

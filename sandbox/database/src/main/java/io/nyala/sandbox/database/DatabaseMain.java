@@ -20,7 +20,7 @@ import org.h2.tools.Server;
  * the sandbox, Nyala's local test cluster.
  */
 public final class DatabaseMain {
-  private static final String NAME = "shop";
+  private static final String DATABASE_NAME = "shop";
   private static final String FILE_SUFFIX = ".mv.db";
 
   private DatabaseMain() {}
@@ -40,16 +40,17 @@ public final class DatabaseMain {
       Properties settings = new Properties();
       settings.load(in);
       Path directory = Path.of(settings.getProperty("directory"));
-      if (Files.notExists(directory.resolve(NAME + FILE_SUFFIX))) {
-        create(directory, Files.readString(Path.of(settings.getProperty("password.file"))));
+      if (Files.notExists(directory.resolve(DATABASE_NAME + FILE_SUFFIX))) {
+        createSampleDatabase(
+            directory, Files.readString(Path.of(settings.getProperty("password.file"))));
       }
       // With -key, clients can open only this database, and cannot name a path.
       Server.createTcpServer(
               "-tcpPort",
               settings.getProperty("port"),
               "-key",
-              NAME,
-              directory.resolve(NAME).toString())
+              DATABASE_NAME,
+              directory.resolve(DATABASE_NAME).toString())
           .start();
       new ReadyFile("database", Map.of()).announce(System.out);
     } catch (IOException | SQLException | RuntimeException e) {
@@ -63,7 +64,8 @@ public final class DatabaseMain {
    * that a crash cannot leave it partly filled. The database's administrator gets a random password
    * that is not stored, because an H2 administrator can run any Java code.
    */
-  private static void create(Path directory, String password) throws IOException, SQLException {
+  private static void createSampleDatabase(Path directory, String password)
+      throws IOException, SQLException {
     Path unfinished = Files.createDirectories(directory).resolve("new" + FILE_SUFFIX);
     Files.deleteIfExists(unfinished);
     try (Connection connection =
@@ -77,6 +79,6 @@ public final class DatabaseMain {
       statement.execute("CREATE TABLE stores (id INT PRIMARY KEY, city VARCHAR(40) NOT NULL)");
       statement.execute("INSERT INTO stores VALUES (1, 'Nairobi'), (2, 'Lisbon'), (3, 'Osaka')");
     }
-    Files.move(unfinished, directory.resolve(NAME + FILE_SUFFIX));
+    Files.move(unfinished, directory.resolve(DATABASE_NAME + FILE_SUFFIX));
   }
 }

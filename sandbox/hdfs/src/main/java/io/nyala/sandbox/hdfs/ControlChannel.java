@@ -79,8 +79,8 @@ final class ControlChannel implements AutoCloseable {
     try {
       switch (command) {
         case "status" -> {}
-        case "stop" -> daemons.stopOne(parseRole(words));
-        case "start" -> daemons.startOne(parseRole(words));
+        case "stop" -> daemons.stopRole(parseRole(words));
+        case "start" -> daemons.startRole(parseRole(words));
         default ->
             throw new IllegalArgumentException(
                 "Unknown command '" + command + "': use status, stop <role> or start <role>");

@@ -101,7 +101,7 @@ final class Daemons {
   }
 
   /** Starts a role of this JVM. Does nothing if the role is already running. */
-  synchronized Daemon startOne(DaemonRole role) throws Exception {
+  synchronized Daemon startRole(DaemonRole role) throws Exception {
     if (!assignedRoles.contains(role)) {
       throw new IllegalArgumentException(
           "Role " + role + " does not belong to this process, which runs " + assignedRoles);
@@ -128,7 +128,7 @@ final class Daemons {
   }
 
   /** Stops a role of this JVM. Does nothing if the role is not running. */
-  synchronized void stopOne(DaemonRole role) throws Exception {
+  synchronized void stopRole(DaemonRole role) throws Exception {
     Daemon daemon = runningDaemons.remove(role);
     if (daemon != null) {
       LOG.info("Stopping {}", role);
@@ -143,7 +143,7 @@ final class Daemons {
   void stopAll() {
     for (DaemonRole role : new ArrayList<>(runningDaemons.descendingKeySet())) {
       try {
-        stopOne(role);
+        stopRole(role);
       } catch (Exception e) {
         LOG.warn("Stopping {} failed", role, e);
       }

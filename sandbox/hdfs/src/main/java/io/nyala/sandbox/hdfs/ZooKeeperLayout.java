@@ -65,9 +65,9 @@ final class ZooKeeperLayout {
       // principals do not.
       readable.removeIf(entry -> !entry.getId().getId().startsWith("nyala/"));
       readable.add(new ACL(Perms.READ, Ids.ANYONE_ID_UNSAFE));
-      create(client, "/nyala", services);
-      create(client, "/hiveserver2", readable);
-      create(client, "/hiveserver2-http", readable);
+      createTopLevelNodeIfMissing(client, "/nyala", services);
+      createTopLevelNodeIfMissing(client, "/hiveserver2", readable);
+      createTopLevelNodeIfMissing(client, "/hiveserver2-http", readable);
       for (String path : HA_NAMESPACES) {
         createHaNamespace(client, path, readable);
       }
@@ -101,7 +101,7 @@ final class ZooKeeperLayout {
     }
   }
 
-  private static void create(ZooKeeper client, String path, List<ACL> acl)
+  private static void createTopLevelNodeIfMissing(ZooKeeper client, String path, List<ACL> acl)
       throws KeeperException, InterruptedException {
     if (!client.getChildren("/", false).contains(path.substring(1))) {
       client.create(path, new byte[0], acl, CreateMode.PERSISTENT);

@@ -14,7 +14,7 @@ import org.apache.zookeeper.server.ZooKeeperServer;
  */
 final class ZooKeeperServerDaemon implements Daemon {
   private static final int TICK_MILLIS = 500;
-  private static final int CONNECTIONS_PER_ADDRESS = 500;
+  private static final int MAX_CONNECTIONS_PER_ADDRESS = 500;
 
   private final ZooKeeperServer server;
   private final NIOServerCnxnFactory connections;
@@ -35,7 +35,7 @@ final class ZooKeeperServerDaemon implements Daemon {
     server.setMinSessionTimeout(2 * TICK_MILLIS);
     server.setMaxSessionTimeout(120 * TICK_MILLIS);
     NIOServerCnxnFactory connections = new NIOServerCnxnFactory();
-    connections.configure(sandbox.socketAddress("zookeeper"), CONNECTIONS_PER_ADDRESS);
+    connections.configure(sandbox.socketAddress("zookeeper"), MAX_CONNECTIONS_PER_ADDRESS);
     connections.startup(server);
     return new ZooKeeperServerDaemon(server, connections);
   }

@@ -188,7 +188,7 @@ public final class DbNotificationListener extends TransactionalMetaStoreEventLis
   @Override
   public void onUpdatePartitionColumnStat(UpdatePartitionColumnStatEvent event)
       throws MetaException {
-    rawStore(event).addNotificationEvent(createEntry(event));
+    rawStore(event).addNotificationEvent(createNotificationEvent(event));
   }
 
   /**
@@ -202,7 +202,7 @@ public final class DbNotificationListener extends TransactionalMetaStoreEventLis
       throws MetaException {
     List<NotificationEvent> entries = new ArrayList<>();
     for (int i = 0; i < batch.getNumEntries(); i++) {
-      entries.add(createEntry(batch.getPartColStatEvent(i)));
+      entries.add(createNotificationEvent(batch.getPartColStatEvent(i)));
     }
     try {
       NotificationRows.insert(connection, entries);
@@ -214,9 +214,9 @@ public final class DbNotificationListener extends TransactionalMetaStoreEventLis
     }
   }
 
-  private NotificationEvent createEntry(UpdatePartitionColumnStatEvent event) {
+  private NotificationEvent createNotificationEvent(UpdatePartitionColumnStatEvent event) {
     ColumnStatisticsDesc columns = event.getPartColStats().getStatsDesc();
-    return createEntry(
+    return createNotificationEvent(
         EventType.UPDATE_PARTITION_COLUMN_STAT,
         columns.getCatName(),
         columns.getDbName(),
@@ -256,10 +256,11 @@ public final class DbNotificationListener extends TransactionalMetaStoreEventLis
       @org.jspecify.annotations.Nullable String table,
       EventMessage message)
       throws MetaException {
-    rawStore(event).addNotificationEvent(createEntry(type, catalog, database, table, message));
+    rawStore(event)
+        .addNotificationEvent(createNotificationEvent(type, catalog, database, table, message));
   }
 
-  private NotificationEvent createEntry(
+  private NotificationEvent createNotificationEvent(
       EventType type,
       String catalog,
       String database,

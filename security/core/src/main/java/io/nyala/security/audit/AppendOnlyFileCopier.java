@@ -1,6 +1,6 @@
 package io.nyala.security.audit;
 
-import io.nyala.spi.error.DistinctFailureOutput;
+import io.nyala.spi.error.DistinctExceptionOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -120,7 +120,7 @@ final class AppendOnlyFileCopier {
    * have stopped growing. A killed process can leave a partial last line. Such a line is never
    * copied, and does not affect the result.
    */
-  boolean isCopied(java.nio.file.Path file) {
+  boolean isFullyCopied(java.nio.file.Path file) {
     Progress progress = progressByFile.get(fileName(file));
     try {
       return progress != null && Files.size(file) == progress.sourceSize();
@@ -158,14 +158,14 @@ final class AppendOnlyFileCopier {
               "Cannot append to " + copy + ": the NameNode has not closed the file yet");
         }
         distributed.recoverLease(copy);
-        pause();
+        pauseForLeaseRecovery();
       }
       status = distributed.getFileStatus(copy);
     }
     return status.getLen();
   }
 
-  private static void pause() throws IOException {
+  private static void pauseForLeaseRecovery() throws IOException {
     try {
       TimeUnit.MILLISECONDS.sleep(LEASE_RECOVERY_PAUSE_MILLIS);
     } catch (InterruptedException e) {
@@ -186,7 +186,7 @@ final class AppendOnlyFileCopier {
       if (lines.length == 0) {
         return startOffset;
       }
-      try (OutputStream out = new DistinctFailureOutput(openCopy(copy, startOffset < 0))) {
+      try (OutputStream out = new DistinctExceptionOutputStream(openCopy(copy, startOffset < 0))) {
         while (lines.length > 0) {
           out.write(lines);
           copyLength += lines.length;

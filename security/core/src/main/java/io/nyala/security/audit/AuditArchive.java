@@ -62,7 +62,7 @@ public final class AuditArchive {
   }
 
   /** Finds the record with the given id, if a file still contains it. */
-  public Optional<JsonNode> find(String id) {
+  public Optional<JsonNode> findById(String id) {
     String idField = "\"id\":\"" + id + "\"";
     AtomicReference<JsonNode> found = new AtomicReference<>();
     for (FileStatus file : listFilesSince(Instant.EPOCH)) {
@@ -125,7 +125,7 @@ public final class AuditArchive {
           && Instant.ofEpochMilli(file.getModificationTime()).isBefore(found.firstKey().time())) {
         break; // The remaining files are older, so they have no newer records.
       }
-      readFromTheEnd(
+      readLinesBackwards(
           file,
           line -> {
             Optional<JsonNode> entry = parse(line, Instant.EPOCH);
@@ -146,7 +146,7 @@ public final class AuditArchive {
     return List.copyOf(found.descendingMap().values());
   }
 
-  private void readFromTheEnd(FileStatus file, Predicate<String> visitor) {
+  private void readLinesBackwards(FileStatus file, Predicate<String> visitor) {
     try (ReverseLineReader lines = new ReverseLineReader(open(file), file.getLen())) {
       for (String line = lines.next(); line != null && visitor.test(line); line = lines.next()) {}
     } catch (FileNotFoundException e) {

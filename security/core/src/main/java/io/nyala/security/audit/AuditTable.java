@@ -42,7 +42,8 @@ public final class AuditTable {
   /**
    * The partition column. The audit files of each day are in a directory {@code day=yyyy-MM-dd}.
    */
-  public static final Column DAY = new Column("day", DataType.DATE, "date of the event, in UTC");
+  public static final Column DAY_PARTITION_COLUMN =
+      new Column("day", DataType.DATE, "date of the event, in UTC");
 
   private AuditTable() {}
 }

@@ -8,18 +8,18 @@ import java.util.List;
  * Records requests to drain this process in the audit log. A drain is a graceful shutdown: the
  * process takes no new work and finishes its current work. Thread-safe.
  */
-public final class DrainAudit implements DrainSocket.Audit {
+public final class DrainAudit implements DrainSocket.AuditRecorder {
   private final AuditLog audit;
   private final InstantSource clock;
-  private final String process;
+  private final String processDescription;
 
   /**
-   * @param process the kind and address of this process
+   * @param processDescription the kind and address of this process
    */
-  public DrainAudit(AuditLog audit, InstantSource clock, String process) {
+  public DrainAudit(AuditLog audit, InstantSource clock, String processDescription) {
     this.audit = audit;
     this.clock = clock;
-    this.process = process;
+    this.processDescription = processDescription;
   }
 
   @Override
@@ -41,7 +41,7 @@ public final class DrainAudit implements DrainSocket.Audit {
     return new AuditRecord(
         clock.millis(),
         new AuditRecord.Requester(account, "", "", "", "", ""),
-        new AuditRecord.Access("drain", process, "@global", List.of()),
+        new AuditRecord.Access("drain", processDescription, "@global", List.of()),
         AuditRecord.Outcome.withoutPolicy(isAllowed, reason),
         AuditRecord.Restrictions.NONE,
         "",

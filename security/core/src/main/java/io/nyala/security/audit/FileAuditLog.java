@@ -175,7 +175,7 @@ public final class FileAuditLog implements AuditLog, AutoCloseable {
    * @param file name of the file
    * @return empty if the name is not that of an audit file
    */
-  public static Optional<String> dayOf(String file) {
+  public static Optional<String> dayOfFileName(String file) {
     Matcher matcher = FILE_NAME.matcher(file);
     return matcher.matches()
         ? Optional.of(matcher.group(1) + "-" + matcher.group(2) + "-" + matcher.group(3))

@@ -39,7 +39,7 @@ public final class HdfsAuditCopier implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   /** Prefix of the name of each daily directory. The date follows the prefix. */
-  static final String DAY_DIRECTORY_PREFIX = AuditTable.DAY.name() + "=";
+  static final String DAY_DIRECTORY_PREFIX = AuditTable.DAY_PARTITION_COLUMN.name() + "=";
 
   private final Configuration hadoopConfiguration;
   private final FileAuditLog auditLog;
@@ -71,9 +71,9 @@ public final class HdfsAuditCopier implements AutoCloseable {
             auditLog.directory(),
             hdfsDirectory,
             file ->
-                FileAuditLog.dayOf(file)
+                FileAuditLog.dayOfFileName(file)
                     .map(day -> DAY_DIRECTORY_PREFIX + day + "/" + prefix + "-" + file));
-    auditLog.restrictDeletionTo(fileCopier::isCopied);
+    auditLog.restrictDeletionTo(fileCopier::isFullyCopied);
     var unused =
         timer.scheduleWithFixedDelay(this::copyOrLogFailure, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
   }

@@ -35,7 +35,7 @@ public final class LoginAudit {
    *
    * @throws io.nyala.spi.error.NyalaException POLICY_UNAVAILABLE if the login cannot be recorded
    */
-  public void recordAccepted(UserIdentity identity, String sessionId) {
+  public void recordAcceptedLogin(UserIdentity identity, String sessionId) {
     audit.record(
         createRecord(
             identity.user(),
@@ -49,7 +49,7 @@ public final class LoginAudit {
   }
 
   /** Records a refused login. */
-  public void recordRefused(String address, String reason) {
+  public void recordRefusedLogin(String address, String reason) {
     long eventCount = refusalLimiter.countRefusal(UNKNOWN_USER);
     if (eventCount == 0) {
       return;
@@ -57,7 +57,7 @@ public final class LoginAudit {
     String shortened =
         reason.length() <= MAX_REASON_LENGTH ? reason : reason.substring(0, MAX_REASON_LENGTH);
     if (!audit.offer(createRecord("", "", "", address, "", false, shortened, eventCount))) {
-      refusalLimiter.addBackUnrecorded(UNKNOWN_USER, eventCount);
+      refusalLimiter.addBackUnrecordedRefusals(UNKNOWN_USER, eventCount);
     }
   }
 

@@ -64,7 +64,7 @@ public final class RefusalRateLimiter {
   }
 
   /** Adds refusals back to the unrecorded count after their record could not be written. */
-  public synchronized void addBackUnrecorded(String userName, long count) {
+  public synchronized void addBackUnrecordedRefusals(String userName, long count) {
     countsByUser.computeIfAbsent(userName, name -> new RefusalCount()).unrecordedRefusals += count;
   }
 }

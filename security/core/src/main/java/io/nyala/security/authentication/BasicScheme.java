@@ -28,12 +28,12 @@ public final class BasicScheme implements HttpScheme {
   }
 
   @Override
-  public String loginAdvice() {
+  public String loginMethodDescription() {
     return "by user name and password";
   }
 
   @Override
-  public Accepted authenticate(String credentials) throws RefusedException {
+  public AcceptedLogin authenticate(String credentials) throws RefusedException {
     String text;
     try {
       text = new String(Base64.getDecoder().decode(credentials.strip()), StandardCharsets.UTF_8);
@@ -45,6 +45,6 @@ public final class BasicScheme implements HttpScheme {
       throw new RefusedException("the credentials do not have the form name:password");
     }
     String user = directory.authenticate(text.substring(0, colon), text.substring(colon + 1));
-    return new Accepted(new AuthenticatedName(Authority.LDAP, user), Optional.empty());
+    return new AcceptedLogin(new AuthenticatedName(Authority.LDAP, user), Optional.empty());
   }
 }

@@ -106,19 +106,19 @@ public final class BearerScheme implements HttpScheme {
   }
 
   @Override
-  public String loginAdvice() {
+  public String loginMethodDescription() {
     return "by a web token (JWT)";
   }
 
   @Override
-  public Accepted authenticate(String credentials) throws RefusedException {
+  public AcceptedLogin authenticate(String credentials) throws RefusedException {
     try {
       JWTClaimsSet claims = processor.process(SignedJWT.parse(credentials.strip()), null);
       @Nullable String user = claims.getStringClaim(userClaim);
       if (user == null || user.isEmpty()) {
         throw new RefusedException("the token has no user name in the claim " + userClaim);
       }
-      return new Accepted(
+      return new AcceptedLogin(
           new AuthenticatedName(Authority.JWT, user),
           Optional.empty(),
           claims.getExpirationTime().toInstant());

@@ -50,7 +50,7 @@ public final class DelegationTokens {
    */
   public interface TokenStore {
     /** Returns the number of tokens of an owner. Expired tokens may be included. */
-    int count(String ownerId);
+    int countTokensOf(String ownerId);
 
     /** Stores the expiry time of a new or renewed token. */
     void put(String id, long expiresAtMillis);
@@ -96,7 +96,7 @@ public final class DelegationTokens {
    * @throws NyalaException QUEUE_FULL if the owner has too many tokens
    */
   public String issue(UserIdentity owner, String renewer) {
-    if (tokenStore.count(ownerId(owner.user())) >= maxTokensPerOwner) {
+    if (tokenStore.countTokensOf(ownerId(owner.user())) >= maxTokensPerOwner) {
       throw new NyalaException(
           ErrorCode.QUEUE_FULL,
           "User "
@@ -123,7 +123,7 @@ public final class DelegationTokens {
         owner.user(),
         renewer);
     try {
-      return new Token<>(bytes, mac(bytes), TokenIdentifier.KIND, TOKEN_SERVICE_NAME)
+      return new Token<>(bytes, computeMac(bytes), TokenIdentifier.KIND, TOKEN_SERVICE_NAME)
           .encodeToUrlString();
     } catch (IOException e) {
       throw new NyalaException(
@@ -138,7 +138,7 @@ public final class DelegationTokens {
    *     the token is not valid
    */
   public void renew(String token, UserIdentity caller) {
-    byte[] bytes = verifiedIdentifier(token);
+    byte[] bytes = verifyAndGetIdentifier(token);
     TokenIdentifier identifier = parseAndRequireUnexpired(bytes);
     if (!identifier.renewer().equals(caller.user())) {
       throw new NyalaException(
@@ -160,7 +160,7 @@ public final class DelegationTokens {
    *     AUTHENTICATION_FAILED if the token is not valid
    */
   public void cancel(String token, UserIdentity caller) {
-    byte[] bytes = verifiedIdentifier(token);
+    byte[] bytes = verifyAndGetIdentifier(token);
     TokenIdentifier identifier = parseAndRequireUnexpired(bytes);
     if (!identifier.renewer().equals(caller.user()) && !identifier.owner().equals(caller.user())) {
       throw new NyalaException(
@@ -180,7 +180,7 @@ public final class DelegationTokens {
    * @throws NyalaException AUTHENTICATION_FAILED if the token is forged or not valid
    */
   public String ownerOf(String token) {
-    return parseAndRequireUnexpired(verifiedIdentifier(token)).ownerAndRealUser().toString();
+    return parseAndRequireUnexpired(verifyAndGetIdentifier(token)).ownerAndRealUser().toString();
   }
 
   /**
@@ -200,21 +200,21 @@ public final class DelegationTokens {
    */
   public byte[] secretOf(byte[] identifier) {
     parseAndRequireUnexpired(identifier);
-    return mac(identifier);
+    return computeMac(identifier);
   }
 
   /**
    * Decodes a token and returns the token's identifier. Verifies the token's secret, which proves
    * that this service issued the token.
    */
-  private byte[] verifiedIdentifier(String text) {
+  private byte[] verifyAndGetIdentifier(String text) {
     Token<TokenIdentifier> token = new Token<>();
     try {
       token.decodeFromUrlString(text);
     } catch (IOException | RuntimeException e) {
       throw invalidTokenError();
     }
-    if (!MessageDigest.isEqual(token.getPassword(), mac(token.getIdentifier()))) {
+    if (!MessageDigest.isEqual(token.getPassword(), computeMac(token.getIdentifier()))) {
       throw invalidTokenError();
     }
     return token.getIdentifier();
@@ -262,7 +262,7 @@ public final class DelegationTokens {
     }
   }
 
-  private byte[] mac(byte[] identifier) {
+  private byte[] computeMac(byte[] identifier) {
     try {
       Mac mac = Mac.getInstance(MAC_ALGORITHM);
       mac.init(macKey);

@@ -24,14 +24,14 @@ public interface HttpScheme {
    * Returns a phrase for error messages that describes how to log in with this scheme, such as "by
    * user name and password".
    */
-  String loginAdvice();
+  String loginMethodDescription();
 
   /**
    * Checks the credentials, which follow the scheme's name in the header.
    *
    * @throws RefusedException if the credentials do not prove an identity
    */
-  Accepted authenticate(String credentials) throws RefusedException;
+  AcceptedLogin authenticate(String credentials) throws RefusedException;
 
   /**
    * The result of a successful login.
@@ -41,9 +41,10 @@ public interface HttpScheme {
    *     WWW-Authenticate}
    * @param expiresAt when the credentials, and every session based on them, expire
    */
-  record Accepted(AuthenticatedName authenticatedName, Optional<String> reply, Instant expiresAt) {
+  record AcceptedLogin(
+      AuthenticatedName authenticatedName, Optional<String> reply, Instant expiresAt) {
     /** Creates the result for credentials without an expiry. */
-    Accepted(AuthenticatedName authenticatedName, Optional<String> reply) {
+    AcceptedLogin(AuthenticatedName authenticatedName, Optional<String> reply) {
       this(authenticatedName, reply, Instant.MAX);
     }
   }
@@ -71,7 +72,7 @@ public interface HttpScheme {
 
     RefusedException(GSSException cause) {
       super(cause.getMessage(), cause);
-      this.hint = TicketTimeErrors.reasonOf(cause).orElse(null);
+      this.hint = TicketTimeErrors.explainRefusal(cause).orElse(null);
     }
 
     /**

@@ -34,13 +34,13 @@ public final class NegotiateScheme implements HttpScheme {
   }
 
   @Override
-  public String loginAdvice() {
+  public String loginMethodDescription() {
     return "by Kerberos, with a ticket for HTTP/<host of the URL> (in Python:"
         + " kerberos_service_name='HTTP')";
   }
 
   @Override
-  public Accepted authenticate(String credentials) throws RefusedException {
+  public AcceptedLogin authenticate(String credentials) throws RefusedException {
     String text = credentials.strip();
     byte[] token;
     try {
@@ -51,14 +51,14 @@ public final class NegotiateScheme implements HttpScheme {
     GSSException refusal = null;
     for (SpnegoAcceptor acceptor : acceptors) {
       try {
-        SpnegoAcceptor.Accepted accepted = acceptor.accept(token);
-        return new Accepted(
+        SpnegoAcceptor.AcceptedClient accepted = acceptor.accept(token);
+        return new AcceptedLogin(
             new AuthenticatedName(Authority.KERBEROS, accepted.principal()), accepted.reply());
       } catch (GSSException e) {
         // Do not overwrite an error that says the ticket is expired or not yet valid. That error is
         // the most helpful one for the user. The other acceptors only report that the ticket is for
         // a different principal.
-        if (refusal == null || TicketTimeErrors.reasonOf(refusal).isEmpty()) {
+        if (refusal == null || TicketTimeErrors.explainRefusal(refusal).isEmpty()) {
           refusal = e;
         }
       }

@@ -60,7 +60,7 @@ public final class KerberosLogin implements Supplier<Subject>, AutoCloseable {
    * @param principal may contain {@code _HOST}, which is replaced by the name of this host
    * @throws NyalaException AUTHENTICATION_FAILED, or INVALID_CONFIGURATION if the keytab is missing
    */
-  public static KerberosLogin initiator(String principal, Path keytab) {
+  public static KerberosLogin logInAsInitiator(String principal, Path keytab) {
     return new KerberosLogin(resolveHostPlaceholder(principal), requireReadable(keytab), true);
   }
 
@@ -68,7 +68,7 @@ public final class KerberosLogin implements Supplier<Subject>, AutoCloseable {
    * Creates a login that can only accept connections. Such a login sends no request to the KDC and
    * never expires.
    */
-  public static KerberosLogin acceptor(String principal, Path keytab) {
+  public static KerberosLogin logInAsAcceptor(String principal, Path keytab) {
     return new KerberosLogin(resolveHostPlaceholder(principal), requireReadable(keytab), false);
   }
 

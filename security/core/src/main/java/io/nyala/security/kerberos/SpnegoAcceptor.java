@@ -24,7 +24,7 @@ public final class SpnegoAcceptor {
    * @param reply the server's response token in Base64, if there is one, for the response header
    *     {@code WWW-Authenticate}
    */
-  public record Accepted(String principal, Optional<String> reply) {}
+  public record AcceptedClient(String principal, Optional<String> reply) {}
 
   private final KerberosLogin login;
   private final boolean sharesPrincipalWithSasl;
@@ -57,7 +57,7 @@ public final class SpnegoAcceptor {
    *
    * @throws GSSException if the token is invalid or the handshake would need another round trip
    */
-  public Accepted accept(byte[] token) throws GSSException {
+  public AcceptedClient accept(byte[] token) throws GSSException {
     try {
       return login.callAsPrincipal(() -> acceptAsService(token));
     } catch (GSSException e) {
@@ -69,7 +69,7 @@ public final class SpnegoAcceptor {
     }
   }
 
-  private Accepted acceptAsService(byte[] token) throws GSSException {
+  private AcceptedClient acceptAsService(byte[] token) throws GSSException {
     GSSManager manager = GSSManager.getInstance();
     GSSCredential credential =
         manager.createCredential(
@@ -94,7 +94,7 @@ public final class SpnegoAcceptor {
                 + " over HTTP for this service principal. Request a ticket for HTTP/<host>"
                 + " instead");
       }
-      return new Accepted(
+      return new AcceptedClient(
           context.getSrcName().toString(),
           Optional.ofNullable(reply).map(Base64.getEncoder()::encodeToString));
     } finally {

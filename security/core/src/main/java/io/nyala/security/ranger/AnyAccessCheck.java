@@ -48,7 +48,7 @@ final class AnyAccessCheck {
    * pattern. No policy contains this character, so only the wildcards of a policy can match the
    * character.
    */
-  private static final String WILDCARD_SUBSTITUTE = "\uE000";
+  private static final String WILDCARD_REPLACEMENT_IN_SAMPLES = "\uE000";
 
   /**
    * In the keys of the two maps of samples below, this value replaces any database or table name
@@ -109,7 +109,7 @@ final class AnyAccessCheck {
     }
     for (RangerPolicy policy : policies) {
       if (!policy.getPolicyItems().isEmpty()) {
-        PolicyJson.resources(policy).forEach(this::addSamples);
+        PolicyJson.allResourcesOf(policy).forEach(this::addSamples);
       }
     }
     if (tags != null && tags.getServiceResources() != null) {
@@ -197,11 +197,12 @@ final class AnyAccessCheck {
 
   /**
    * Builds a sample name from a pattern by replacing its wildcards with {@link
-   * #WILDCARD_SUBSTITUTE}. The name matches this pattern, but is unlikely to match an unrelated
-   * pattern.
+   * #WILDCARD_REPLACEMENT_IN_SAMPLES}. The name matches this pattern, but is unlikely to match an
+   * unrelated pattern.
    */
   private static String sampleName(String name) {
-    return name.replace("*", WILDCARD_SUBSTITUTE).replace("?", WILDCARD_SUBSTITUTE);
+    return name.replace("*", WILDCARD_REPLACEMENT_IN_SAMPLES)
+        .replace("?", WILDCARD_REPLACEMENT_IN_SAMPLES);
   }
 
   /**
@@ -211,7 +212,7 @@ final class AnyAccessCheck {
    * @param engineQuery evaluates a specific access type with Ranger's engine
    */
   Decision decide(SecurableObject object, Decision anyAccessDecision, EngineQuery engineQuery) {
-    if (!anyPolicyHasDenials || !anyAccessDecision.determined()) {
+    if (!anyPolicyHasDenials || !anyAccessDecision.isDetermined()) {
       return anyAccessDecision;
     }
     Decision denial =
@@ -223,7 +224,7 @@ final class AnyAccessCheck {
         if (decision.allowed()) {
           return decision;
         }
-        if (decision.determined() && denial.policyId() < 0) {
+        if (decision.isDetermined() && denial.policyId() < 0) {
           denial = decision;
         }
       }

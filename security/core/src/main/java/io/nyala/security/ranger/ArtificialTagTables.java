@@ -43,7 +43,7 @@ record ArtificialTagTables(
     List<Pattern> patterns = new ArrayList<>();
     for (RangerPolicy policy : tagPolicies) {
       ids.add(policy.getId());
-      for (Map<String, RangerPolicyResource> resources : PolicyJson.resources(policy)) {
+      for (Map<String, RangerPolicyResource> resources : PolicyJson.allResourcesOf(policy)) {
         RangerPolicyResource tags = resources.get("tag");
         if (tags != null) {
           collectNamesAndPatterns(tags, names, patterns);
@@ -122,7 +122,7 @@ record ArtificialTagTables(
    * Returns true for a tag whose policies Ranger's engine cannot evaluate. Such a tag matches a
    * wildcard pattern in a policy but has no artificial table.
    */
-  boolean isUndecidable(String tag) {
+  boolean cannotEvaluatePoliciesFor(String tag) {
     return !hasTableFor(tag) && tagPatterns.stream().anyMatch(each -> each.matcher(tag).matches());
   }
 }

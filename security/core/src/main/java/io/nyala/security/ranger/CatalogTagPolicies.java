@@ -74,7 +74,9 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
       return Optional.empty();
     }
     if (!tagTables.get().hasTableFor(tag)) {
-      return tagTables.get().isUndecidable(tag) ? Optional.of(UNKNOWN_POLICY_ID) : Optional.empty();
+      return tagTables.get().cannotEvaluatePoliciesFor(tag)
+          ? Optional.of(UNKNOWN_POLICY_ID)
+          : Optional.empty();
     }
     Decision decision =
         engine
@@ -82,7 +84,7 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
             .decisionsFor(context.identity())
             .apply(
                 new AccessRequest(request.action(), ArtificialTagTables.columnWithTag(tag, "any")));
-    return decision.determined()
+    return decision.isDetermined()
             && !decision.allowed()
             && tagTables.get().tagPolicyIds().contains(decision.policyId())
         ? Optional.of(decision.policyId())
@@ -91,7 +93,7 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
 
   /** Returns the mask expressions that result from the columns' tags, by column name. */
   @Override
-  public Map<String, String> masks(
+  public Map<String, String> columnMasks(
       AccessContext context, TableObject table, Map<String, Set<String>> tags) {
     Optional<PolicyEngine> engine = policies.current();
     Optional<ArtificialTagTables> tagTables = engine.flatMap(PolicyEngine::tagTables);

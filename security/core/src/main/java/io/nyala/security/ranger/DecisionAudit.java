@@ -56,7 +56,7 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
             table,
             policyId,
             "row filter",
-            PolicyDigests.ofFilter(filterText),
+            PolicyDigests.digestOfRowFilter(filterText),
             List.of()));
   }
 

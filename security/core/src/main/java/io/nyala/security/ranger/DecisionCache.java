@@ -32,10 +32,10 @@ final class DecisionCache {
   /**
    * A decision about access.
    *
-   * @param determined false if no policy applies, which callers treat as a denial
+   * @param isDetermined false if no policy applies, which callers treat as a denial
    * @param policyId id of the policy that made the decision; -1 if there is none
    */
-  record Decision(boolean determined, boolean allowed, long policyId) {
+  record Decision(boolean isDetermined, boolean allowed, long policyId) {
     static final Decision UNDETERMINED = new Decision(false, false, -1);
   }
 

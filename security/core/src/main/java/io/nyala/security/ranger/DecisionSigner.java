@@ -60,7 +60,7 @@ public final class DecisionSigner implements DecisionVerifier {
         lostHours <= 0
             ? unsigned
             : unsigned.withExpiry(unsigned.expiresAtMillis() + TimeUnit.HOURS.toMillis(lostHours));
-    return decision.withMac(HexFormat.of().formatHex(mac(decision)));
+    return decision.withMac(HexFormat.of().formatHex(computeMac(decision)));
   }
 
   @Override
@@ -78,7 +78,7 @@ public final class DecisionSigner implements DecisionVerifier {
 
   private boolean hasValidMac(AccessDecision decision) {
     try {
-      return MessageDigest.isEqual(HexFormat.of().parseHex(decision.mac()), mac(decision));
+      return MessageDigest.isEqual(HexFormat.of().parseHex(decision.mac()), computeMac(decision));
     } catch (IllegalArgumentException notHex) {
       return false;
     }
@@ -90,7 +90,7 @@ public final class DecisionSigner implements DecisionVerifier {
         "The access decision for table " + decision.table() + " " + problem + ".");
   }
 
-  private byte[] mac(AccessDecision decision) {
+  private byte[] computeMac(AccessDecision decision) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
       mac.init(key);

@@ -28,7 +28,7 @@ final class GrantListing {
     for (RangerPolicy policy : policies.getPolicies()) {
       if (policy.getPolicyType() == RangerPolicy.POLICY_TYPE_ACCESS
           && Boolean.TRUE.equals(policy.getIsEnabled())
-          && (object.isEmpty() || covers(policies, policy, object.get()))) {
+          && (object.isEmpty() || appliesToObjectOrContents(policies, policy, object.get()))) {
         policy.getPolicyItems().forEach(item -> addGrants(grants, policy, item));
       }
     }
@@ -39,7 +39,8 @@ final class GrantListing {
    * Returns whether {@code policy} applies to an object or to an object inside it, such as a column
    * of a table. {@code policies} supplies only the service definition.
    */
-  static boolean covers(ServicePolicies policies, RangerPolicy policy, SecurableObject object) {
+  static boolean appliesToObjectOrContents(
+      ServicePolicies policies, RangerPolicy policy, SecurableObject object) {
     RangerDefaultPolicyResourceMatcher matcher = new RangerDefaultPolicyResourceMatcher();
     matcher.setServiceDef(policies.getServiceDef());
     matcher.setPolicy(policy);

@@ -22,12 +22,13 @@ final class MaskExpression {
     if (!result.isMaskEnabled()) {
       return Optional.empty();
     }
-    String template = template(result);
+    String template = findMaskTemplate(result);
     return Optional.of(
         template == null ? "NULL" : template.replace(COLUMN_MACRO, quoteIdentifier(column)));
   }
 
-  private static @org.jspecify.annotations.Nullable String template(RangerAccessResult result) {
+  private static @org.jspecify.annotations.Nullable String findMaskTemplate(
+      RangerAccessResult result) {
     String type = result.getMaskType();
     String template = null;
     if (RangerPolicy.MASK_TYPE_CUSTOM.equalsIgnoreCase(type)) {

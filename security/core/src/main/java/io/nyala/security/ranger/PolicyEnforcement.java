@@ -69,7 +69,7 @@ public final class PolicyEnforcement implements AutoCloseable {
     PolicySubqueryRules subqueryRules =
         ConfiguredPolicySubqueryRules.of(
             configuration.get(SecurityKeys.POLICY_LOOKUP_TABLES), groupProvider);
-    DecisionSigner signer = signer(configuration);
+    DecisionSigner signer = createDecisionSigner(configuration);
     PolicyAdminClient admin =
         new PolicyAdminClient(
             configuration.get(SecurityKeys.POLICY_ADMIN_URL),
@@ -116,11 +116,11 @@ public final class PolicyEnforcement implements AutoCloseable {
    * Returns the verifier of access decisions. Executors only verify the decisions of coordinators,
    * so they call this method instead of {@link #open}.
    */
-  public static DecisionVerifier verifier(SiteConfiguration configuration) {
-    return signer(configuration);
+  public static DecisionVerifier createDecisionVerifier(SiteConfiguration configuration) {
+    return createDecisionSigner(configuration);
   }
 
-  private static DecisionSigner signer(SiteConfiguration configuration) {
+  private static DecisionSigner createDecisionSigner(SiteConfiguration configuration) {
     Path file = Path.of(configuration.get(SecurityKeys.DECISION_KEY_FILE));
     return new DecisionSigner(
         DecisionSigningKey.read(file), SteadyClock.create(), InstantSource.system());
@@ -191,7 +191,7 @@ public final class PolicyEnforcement implements AutoCloseable {
    * the time since the policy admin last confirmed that they were current. The setting {@code
    * nyala.policy.max.staleness} limits this age.
    */
-  public CompletableFuture<Void> ready() {
+  public CompletableFuture<Void> whenPoliciesAvailable() {
     return refresher.ready();
   }
 

@@ -185,7 +185,7 @@ final class PolicyEngine {
     }
     RangerBasePlugin plugin =
         new RangerBasePlugin(
-            pluginConfig(requireNonNull(policies.getServiceName())), policies, tags, roles);
+            createPluginConfig(requireNonNull(policies.getServiceName())), policies, tags, roles);
     if (plugin.getPoliciesVersion() != policies.getPolicyVersion()) {
       throw new PolicyRejectedException(
           "Ranger's engine did not accept version "
@@ -253,10 +253,10 @@ final class PolicyEngine {
 
   private static boolean hasConditions(RangerPolicy policy) {
     return !policy.getConditions().isEmpty()
-        || PolicyJson.items(policy).anyMatch(item -> !item.getConditions().isEmpty());
+        || PolicyJson.allItemsOf(policy).anyMatch(item -> !item.getConditions().isEmpty());
   }
 
-  private static RangerPluginConfig pluginConfig(String serviceName) {
+  private static RangerPluginConfig createPluginConfig(String serviceName) {
     Properties properties = new Properties();
     String option = "ranger.plugin." + SERVICE_TYPE + ".policyengine.option.disable.";
     properties.setProperty(option + "policy.refresher", "true");
@@ -362,12 +362,13 @@ final class PolicyEngine {
   private Decision decide(UserIdentity identity, AccessRequest request) {
     SecurableObject object = request.object();
     String access = rangerAccessType(request.action());
-    Decision decision = decide(identity, object, access, request.isByOwner());
+    Decision decision = decide(identity, object, access, request.isRequestedByOwner());
     return request.action() == AccessAction.ANY
         ? anyAccessCheck.decide(
             object,
             decision,
-            (sample, accessType) -> decide(identity, sample, accessType, request.isByOwner()))
+            (sample, accessType) ->
+                decide(identity, sample, accessType, request.isRequestedByOwner()))
         : decision;
   }
 

@@ -87,7 +87,7 @@ public final class PrivilegeStore {
   }
 
   /** Returns the names of all roles. Throws ACCESS_DENIED unless the user is an administrator. */
-  public List<String> roles(UserIdentity actingUser) {
+  public List<String> listRoles(UserIdentity actingUser) {
     return names(
         adminClient.call(
             "GET",
@@ -108,7 +108,7 @@ public final class PrivilegeStore {
    */
   public boolean isAdministrator(UserIdentity actingUser) {
     try {
-      roles(actingUser);
+      listRoles(actingUser);
       return true;
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.ACCESS_DENIED) {
@@ -119,7 +119,7 @@ public final class PrivilegeStore {
   }
 
   /** Returns the members of a role. */
-  public List<RoleMembership> members(UserIdentity actingUser, String role) {
+  public List<RoleMembership> listRoleMembers(UserIdentity actingUser, String role) {
     JsonNode found = adminClient.call("GET", rolePath(actingUser, role), null);
     String grantor = found.path("createdByUser").asText("");
     List<RoleMembership> members = new ArrayList<>();
@@ -263,7 +263,7 @@ public final class PrivilegeStore {
    * @param object restricts the result to policies that apply to this object or a part of it; empty
    *     for all policies
    */
-  public List<Grant> grants(Optional<SecurableObject> object) {
+  public List<Grant> listGrants(Optional<SecurableObject> object) {
     return GrantListing.of(requirePolicyEngine().policySet().policies(), object);
   }
 

@@ -210,7 +210,7 @@ public final class RangerAccessControl implements AccessControl {
 
   /** Returns whether any policy grants a privilege to the owner of an object. */
   @Override
-  public boolean grantsToOwners() {
+  public boolean hasOwnerPolicies() {
     return policies.current().map(PolicyEngine::grantsToOwners).orElse(false);
   }
 
@@ -272,7 +272,7 @@ public final class RangerAccessControl implements AccessControl {
     }
     try {
       Decision decision = decisions.apply(request);
-      if (!decision.determined()) {
+      if (!decision.isDetermined()) {
         return Verdict.denied(request, policySet, "no policy matches");
       }
       return new Verdict(

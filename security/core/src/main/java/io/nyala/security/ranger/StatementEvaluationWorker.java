@@ -82,7 +82,7 @@ final class StatementEvaluationWorker implements AutoCloseable {
             isFetchScheduled.set(false);
             boolean hasMore = true;
             while (hasMore) {
-              hasMore = answerNext(statementCompiler);
+              hasMore = answerNextRequest(statementCompiler);
             }
           });
     } catch (RejectedExecutionException e) {
@@ -91,7 +91,7 @@ final class StatementEvaluationWorker implements AutoCloseable {
   }
 
   /** Fetches and answers the next request. Returns false if none is pending or an error occurs. */
-  private boolean answerNext(StatementCompiler statementCompiler) {
+  private boolean answerNextRequest(StatementCompiler statementCompiler) {
     try {
       JsonNode next = adminClient.call("POST", endpointPath, null);
       if (next.isMissingNode()) {
@@ -118,7 +118,7 @@ final class StatementEvaluationWorker implements AutoCloseable {
       StatementEvaluationRequest request, StatementCompiler statementCompiler) {
     List<Answer> answers = new ArrayList<>();
     for (PolicySet policies : request.policies()) {
-      try (PolicyInquiry inquiry = PolicyInquiry.of(policies, clock.instant())) {
+      try (PolicySimulation inquiry = PolicySimulation.of(policies, clock.instant())) {
         request.questions().forEach(each -> answers.add(answer(inquiry, each, statementCompiler)));
       }
     }
@@ -126,7 +126,7 @@ final class StatementEvaluationWorker implements AutoCloseable {
   }
 
   private Answer answer(
-      PolicyInquiry policies, Question question, StatementCompiler statementCompiler) {
+      PolicySimulation policies, Question question, StatementCompiler statementCompiler) {
     List<AuditRecord> auditRecords = new ArrayList<>();
     UserIdentity identity =
         new UserIdentity(

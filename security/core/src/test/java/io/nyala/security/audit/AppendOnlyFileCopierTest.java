@@ -50,11 +50,11 @@ class AppendOnlyFileCopierTest {
     copies.copyNewLines();
     assertThat(copy).hasContent("half a line\n");
     append(" another\n");
-    assertThat(copies.isCopied(file)).isFalse();
+    assertThat(copies.isFullyCopied(file)).isFalse();
     copies.copyNewLines();
     copies.copyNewLines();
     assertThat(copy).hasContent("half a line\nand another\n");
-    assertThat(copies.isCopied(file)).isTrue();
+    assertThat(copies.isFullyCopied(file)).isTrue();
   }
 
   /** Whatever a process that died has got across, the next one goes on right behind it. */
@@ -64,7 +64,7 @@ class AppendOnlyFileCopierTest {
     Files.createDirectories(copy.getParent());
     Files.writeString(copy, "first\nsec");
     AppendOnlyFileCopier copies = copies();
-    assertThat(copies.isCopied(file)).isFalse();
+    assertThat(copies.isFullyCopied(file)).isFalse();
     copies.copyNewLines();
     assertThat(copy).hasContent("first\nsecond\n");
   }
@@ -74,12 +74,12 @@ class AppendOnlyFileCopierTest {
     AppendOnlyFileCopier copies = copies();
     append("");
     copies.copyNewLines();
-    assertThat(copies.isCopied(file)).isTrue();
+    assertThat(copies.isFullyCopied(file)).isTrue();
     append("whole\nhal");
-    assertThat(copies.isCopied(file)).isFalse();
+    assertThat(copies.isFullyCopied(file)).isFalse();
     copies.copyNewLines();
     assertThat(copy).hasContent("whole\n");
-    assertThat(copies.isCopied(file)).isTrue();
+    assertThat(copies.isFullyCopied(file)).isTrue();
   }
 
   @Test
@@ -97,7 +97,7 @@ class AppendOnlyFileCopierTest {
     Files.writeString(directory.resolve("target/day"), "in the way");
     AppendOnlyFileCopier copies = copies();
     assertThatThrownBy(copies::copyNewLines).isInstanceOf(IOException.class);
-    assertThat(copies.isCopied(file)).isFalse();
+    assertThat(copies.isFullyCopied(file)).isFalse();
     Files.delete(directory.resolve("target/day"));
     copies.copyNewLines();
     assertThat(copy).hasContent("a\n");

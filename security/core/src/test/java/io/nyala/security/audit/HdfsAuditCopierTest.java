@@ -38,8 +38,8 @@ class HdfsAuditCopierTest {
           .extracting(entry -> entry.get("policyId").asInt())
           .containsExactlyInAnyOrder(0, 1, 2, 3, 4);
       assertThat(copied.read(Instant.EPOCH, entry -> false)).isFalse();
-      assertThat(copied.find(all.get(3).get("id").asText())).contains(all.get(3));
-      assertThat(copied.find("none")).isEmpty();
+      assertThat(copied.findById(all.get(3).get("id").asText())).contains(all.get(3));
+      assertThat(copied.findById("none")).isEmpty();
 
       AuditArchive both =
           new AuditArchive(

@@ -31,7 +31,7 @@ class LoginAuditTest {
   @Test
   void aFloodOfRefusalsIsCountedAndNotWritten() {
     for (int i = 0; i < 100_000; i++) {
-      logins.recordRefused("192.0.2.1", "x".repeat(1_000));
+      logins.recordRefusedLogin("192.0.2.1", "x".repeat(1_000));
     }
     assertThat(records)
         .hasSize(10)
@@ -39,9 +39,9 @@ class LoginAuditTest {
     assertThat(records.get(0).outcome().reason()).hasSizeLessThan(500);
     now.addAndGet(1_000);
     full = true;
-    logins.recordRefused("192.0.2.1", "lost for want of room, but counted");
+    logins.recordRefusedLogin("192.0.2.1", "lost for want of room, but counted");
     full = false;
-    logins.recordRefused("192.0.2.2", "the next one");
+    logins.recordRefusedLogin("192.0.2.2", "the next one");
     assertThat(records).hasSize(11);
     assertThat(records.stream().mapToLong(AuditRecord::eventCount).sum()).isEqualTo(100_002);
   }

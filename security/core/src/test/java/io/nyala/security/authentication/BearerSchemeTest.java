@@ -138,9 +138,9 @@ class BearerSchemeTest {
 
   @Test
   void aCookieDoesNotOutliveTheToken() throws Exception {
-    HttpScheme.Accepted accepted = scheme.authenticate(rsa(claims()));
+    HttpScheme.AcceptedLogin accepted = scheme.authenticate(rsa(claims()));
     Instant[] now = {NOW};
-    SessionCookie cookies = new SessionCookie(Duration.ofHours(1), () -> now[0]);
+    SessionCookieSigner cookies = new SessionCookieSigner(Duration.ofHours(1), () -> now[0]);
     String cookie = cookies.issue(accepted.authenticatedName(), "10.0.0.9", accepted.expiresAt());
     now[0] = NOW.plusSeconds(59);
     assertThat(cookies.verify(cookie, "10.0.0.9")).contains(accepted.authenticatedName());

@@ -36,7 +36,7 @@ class DelegationTokensTest {
         new SecretKeySpec(bytes, "HmacSHA256"),
         new DelegationTokens.TokenStore() {
           @Override
-          public int count(String ownerId) {
+          public int countTokensOf(String ownerId) {
             return (int) register.keySet().stream().filter(id -> id.startsWith(ownerId)).count();
           }
 

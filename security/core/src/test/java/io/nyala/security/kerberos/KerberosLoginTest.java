@@ -42,7 +42,7 @@ class KerberosLoginTest {
                   "[libdefaults]", "[libdefaults]\n  ticket_lifetime = " + TICKET_SECONDS + "s"));
       Path keytab = kdc.keytab("nyala/localhost");
       try (KerberosLogin login =
-          KerberosLogin.initiator("nyala/localhost@" + TestKdc.REALM, keytab)) {
+          KerberosLogin.logInAsInitiator("nyala/localhost@" + TestKdc.REALM, keytab)) {
         Subject current = login.get();
         for (int renewal = 0; renewal < RENEWALS; renewal++) {
           KerberosTicket old = ticket(current);
@@ -68,7 +68,8 @@ class KerberosLoginTest {
     String host = InetAddress.getLocalHost().getCanonicalHostName().toLowerCase(Locale.ROOT);
     try (TestKdc kdc = new TestKdc(directory);
         KerberosLogin login =
-            KerberosLogin.initiator("nyala/_HOST@" + TestKdc.REALM, kdc.keytab("nyala/" + host))) {
+            KerberosLogin.logInAsInitiator(
+                "nyala/_HOST@" + TestKdc.REALM, kdc.keytab("nyala/" + host))) {
       assertThat(login.principal()).isEqualTo("nyala/" + host + "@" + TestKdc.REALM);
     }
   }

@@ -123,7 +123,7 @@ class PrincipalMappingTest {
             PrincipalMapping.parse("DEFAULT", "HOME"),
             user -> groups.getOrDefault(user, Set.of()),
             ProxyRules.of(new Configuration(false)));
-    UserIdentity alice = identities.identify("alice@HOME", "10.0.0.1").withRoles(Set.of("r"));
+    UserIdentity alice = identities.identify("alice@HOME", "10.0.0.1").withActiveRoles(Set.of("r"));
     assertThat(identities.withCurrentGroups(alice)).isSameAs(alice);
     groups.put("alice", Set.of("interns"));
     assertThat(identities.withCurrentGroups(alice)).isEqualTo(alice.withGroups(Set.of("interns")));

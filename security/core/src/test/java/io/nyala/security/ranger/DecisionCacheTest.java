@@ -52,7 +52,7 @@ class DecisionCacheTest {
             ANN,
             new UserIdentity("bob", "ann@R", Set.of("staff"), "10.0.0.1"),
             ANN.withGroups(Set.of()),
-            ANN.withRoles(Set.of("auditor")));
+            ANN.withActiveRoles(Set.of("auditor")));
     for (int i = 0; i < 2; i++) {
       different.forEach(identity -> ask(remembered, identity));
       ask(remembered, elsewhere);

@@ -165,16 +165,16 @@ class RangerAdminTest {
                 key.toString()));
     try (TestKdc kdc = new TestKdc(directory);
         KerberosLogin http =
-            KerberosLogin.acceptor(
+            KerberosLogin.logInAsAcceptor(
                 "HTTP/localhost@" + TestKdc.REALM, kdc.keytab("HTTP/localhost"));
         KerberosLogin nyala =
-            KerberosLogin.initiator(
+            KerberosLogin.logInAsInitiator(
                 "nyala/localhost@" + TestKdc.REALM, kdc.keytab("nyala/localhost"))) {
       acceptor = new SpnegoAcceptor(http);
       ranger.start();
       try (PolicyEnforcement enforcement =
           PolicyEnforcement.open(coordinator, nyala, user -> Set.of())) {
-        enforcement.ready().get(2, TimeUnit.MINUTES);
+        enforcement.whenPoliciesAvailable().get(2, TimeUnit.MINUTES);
         assertThat(enforcement.policyVersion()).isPositive();
         assertThat(mayRead(enforcement)).isTrue();
         TablePolicy policy =
@@ -195,7 +195,7 @@ class RangerAdminTest {
       }
       try (PolicyEnforcement restarted =
           PolicyEnforcement.open(coordinator, nyala, user -> Set.of())) {
-        restarted.ready().get(2, TimeUnit.MINUTES);
+        restarted.whenPoliciesAvailable().get(2, TimeUnit.MINUTES);
         assertThat(mayRead(restarted)).isTrue();
       }
     }
@@ -209,7 +209,7 @@ class RangerAdminTest {
     silent.start();
     try (TestKdc kdc = new TestKdc(directory);
         KerberosLogin nyala =
-            KerberosLogin.initiator(
+            KerberosLogin.logInAsInitiator(
                 "nyala/localhost@" + TestKdc.REALM, kdc.keytab("nyala/localhost"))) {
       assertThat(kdc.keytab("HTTP/localhost")).exists();
       String url = "http://localhost:" + silent.getAddress().getPort();

@@ -147,7 +147,7 @@ class RangerTrapsTest {
     for (Set<String> roles :
         List.of(UserIdentity.ALL_ROLES, Set.of("readers"), Set.of("interns"), Set.<String>of())) {
       AccessContext context =
-          new AccessContext(context("alice").identity().withRoles(roles), "q", "s");
+          new AccessContext(context("alice").identity().withActiveRoles(roles), "q", "s");
       boolean reader = roles.contains("readers") || roles.equals(UserIdentity.ALL_ROLES);
       assertThat(control.isVisible(context, column("id"))).as(roles.toString()).isEqualTo(reader);
       assertThat(control.isVisible(context, column("cost"))).as(roles.toString()).isFalse();
@@ -222,14 +222,14 @@ class RangerTrapsTest {
     assertThat(selects(grants, "alice", FLIGHTS)).isFalse();
     RangerAccessControl control = control(grants);
     AccessRequest select = new AccessRequest(AccessAction.SELECT, FLIGHTS);
-    assertThat(control.grantsToOwners()).isTrue();
+    assertThat(control.hasOwnerPolicies()).isTrue();
     assertThat(control.isAllowed(context("alice"), select)).isFalse();
     assertThat(control.isAllowed(context("alice"), select.asOwner())).isTrue();
     assertThat(
             control.isAllowed(
                 context("alice"), new AccessRequest(AccessAction.DROP, FLIGHTS).asOwner()))
         .isFalse();
-    assertThat(control(new TestPolicies().allow("sales/*/*", "bob", "select")).grantsToOwners())
+    assertThat(control(new TestPolicies().allow("sales/*/*", "bob", "select")).hasOwnerPolicies())
         .isFalse();
     TestPolicies denies =
         new TestPolicies()

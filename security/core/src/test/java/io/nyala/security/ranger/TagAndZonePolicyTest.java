@@ -163,7 +163,7 @@ class TagAndZonePolicyTest {
             "own", Set.of("OWN"),
             "script", Set.of("SCRIPT"),
             "id", Set.of("OPEN"));
-    assertThat(tags.masks(context("alice"), flights, tagged))
+    assertThat(tags.columnMasks(context("alice"), flights, tagged))
         .containsOnly(
             Map.entry("cost", "mask_hash(`cost`)"),
             Map.entry("own", "if(`own` <> 'alice', `own`, '')"),
@@ -173,7 +173,7 @@ class TagAndZonePolicyTest {
         .extracting(entry -> entry.access().resource() + entry.restrictions().maskedColumns())
         .containsExactlyInAnyOrder(
             "sales/flights[cost]", "sales/flights[own]", "sales/flights[script]");
-    assertThat(tags.masks(context("bob"), flights, tagged)).isEmpty();
+    assertThat(tags.columnMasks(context("bob"), flights, tagged)).isEmpty();
     assertThat(selects(control, "bob", COST)).as("OPEN in the catalog opens nothing").isFalse();
     assertThat(tags.tagsInPolicyStore(new ColumnObject("elsewhere", "t", "c")))
         .contains("PII", "CARD");

@@ -35,11 +35,11 @@ public final class DefinitionResource {
   }
 
   @GET
-  @ReadsParameters(query = {"serviceType", Search.PAGE_PARAMETERS})
+  @ReadsParameters(query = {"serviceType", SearchParameters.PAGE_PARAMETERS})
   public List<RangerServiceDef> list(@Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    Search search = Search.of(request);
-    List<RangerServiceDef> found = new ArrayList<>(definitions.all());
+    SearchParameters search = SearchParameters.of(request);
+    List<RangerServiceDef> found = new ArrayList<>(definitions.listAll());
     new ServicePredicateUtil(null).applyFilter(found, search.filter());
     return search.selectPage(found);
   }
@@ -55,14 +55,14 @@ public final class DefinitionResource {
   @Path("/{id:\\d+}")
   public RangerServiceDef get(@PathParam("id") long id, @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return definitions.byId(id);
+    return definitions.getById(id);
   }
 
   @GET
   @Path("/name/{name}")
   public RangerServiceDef get(@PathParam("name") String name, @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return definitions.byName(name);
+    return definitions.getByName(name);
   }
 
   @PUT
@@ -83,7 +83,7 @@ public final class DefinitionResource {
       @Context HttpServletRequest request) {
     String user =
         authorization.requireAdministrator(request, "servicedef-update", "servicedef/" + name);
-    return definitions.update(definition, definitions.byName(name).getId(), user);
+    return definitions.update(definition, definitions.getByName(name).getId(), user);
   }
 
   @DELETE
@@ -98,6 +98,6 @@ public final class DefinitionResource {
   public void delete(@PathParam("name") String name, @Context HttpServletRequest request) {
     String user =
         authorization.requireAdministrator(request, "servicedef-delete", "servicedef/" + name);
-    definitions.delete(definitions.byName(name).getId(), user);
+    definitions.delete(definitions.getByName(name).getId(), user);
   }
 }

@@ -76,7 +76,7 @@ public final class DownloadResource {
         okOrNotModified(
             store
                 .downloads()
-                .policies(service, lastKnownVersion, lastKnownUpdateTime, acceptsDeltas));
+                .policiesIfChanged(service, lastKnownVersion, lastKnownUpdateTime, acceptsDeltas));
     if (authorization.isCoordinator(request) && pendingEvaluations.hasPendingRequest(service)) {
       response.getHeaders().putSingle(RestPolicySource.QUESTIONS_PENDING_HEADER, "statements");
     }
@@ -90,7 +90,7 @@ public final class DownloadResource {
       @QueryParam("lastKnownRoleVersion") @DefaultValue("-1") long lastKnownVersion,
       @Context HttpServletRequest request) {
     authorization.requireDownloader(request);
-    return okOrNotModified(store.downloads().roles(service, lastKnownVersion));
+    return okOrNotModified(store.downloads().rolesIfChanged(service, lastKnownVersion));
   }
 
   @GET
@@ -101,7 +101,8 @@ public final class DownloadResource {
       @QueryParam(RestPolicySource.UPDATE_TIME_PARAMETER) @Nullable Long lastKnownUpdateTime,
       @Context HttpServletRequest request) {
     authorization.requireDownloader(request);
-    return okOrNotModified(store.downloads().tags(service, lastKnownVersion, lastKnownUpdateTime));
+    return okOrNotModified(
+        store.downloads().tagsIfChanged(service, lastKnownVersion, lastKnownUpdateTime));
   }
 
   @GET

@@ -41,7 +41,7 @@ public final class EvaluationResource {
       @PathParam("service") String service, @Context HttpServletRequest request) {
     authorization.requireCoordinator(request);
     return pendingEvaluations
-        .take(service)
+        .takeNextRequest(service)
         .map(evaluation -> Response.ok(evaluation).build())
         .orElseGet(() -> Response.noContent().build());
   }

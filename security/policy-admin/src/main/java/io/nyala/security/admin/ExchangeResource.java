@@ -49,10 +49,10 @@ public final class ExchangeResource {
   /** Exports all policies that match the query parameters. */
   @GET
   @Path("/exportJson")
-  @ReadsParameters(query = {"serviceName", Search.POLICY_PARAMETERS})
+  @ReadsParameters(query = {"serviceName", SearchParameters.POLICY_PARAMETERS})
   public PolicyFile exportFile(@Context HttpServletRequest request) {
     String user = authorization.requireReadPermission(request);
-    List<RangerPolicy> policies = store.policies().search(Search.of(request).filter());
+    List<RangerPolicy> policies = store.policies().search(SearchParameters.of(request).filter());
     return new PolicyFile(
         Map.of("Exported by", user, "Export time", clock.instant().toString()), policies);
   }
@@ -90,7 +90,7 @@ public final class ExchangeResource {
     Map<String, String> serviceNameMapping =
         readFormPart(request, "servicesMapJson", new TypeReference<Map<String, String>>() {});
     if (file == null) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "file: the form has no part with this name."
               + " Upload the exported policies in a form part named 'file'");
     }
@@ -112,7 +112,7 @@ public final class ExchangeResource {
         return PolicyJson.mapper().readValue(in, type);
       }
     } catch (IOException | ServletException | IllegalStateException e) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The form part '" + name + "' cannot be read. Check that it contains valid JSON");
     }
   }
@@ -124,10 +124,10 @@ public final class ExchangeResource {
       HttpServletRequest request) {
     String user = authorization.requireAdministrator(request, "policy-import", "policies");
     if (file.policies() == null || file.policies().isEmpty()) {
-      throw PolicyAdminException.invalid("policies: the file contains no policies");
+      throw PolicyAdminException.invalidRequest("policies: the file contains no policies");
     }
     if (file.policies().stream().anyMatch(Objects::isNull)) {
-      throw PolicyAdminException.invalid("policies: one of the policies is null");
+      throw PolicyAdminException.invalidRequest("policies: one of the policies is null");
     }
     List<RangerPolicy> policies = new ArrayList<>();
     for (RangerPolicy policy : file.policies()) {

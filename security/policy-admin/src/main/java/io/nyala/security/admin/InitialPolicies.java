@@ -23,7 +23,7 @@ final class InitialPolicies {
    * service for tag-based policies. The initial policies give access to administrators only.
    */
   static void createIfAbsent(PolicyStore store, String service, List<String> administrators) {
-    List<RangerService> services = store.services().all();
+    List<RangerService> services = store.services().listAll();
     if (services.stream().anyMatch(each -> each.getName().equals(service))) {
       return;
     }
@@ -42,7 +42,7 @@ final class InitialPolicies {
             // In Ranger's service definition, the access type "all" does not include
             // "tempudfadmin".
             newPolicy(service, "temporary functions", administrators, "tempudfadmin", "global"),
-            systemTablesPolicy(service, administrators))) {
+            newSystemTablesPolicy(service, administrators))) {
       store.policies().create(policy, AUTHOR);
     }
   }
@@ -59,7 +59,7 @@ final class InitialPolicies {
    * Creates the policy for the system database. A separate policy is needed, because a policy for
    * the database {@code *} does not apply to the system database.
    */
-  private static RangerPolicy systemTablesPolicy(String service, List<String> administrators) {
+  private static RangerPolicy newSystemTablesPolicy(String service, List<String> administrators) {
     RangerPolicy policy =
         newPolicy(
             service, "system tables", administrators, "select", "database", "table", "column");

@@ -7,9 +7,9 @@ import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.admin.store.Revision;
 import io.nyala.security.audit.AuditArchive;
 import io.nyala.security.kerberos.GroupProvider;
-import io.nyala.security.ranger.PolicyInquiry;
-import io.nyala.security.ranger.PolicyInquiry.Answer;
-import io.nyala.security.ranger.PolicyInquiry.GranteeAccess;
+import io.nyala.security.ranger.PolicySimulation;
+import io.nyala.security.ranger.PolicySimulation.Answer;
+import io.nyala.security.ranger.PolicySimulation.GranteeAccess;
 import io.nyala.security.ranger.StatementEvaluationRequest;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicySet;
@@ -163,7 +163,7 @@ public final class InquiryResource {
   public EvaluationResult evaluate(Evaluation evaluation, @Context HttpServletRequest request) {
     String user = authorization.requireReadPermission(request);
     if (evaluation.service() == null) {
-      throw PolicyAdminException.invalid("service: the name of the service is missing");
+      throw PolicyAdminException.invalidRequest("service: the name of the service is missing");
     }
     List<Question> requestedQuestions =
         evaluation.questions() == null ? List.of() : evaluation.questions();
@@ -172,14 +172,14 @@ public final class InquiryResource {
         requestedQuestions.stream().filter(each -> each.sql() != null).toList();
     if (requestedQuestions.size() > MAX_QUESTIONS
         || requestedQuestions.isEmpty() && !includesAuditLog) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "questions: the list is empty or too long. Send 1 to " + MAX_QUESTIONS + " questions");
     }
     if (statements.size() > MAX_STATEMENTS) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "questions: at most " + MAX_STATEMENTS + " statements can be evaluated in one request");
     }
-    PolicySet current = store.history().current(evaluation.service());
+    PolicySet current = store.history().currentPolicies(evaluation.service());
     PolicySet draft =
         store
             .history()
@@ -196,8 +196,8 @@ public final class InquiryResource {
     boolean complete =
         !includesAuditLog || addAuditedChecks(evaluation.auditDays(), auditedQuestions);
     List<Outcome> outcomes = new ArrayList<>();
-    try (PolicyInquiry currentInquiry = createPolicyEvaluator(current, clock.instant());
-        PolicyInquiry draftInquiry = createPolicyEvaluator(draft, clock.instant())) {
+    try (PolicySimulation currentInquiry = createPolicyEvaluator(current, clock.instant());
+        PolicySimulation draftInquiry = createPolicyEvaluator(draft, clock.instant())) {
       Iterator<Outcome> statementOutcomes =
           evaluateOnCoordinator(evaluation.service(), policyCopies, statements).iterator();
       requestedQuestions.forEach(
@@ -235,7 +235,7 @@ public final class InquiryResource {
                         new StatementEvaluationRequest.Question(
                             requireUser(each.user()),
                             groupsOf(each),
-                            addressOf(each),
+                            clientAddressOf(each),
                             each.database() == null ? "default" : each.database(),
                             String.valueOf(each.sql())))
                 .toList());
@@ -252,7 +252,7 @@ public final class InquiryResource {
 
   private static String requireUser(@Nullable String user) {
     if (user == null || user.isBlank()) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "A question is incomplete. Each question needs the field 'user', and either the field"
               + " 'sql' or both 'access' and 'resource'");
     }
@@ -263,7 +263,7 @@ public final class InquiryResource {
     return question.groups() == null ? groupProvider.groupsOf(question.user()) : question.groups();
   }
 
-  private static String addressOf(Question question) {
+  private static String clientAddressOf(Question question) {
     return question.clientAddress() == null ? "127.0.0.1" : question.clientAddress();
   }
 
@@ -283,24 +283,24 @@ public final class InquiryResource {
         });
   }
 
-  private static PolicyInquiry createPolicyEvaluator(PolicySet policies, Instant time) {
+  private static PolicySimulation createPolicyEvaluator(PolicySet policies, Instant time) {
     try {
-      return PolicyInquiry.of(policies, time);
+      return PolicySimulation.of(policies, time);
     } catch (IllegalArgumentException e) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "These policies are invalid, so coordinators would deny all access: " + e.getMessage());
     }
   }
 
   private Outcome compareAnswers(
-      Question question, PolicyInquiry currentInquiry, PolicyInquiry draftInquiry) {
+      Question question, PolicySimulation currentInquiry, PolicySimulation draftInquiry) {
     return Outcome.of(question, answer(question, currentInquiry), answer(question, draftInquiry));
   }
 
-  private Answer answer(Question question, PolicyInquiry policies) {
+  private Answer answer(Question question, PolicySimulation policies) {
     String user = requireUser(question.user());
     return policies.simulateAccess(
-        new UserIdentity(user, user, groupsOf(question), addressOf(question)),
+        new UserIdentity(user, user, groupsOf(question), clientAddressOf(question)),
         parseAction(question.access()),
         parseSecurableObject(question.resource()));
   }
@@ -310,19 +310,20 @@ public final class InquiryResource {
         .filter(action -> action.rangerName().equals(name))
         .findFirst()
         .orElseThrow(
-            () -> PolicyAdminException.invalid("access: " + name + " is not an access type"));
+            () ->
+                PolicyAdminException.invalidRequest("access: " + name + " is not an access type"));
   }
 
   private static SecurableObject parseSecurableObject(@Nullable Map<String, String> resource) {
     if (resource == null) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "A question is incomplete. Each question needs the field 'user', and either the field"
               + " 'sql' or both 'access' and 'resource'");
     }
     try {
-      return PolicyInquiry.toSecurableObject(resource);
+      return PolicySimulation.toSecurableObject(resource);
     } catch (IllegalArgumentException e) {
-      throw PolicyAdminException.invalid(String.valueOf(e.getMessage()));
+      throw PolicyAdminException.invalidRequest(String.valueOf(e.getMessage()));
     }
   }
 
@@ -362,7 +363,7 @@ public final class InquiryResource {
     SecurableObject object = parseSecurableObject(resource);
     PolicySet policies = store.history().policiesAt(service, instant);
     Map<Long, RangerPolicy> byId = copyPoliciesById(policies);
-    try (PolicyInquiry inquiry = createPolicyEvaluator(policies, instant)) {
+    try (PolicySimulation inquiry = createPolicyEvaluator(policies, instant)) {
       return inquiry
           .listGranteeAccess(parseAction(access), object, groupProvider::groupsOf)
           .stream()
@@ -377,7 +378,7 @@ public final class InquiryResource {
       // Truncates to milliseconds, which is the precision of the audit log.
       return Instant.ofEpochMilli(instant.toEpochMilli());
     } catch (DateTimeException | ArithmeticException e) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "time: " + time + " does not have the form 2026-01-31T12:00:00Z");
     }
   }
@@ -394,10 +395,10 @@ public final class InquiryResource {
    * One version of a policy in its history. If the version records a deletion, {@code policy} holds
    * the last content of the deleted policy.
    */
-  record State(
+  record PolicyRevision(
       long version, Revision.Action action, String author, String time, RangerPolicy policy) {
-    static State of(Revision revision) {
-      return new State(
+    static PolicyRevision of(Revision revision) {
+      return new PolicyRevision(
           revision.version(),
           revision.action(),
           revision.author(),
@@ -411,9 +412,10 @@ public final class InquiryResource {
    */
   @GET
   @Path("/{id:\\d+}/revisions")
-  public List<State> revisions(@PathParam("id") long id, @Context HttpServletRequest request) {
+  public List<PolicyRevision> revisions(
+      @PathParam("id") long id, @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return store.revisions("policy", id).stream().map(State::of).toList();
+    return store.revisions("policy", id).stream().map(PolicyRevision::of).toList();
   }
 
   /**
@@ -437,7 +439,7 @@ public final class InquiryResource {
       @QueryParam("service") @DefaultValue("") String service,
       @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    Optional<JsonNode> entry = audit.find(id);
+    Optional<JsonNode> entry = audit.findById(id);
     if (entry.isEmpty()) {
       throw PolicyAdminException.notFound("Audit record " + id);
     }
@@ -446,7 +448,7 @@ public final class InquiryResource {
     Map<Long, RangerPolicy> byId = copyPoliciesById(policies);
     List<Answer> answers = new ArrayList<>();
     List<RangerPolicy> relevantPolicies = new ArrayList<>();
-    try (PolicyInquiry inquiry = createPolicyEvaluator(policies, time)) {
+    try (PolicySimulation inquiry = createPolicyEvaluator(policies, time)) {
       for (Question question : questionsOfAuditRecord(entry.get())) {
         answers.add(answer(question, inquiry));
         Set<String> userGroups = groupProvider.groupsOf(question.user());

@@ -115,11 +115,12 @@ final class JsonBodies implements MessageBodyReader<Object>, MessageBodyWriter<O
     try {
       Object value = STRICT_MAPPER.readValue(in, STRICT_MAPPER.constructType(genericType));
       if (value == null) {
-        throw PolicyAdminException.invalid("The request body is empty");
+        throw PolicyAdminException.invalidRequest("The request body is empty");
       }
       return value;
     } catch (JsonProcessingException e) {
-      throw PolicyAdminException.invalid("The request body cannot be read: " + describeProblem(e));
+      throw PolicyAdminException.invalidRequest(
+          "The request body cannot be read: " + describeProblem(e));
     }
   }
 

@@ -60,16 +60,16 @@ public final class ListingAndCleanupResource {
 
   @GET
   @Path("/plugins/info")
-  public List<RangerPluginInfo> plugins(@Context HttpServletRequest request) {
+  public List<RangerPluginInfo> listPlugins(@Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
     return downloads.recentPlugins();
   }
 
   @GET
   @Path("/service-headers")
-  public List<RangerServiceHeaderInfo> serviceHeaders(@Context HttpServletRequest request) {
+  public List<RangerServiceHeaderInfo> listServiceHeaders(@Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return store.services().all().stream().map(ListingAndCleanupResource::toHeader).toList();
+    return store.services().listAll().stream().map(ListingAndCleanupResource::toHeader).toList();
   }
 
   /** Returns the summary of a service, which Ranger calls a header: its id, name and type. */
@@ -86,9 +86,9 @@ public final class ListingAndCleanupResource {
 
   @GET
   @Path("/zone-headers")
-  public List<RangerSecurityZoneHeaderInfo> zoneHeaders(@Context HttpServletRequest request) {
+  public List<RangerSecurityZoneHeaderInfo> listZoneHeaders(@Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return store.zones().all().stream()
+    return store.zones().listAll().stream()
         .map(zone -> new RangerSecurityZoneHeaderInfo(zone.getId(), zone.getName()))
         .toList();
   }
@@ -118,7 +118,7 @@ public final class ListingAndCleanupResource {
     }
     resource.remove(SearchFilter.SERVICE_NAME);
     if (resource.isEmpty()) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The query string does not specify a resource. Write for example database=sales&table=t");
     }
     return resource;
@@ -137,12 +137,13 @@ public final class ListingAndCleanupResource {
     // and row filters. The descriptions for masks and row filters are incomplete, so normalize()
     // fills them in from the description for access policies. Without this step, mask and row
     // filter policies match nothing.
-    RangerServiceDef definition = ServiceDefUtil.normalize(store.definitions().byName(type));
+    RangerServiceDef definition =
+        ServiceDefUtil.normalize(store.serviceDefinitions().getByName(type));
     Map<String, Object> resource = parseResource(request);
     List<RangerPolicy> found = new ArrayList<>();
-    for (RangerService each : store.services().all()) {
+    for (RangerService each : store.services().listAll()) {
       if (each.getType().equals(type) && (service.isEmpty() || service.equals(each.getName()))) {
-        for (RangerPolicy policy : store.policies().ofService(each.getName())) {
+        for (RangerPolicy policy : store.policies().listOfService(each.getName())) {
           MatchType match =
               ResourceMatch.matchType(
                   definition, policy.getPolicyType(), policy.getResources(), resource);
@@ -158,17 +159,17 @@ public final class ListingAndCleanupResource {
   /** Deletes a service's policies that match the query parameters, and returns their ids. */
   @DELETE
   @Path("/policies/bulk")
-  @ReadsParameters(query = Search.POLICY_PARAMETERS)
+  @ReadsParameters(query = SearchParameters.POLICY_PARAMETERS)
   public List<Long> deletePolicies(
       @QueryParam("serviceName") @Nullable String service, @Context HttpServletRequest request) {
     String user =
         authorization.requireAdministrator(request, "policy-delete", "policies/" + service);
     if (service == null || service.isBlank()) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "Invalid service name. Give the service in the query parameter serviceName");
     }
     List<Long> ids =
-        store.policies().search(Search.of(request).filter()).stream()
+        store.policies().search(SearchParameters.of(request).filter()).stream()
             .map(RangerPolicy::getId)
             .toList();
     store.policies().deleteAll(ids, user);
@@ -199,7 +200,7 @@ public final class ListingAndCleanupResource {
       @Context HttpServletRequest request) {
     authorization.requireAdministrator(request, "purge", type + "/" + days);
     if (type != null && !type.isEmpty() && !type.equals("trx_records")) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "Cannot purge records of type '"
               + type
               + "'. The only supported type is trx_records (the history of changes)");
@@ -209,7 +210,7 @@ public final class ListingAndCleanupResource {
 
   private long cutoffMillis(int days) {
     if (days < 1) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The number of days to keep must be at least 1, but is " + days);
     }
     return clock.millis() - Duration.ofDays(days).toMillis();

@@ -42,7 +42,7 @@ public final class LogResource {
     if (levelRequest.loggerName() == null
         || levelRequest.loggerName().isBlank()
         || !LEVELS.contains(level)) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "Cannot set the log level. The request needs a loggerName, and a logLevel that is one of "
               + LEVELS);
     }

@@ -32,13 +32,13 @@ public final class PageResource {
       Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
 
   @GET
-  public Response indexPage() throws IOException {
+  public Response serveIndexPage() throws IOException {
     return serveFile("index.html");
   }
 
   @GET
   @Path("page/{name:[a-z]+\\.(?:css|js)}")
-  public Response asset(@PathParam("name") String name) throws IOException {
+  public Response serveScriptOrStyleSheet(@PathParam("name") String name) throws IOException {
     return serveFile(name);
   }
 

@@ -38,7 +38,7 @@ final class PendingEvaluations {
         new CompletableFuture<>();
 
     /** Whether a coordinator has fetched the request. */
-    boolean taken;
+    boolean isTaken;
 
     PendingEvaluation(String service, StatementEvaluationRequest request) {
       this.service = service;
@@ -94,25 +94,25 @@ final class PendingEvaluations {
     }
   }
 
-  /** Returns whether {@link #take} would return a request for the service. */
+  /** Returns whether {@link #takeNextRequest} would return a request for the service. */
   synchronized boolean hasPendingRequest(String service) {
     return waitingById.values().stream().anyMatch(each -> isUntakenForService(each, service));
   }
 
   private static boolean isUntakenForService(PendingEvaluation each, String service) {
-    return !each.taken && each.service.equals(service);
+    return !each.isTaken && each.service.equals(service);
   }
 
   /**
    * Returns the service's oldest request that no coordinator has taken yet, and marks the request
    * as taken.
    */
-  synchronized Optional<StatementEvaluationRequest> take(String service) {
+  synchronized Optional<StatementEvaluationRequest> takeNextRequest(String service) {
     Optional<PendingEvaluation> next =
         waitingById.values().stream()
             .filter(each -> isUntakenForService(each, service))
             .findFirst();
-    next.ifPresent(each -> each.taken = true);
+    next.ifPresent(each -> each.isTaken = true);
     return next.map(each -> each.request);
   }
 
@@ -131,7 +131,7 @@ final class PendingEvaluations {
       throw PolicyAdminException.notFound("Evaluation request " + id);
     }
     if (answers.size() != pending.request.policies().size() * pending.request.questions().size()) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The number of answers is wrong. Send one answer for each combination of a statement"
               + " and a policy set");
     }

@@ -31,25 +31,26 @@ public final class PolicyAdminMain {
    */
   public static void main(String[] arguments) {
     if (arguments.length != 2 || !arguments[0].equals("--conf")) {
-      fail(EXIT_WRONG_CONFIGURATION, "usage: policy-admin --conf <directory with nyala-site.xml>");
+      printAndExit(
+          EXIT_WRONG_CONFIGURATION, "usage: policy-admin --conf <directory with nyala-site.xml>");
       return;
     }
     try {
       SiteConfiguration configuration = SiteFile.read(Path.of(arguments[1], "nyala-site.xml"));
-      configuration.requireKnownAndValidKeys(keys());
+      configuration.requireKnownAndValidKeys(configurationKeys());
       PolicyAdminServer server = PolicyAdminServer.start(configuration);
       Runtime.getRuntime().addShutdownHook(new Thread(server::close, "policy-admin-stop"));
       new ReadyFile("policy-admin", Map.of("http", url(configuration, server.port())))
           .announce(System.out);
     } catch (NyalaException e) {
-      fail(EXIT_WRONG_CONFIGURATION, e.getMessage());
+      printAndExit(EXIT_WRONG_CONFIGURATION, e.getMessage());
     } catch (IOException | RuntimeException e) {
-      fail(EXIT_CANNOT_START, "The policy admin cannot start: " + e.getMessage());
+      printAndExit(EXIT_CANNOT_START, "The policy admin cannot start: " + e.getMessage());
     }
   }
 
   /** Returns all configuration keys that the policy admin's {@code nyala-site.xml} may contain. */
-  static List<ConfigKey<?>> keys() {
+  static List<ConfigKey<?>> configurationKeys() {
     List<ConfigKey<?>> keys = new ArrayList<>(ProcessKeys.KEYS);
     keys.addAll(SecurityKeys.all());
     keys.addAll(PolicyAdminKeys.all());
@@ -64,7 +65,7 @@ public final class PolicyAdminMain {
     return scheme + "://" + (host.equals("0.0.0.0") ? "localhost" : host) + ":" + port;
   }
 
-  private static void fail(int status, @org.jspecify.annotations.Nullable String message) {
+  private static void printAndExit(int status, @org.jspecify.annotations.Nullable String message) {
     System.err.println(message);
     System.exit(status);
   }

@@ -12,7 +12,7 @@ import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.BasicScheme;
 import io.nyala.security.authentication.LdapDirectory;
 import io.nyala.security.authentication.LdapKeys;
-import io.nyala.security.authentication.SessionCookie;
+import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.kerberos.GroupProvider;
 import io.nyala.security.kerberos.HadoopGroupProvider;
 import io.nyala.security.kerberos.KerberosLogin;
@@ -109,16 +109,16 @@ public final class PolicyAdminServer implements AutoCloseable {
     Set<String> coordinators = coordinatorPrincipals(configuration);
     Server server = new Server(createThreadPool());
     ServerConnector connector = AdminConnector.createAndAdd(server, configuration);
-    Optional<BasicScheme> passwords = passwordScheme(configuration);
+    Optional<BasicScheme> passwords = createPasswordScheme(configuration);
     KerberosLogin kerberosLogin =
-        KerberosLogin.acceptor(
+        KerberosLogin.logInAsAcceptor(
             configuration.get(SecurityKeys.HTTP_PRINCIPAL),
             Path.of(configuration.get(SecurityKeys.HTTP_KEYTAB)));
     JdbcConnectionPool database = PolicyDatabase.open(configuration);
     ClusterAudit audit = ClusterAudit.open(configuration);
     PolicyStore store = new PolicyStore(database, InstantSource.system());
     Set<String> administrators = parseNames(configuration.get(PolicyAdminKeys.ADMINISTRATORS));
-    Set<String> downloaders = downloaders(configuration, coordinators);
+    Set<String> downloaders = allowedDownloaders(configuration, coordinators);
     Set<String> humanAdministrators = new LinkedHashSet<>(administrators);
     humanAdministrators.removeAll(downloaders);
     InitialPolicies.createIfAbsent(
@@ -133,7 +133,7 @@ public final class PolicyAdminServer implements AutoCloseable {
             new SpnegoAcceptor(kerberosLogin),
             PrincipalMapping.parse(
                 configuration.get(SecurityKeys.AUTH_TO_LOCAL), kerberosLogin.realm()),
-            new SessionCookie(Duration.ofMinutes(10), InstantSource.system()),
+            new SessionCookieSigner(Duration.ofMinutes(10), InstantSource.system()),
             passwords,
             AdminConnector.usesTls(configuration),
             new LoginAudit(audit.auditLog(), InstantSource.system()));
@@ -173,7 +173,7 @@ public final class PolicyAdminServer implements AutoCloseable {
         new DownloadResource(
             store, authorization, evaluations, new UserStore(store, groups, clock), clock);
     AuthorizedPolicies authorizedPolicies = new AuthorizedPolicies(store, authorization, groups);
-    resources.register(new DefinitionResource(store.definitions(), authorization));
+    resources.register(new DefinitionResource(store.serviceDefinitions(), authorization));
     resources.register(new ServiceResource(store, authorization, authorizedPolicies));
     resources.register(new PolicyResource(store, authorizedPolicies));
     resources.register(new RoleResource(store, authorization));
@@ -206,7 +206,7 @@ public final class PolicyAdminServer implements AutoCloseable {
         && (failure instanceof EofException || isClientDisconnect(failure.getCause()));
   }
 
-  private static Optional<BasicScheme> passwordScheme(SiteConfiguration configuration) {
+  private static Optional<BasicScheme> createPasswordScheme(SiteConfiguration configuration) {
     if (configuration.get(LdapKeys.URLS).isBlank()) {
       return Optional.empty();
     }
@@ -246,7 +246,7 @@ public final class PolicyAdminServer implements AutoCloseable {
   }
 
   /** Returns the users and principals that may download policies. */
-  private static Set<String> downloaders(
+  private static Set<String> allowedDownloaders(
       SiteConfiguration configuration, Set<String> coordinators) {
     Set<String> downloaders = parseNames(configuration.get(PolicyAdminKeys.DOWNLOADERS));
     if (!downloaders.isEmpty()) {

@@ -37,9 +37,10 @@ public final class PolicyResource {
 
   /** Returns the policies that match the query parameters and that the caller may read. */
   @GET
-  @ReadsParameters(query = {"serviceName", Search.POLICY_PARAMETERS, Search.PAGE_PARAMETERS})
+  @ReadsParameters(
+      query = {"serviceName", SearchParameters.POLICY_PARAMETERS, SearchParameters.PAGE_PARAMETERS})
   public List<RangerPolicy> list(@Context HttpServletRequest request) {
-    Search search = Search.of(request);
+    SearchParameters search = SearchParameters.of(request);
     return search.selectPage(
         authorizedPolicies.filterReadable(request, () -> store.policies().search(search.filter())));
   }
@@ -57,7 +58,9 @@ public final class PolicyResource {
     Optional<RangerPolicy> old =
         policy.getService() == null || policy.getName() == null
             ? Optional.empty()
-            : store.policies().find(policy.getService(), policy.getZoneName(), policy.getName());
+            : store
+                .policies()
+                .findByName(policy.getService(), policy.getZoneName(), policy.getName());
     return old.isPresent()
         ? authorizedPolicies.update(request, policy, old::get)
         : authorizedPolicies.create(request, policy);
@@ -66,7 +69,7 @@ public final class PolicyResource {
   @GET
   @Path("/{id:\\d+}")
   public RangerPolicy get(@PathParam("id") long id, @Context HttpServletRequest request) {
-    return authorizedPolicies.getIfReadable(request, () -> store.policies().byId(id));
+    return authorizedPolicies.getIfReadable(request, () -> store.policies().getById(id));
   }
 
   @PUT
@@ -78,14 +81,14 @@ public final class PolicyResource {
         policy,
         () -> {
           ServiceResource.requireSameId(policy.getId(), id);
-          return store.policies().byId(id);
+          return store.policies().getById(id);
         });
   }
 
   @DELETE
   @Path("/{id:\\d+}")
   public void delete(@PathParam("id") long id, @Context HttpServletRequest request) {
-    authorizedPolicies.delete(request, "policy/" + id, () -> store.policies().byId(id));
+    authorizedPolicies.delete(request, "policy/" + id, () -> store.policies().getById(id));
   }
 
   @DELETE
@@ -102,29 +105,29 @@ public final class PolicyResource {
         "policy/" + serviceName + "/" + name,
         () -> {
           if (serviceName == null || name == null) {
-            throw PolicyAdminException.invalid(
+            throw PolicyAdminException.invalidRequest(
                 "The parameters servicename and policyname are required");
           }
-          return store.policies().byName(serviceName, zone, name);
+          return store.policies().getByName(serviceName, zone, name);
         });
   }
 
   @GET
   @Path("/guid/{guid}")
   public RangerPolicy byGuid(@PathParam("guid") String guid, @Context HttpServletRequest request) {
-    return authorizedPolicies.getIfReadable(request, () -> store.policies().byGuid(guid));
+    return authorizedPolicies.getIfReadable(request, () -> store.policies().getByGuid(guid));
   }
 
   @PUT
   @Path("/guid/{guid}")
   public RangerPolicy updateByGuid(
       @PathParam("guid") String guid, RangerPolicy policy, @Context HttpServletRequest request) {
-    return authorizedPolicies.update(request, policy, () -> store.policies().byGuid(guid));
+    return authorizedPolicies.update(request, policy, () -> store.policies().getByGuid(guid));
   }
 
   @DELETE
   @Path("/guid/{guid}")
   public void deleteByGuid(@PathParam("guid") String guid, @Context HttpServletRequest request) {
-    authorizedPolicies.delete(request, "policy/" + guid, () -> store.policies().byGuid(guid));
+    authorizedPolicies.delete(request, "policy/" + guid, () -> store.policies().getByGuid(guid));
   }
 }

@@ -46,11 +46,12 @@ public final class RoleResource {
   }
 
   @GET
-  @ReadsParameters(query = {"roleName,roleNamePartial,userName,groupName", Search.PAGE_PARAMETERS})
+  @ReadsParameters(
+      query = {"roleName,roleNamePartial,userName,groupName", SearchParameters.PAGE_PARAMETERS})
   public List<RangerRole> list(@Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    Search search = Search.of(request);
-    List<RangerRole> found = new ArrayList<>(store.roles().all());
+    SearchParameters search = SearchParameters.of(request);
+    List<RangerRole> found = new ArrayList<>(store.roles().listAll());
     new RolePredicateUtil().applyFilter(found, search.filter());
     return search.selectPage(found);
   }
@@ -60,7 +61,7 @@ public final class RoleResource {
   public List<String> roleNames(
       @QueryParam("execUser") @Nullable String user, @Context HttpServletRequest request) {
     authorization.requireGrantor(request, user, "role-list", "roles", name -> false);
-    return store.roles().all().stream().map(RangerRole::getName).toList();
+    return store.roles().listAll().stream().map(RangerRole::getName).toList();
   }
 
   /**
@@ -75,7 +76,7 @@ public final class RoleResource {
       @QueryParam("execUser") @Nullable String execUser,
       @Context HttpServletRequest request) {
     authorization.requireGrantor(request, execUser, "role-list", "user/" + user, user::equals);
-    return store.roles().all().stream()
+    return store.roles().listAll().stream()
         .filter(role -> role.getUsers().stream().anyMatch(m -> user.equals(m.getName())))
         .map(RangerRole::getName)
         .toList();
@@ -97,7 +98,7 @@ public final class RoleResource {
   @Path("/{id:\\d+}")
   public RangerRole get(@PathParam("id") long id, @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return store.roles().byId(id);
+    return store.roles().getById(id);
   }
 
   @GET
@@ -108,7 +109,7 @@ public final class RoleResource {
       @Context HttpServletRequest request) {
     authorization.requireGrantor(
         request, user, "role-read", "role/" + name, execUser -> grants.mayGrant(execUser, name));
-    return store.roles().byName(name);
+    return store.roles().getByName(name);
   }
 
   @PUT
@@ -185,10 +186,10 @@ public final class RoleResource {
       BiConsumer<GrantRevokeRoleRequest, String> operation,
       GrantRevokeRoleRequest change) {
     String user = authorization.requireAdministrator(request, "role-update", "role/" + id);
-    change.setTargetRoles(new HashSet<>(Set.of(store.roles().byId(id).getName())));
+    change.setTargetRoles(new HashSet<>(Set.of(store.roles().getById(id).getName())));
     RoleGrants.requireComplete(change);
     operation.accept(change, user);
-    return store.roles().byId(id);
+    return store.roles().getById(id);
   }
 
   @PUT
@@ -241,6 +242,6 @@ public final class RoleResource {
     String author =
         authorization.requireGrantor(
             request, user, "role-delete", "role/" + name, execUser -> false);
-    store.roles().delete(store.roles().byName(name).getId(), author);
+    store.roles().delete(store.roles().getByName(name).getId(), author);
   }
 }

@@ -46,11 +46,12 @@ public final class ServiceResource {
   }
 
   @GET
-  @ReadsParameters(query = {"serviceName,serviceType,tagServiceName", Search.PAGE_PARAMETERS})
+  @ReadsParameters(
+      query = {"serviceName,serviceType,tagServiceName", SearchParameters.PAGE_PARAMETERS})
   public List<RangerService> list(@Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    Search search = Search.of(request);
-    List<RangerService> found = new ArrayList<>(store.services().all());
+    SearchParameters search = SearchParameters.of(request);
+    List<RangerService> found = new ArrayList<>(store.services().listAll());
     new ServicePredicateUtil(null).applyFilter(found, search.filter());
     return search.selectPage(found);
   }
@@ -67,14 +68,14 @@ public final class ServiceResource {
   @Path("/{id:\\d+}")
   public RangerService get(@PathParam("id") long id, @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return store.services().byId(id);
+    return store.services().getById(id);
   }
 
   @GET
   @Path("/name/{name}")
   public RangerService get(@PathParam("name") String name, @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return store.services().byName(name);
+    return store.services().getByName(name);
   }
 
   @PUT
@@ -91,7 +92,7 @@ public final class ServiceResource {
   public RangerService update(
       @PathParam("name") String name, RangerService service, @Context HttpServletRequest request) {
     String user = authorization.requireAdministrator(request, "service-update", "service/" + name);
-    return store.services().update(service, store.services().byName(name).getId(), user);
+    return store.services().update(service, store.services().getByName(name).getId(), user);
   }
 
   @DELETE
@@ -105,21 +106,21 @@ public final class ServiceResource {
   @Path("/name/{name}")
   public void delete(@PathParam("name") String name, @Context HttpServletRequest request) {
     String user = authorization.requireAdministrator(request, "service-delete", "service/" + name);
-    store.services().delete(store.services().byName(name).getId(), user);
+    store.services().delete(store.services().getByName(name).getId(), user);
   }
 
   @GET
   @Path("/{service}/policy")
-  @ReadsParameters(query = {Search.POLICY_PARAMETERS, Search.PAGE_PARAMETERS})
+  @ReadsParameters(query = {SearchParameters.POLICY_PARAMETERS, SearchParameters.PAGE_PARAMETERS})
   public List<RangerPolicy> policies(
       @PathParam("service") String service, @Context HttpServletRequest request) {
-    Search search = Search.of(request);
+    SearchParameters search = SearchParameters.of(request);
     search.filter().setParam(org.apache.ranger.plugin.util.SearchFilter.SERVICE_NAME, service);
     return search.selectPage(
         authorizedPolicies.filterReadable(
             request,
             () -> {
-              store.services().byName(service);
+              store.services().getByName(service);
               return store.policies().search(search.filter());
             }));
   }
@@ -132,7 +133,7 @@ public final class ServiceResource {
       @QueryParam("zoneName") @Nullable String zone,
       @Context HttpServletRequest request) {
     return authorizedPolicies.getIfReadable(
-        request, () -> store.policies().byName(service, zone, name));
+        request, () -> store.policies().getByName(service, zone, name));
   }
 
   @PUT
@@ -144,7 +145,7 @@ public final class ServiceResource {
       RangerPolicy policy,
       @Context HttpServletRequest request) {
     return authorizedPolicies.update(
-        request, policy, () -> store.policies().byName(service, zone, name));
+        request, policy, () -> store.policies().getByName(service, zone, name));
   }
 
   @GET
@@ -152,7 +153,7 @@ public final class ServiceResource {
   public RangerServiceTags tags(
       @PathParam("service") String service, @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return store.tags().ofService(service);
+    return store.tags().listOfService(service);
   }
 
   @PUT
@@ -169,7 +170,7 @@ public final class ServiceResource {
 
   static void requireSameId(@Nullable Long idInBody, long idInPath) {
     if (idInBody != null && idInBody != idInPath) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The ids differ: the request body has the id "
               + idInBody
               + ", but the URL has the id "

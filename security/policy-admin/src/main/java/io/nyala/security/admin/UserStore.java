@@ -64,10 +64,10 @@ final class UserStore {
   }
 
   private RangerUserStore lookUpUsers(String service, Instant now) {
-    PolicySet policies = store.history().current(service);
+    PolicySet policies = store.history().currentPolicies(service);
     Set<String> users = new TreeSet<>();
     for (RangerPolicy policy : policies.allPolicies()) {
-      PolicyJson.items(policy).map(RangerPolicyItem::getUsers).forEach(users::addAll);
+      PolicyJson.allItemsOf(policy).map(RangerPolicyItem::getUsers).forEach(users::addAll);
     }
     policies
         .roles()

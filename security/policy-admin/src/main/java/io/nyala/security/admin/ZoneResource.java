@@ -39,11 +39,11 @@ public final class ZoneResource {
   }
 
   @GET
-  @ReadsParameters(query = {"zoneName", Search.PAGE_PARAMETERS})
+  @ReadsParameters(query = {"zoneName", SearchParameters.PAGE_PARAMETERS})
   public List<RangerSecurityZone> list(@Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    Search search = Search.of(request);
-    List<RangerSecurityZone> found = new ArrayList<>(zones.all());
+    SearchParameters search = SearchParameters.of(request);
+    List<RangerSecurityZone> found = new ArrayList<>(zones.listAll());
     new SecurityZonePredicateUtil().applyFilter(found, search.filter());
     return search.selectPage(found);
   }
@@ -58,7 +58,7 @@ public final class ZoneResource {
   @Path("/{id:\\d+}")
   public RangerSecurityZone get(@PathParam("id") long id, @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return zones.byId(id);
+    return zones.getById(id);
   }
 
   /** Returns the services that have resources in a zone. */
@@ -67,8 +67,8 @@ public final class ZoneResource {
   public List<RangerServiceHeaderInfo> services(
       @PathParam("id") long id, @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    RangerSecurityZone zone = zones.byId(id);
-    return services.all().stream()
+    RangerSecurityZone zone = zones.getById(id);
+    return services.listAll().stream()
         .filter(
             service ->
                 zone.getServices().containsKey(service.getName())
@@ -82,7 +82,7 @@ public final class ZoneResource {
   public RangerSecurityZone get(
       @PathParam("name") String name, @Context HttpServletRequest request) {
     authorization.requireReadPermission(request);
-    return zones.byName(name);
+    return zones.getByName(name);
   }
 
   @PUT
@@ -104,6 +104,6 @@ public final class ZoneResource {
   @Path("/name/{name}")
   public void delete(@PathParam("name") String name, @Context HttpServletRequest request) {
     String user = authorization.requireAdministrator(request, "zone-delete", "zone/" + name);
-    zones.delete(zones.byName(name).getId(), user);
+    zones.delete(zones.getByName(name).getId(), user);
   }
 }

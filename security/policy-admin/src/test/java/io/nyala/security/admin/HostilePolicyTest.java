@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ContainerNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
-import io.nyala.security.ranger.PolicyInquiry;
+import io.nyala.security.ranger.PolicySimulation;
 import jakarta.ws.rs.core.MediaType;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -148,7 +148,7 @@ class HostilePolicyTest {
       String json = damaged(POLICIES_OF_ALL_KINDS.get(i % POLICIES_OF_ALL_KINDS.size()), random);
       try {
         RangerPolicy created = store.policies().create(read(json), "admin");
-        PolicyInquiry.of(store.history().current("nyala_hive"), Instant.now()).close();
+        PolicySimulation.of(store.history().currentPolicies("nyala_hive"), Instant.now()).close();
         store.policies().delete(created.getId(), "admin");
         accepted++;
       } catch (PolicyAdminException e) {

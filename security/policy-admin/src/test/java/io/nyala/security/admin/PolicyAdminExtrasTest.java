@@ -56,8 +56,8 @@ class PolicyAdminExtrasTest {
   @BeforeAll
   static void start() throws Exception {
     kdc = new TestKdc(directory);
-    admin = KerberosLogin.initiator("admin@" + TestKdc.REALM, kdc.keytab("admin"));
-    alice = KerberosLogin.initiator("alice@" + TestKdc.REALM, kdc.keytab("alice"));
+    admin = KerberosLogin.logInAsInitiator("admin@" + TestKdc.REALM, kdc.keytab("admin"));
+    alice = KerberosLogin.logInAsInitiator("alice@" + TestKdc.REALM, kdc.keytab("alice"));
     values.put("nyala.bind.host", "localhost");
     values.put("nyala.policy.admin.port", "0");
     values.put("nyala.policy.admin.administrators", "admin");

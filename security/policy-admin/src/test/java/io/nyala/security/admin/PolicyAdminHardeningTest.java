@@ -65,10 +65,11 @@ class PolicyAdminHardeningTest {
   static void start() throws Exception {
     kdc = new TestKdc(directory);
     Path acceptor = kdc.keytab("HTTP/localhost");
-    admin = KerberosLogin.initiator("admin@" + TestKdc.REALM, kdc.keytab("admin"));
-    alice = KerberosLogin.initiator("alice@" + TestKdc.REALM, kdc.keytab("alice"));
+    admin = KerberosLogin.logInAsInitiator("admin@" + TestKdc.REALM, kdc.keytab("admin"));
+    alice = KerberosLogin.logInAsInitiator("alice@" + TestKdc.REALM, kdc.keytab("alice"));
     nyala =
-        KerberosLogin.initiator("nyala/localhost@" + TestKdc.REALM, kdc.keytab("nyala/localhost"));
+        KerberosLogin.logInAsInitiator(
+            "nyala/localhost@" + TestKdc.REALM, kdc.keytab("nyala/localhost"));
     keytool(
         "-genkeypair",
         "-alias",
@@ -244,7 +245,7 @@ class PolicyAdminHardeningTest {
         """;
     String path = "/service/plugins/secure/services/grant/nyala_hive";
     try (KerberosLogin executor =
-        KerberosLogin.initiator("nyala/e1@" + TestKdc.REALM, kdc.keytab("nyala/e1"))) {
+        KerberosLogin.logInAsInitiator("nyala/e1@" + TestKdc.REALM, kdc.keytab("nyala/e1"))) {
       HttpResponse<String> refused = send(executor, "POST", path, grant);
       assertThat(refused.statusCode()).isEqualTo(403);
       assertThat(refused.body()).contains("nyala/e1@", "nyala.policy.admin.engines");
@@ -356,7 +357,7 @@ class PolicyAdminHardeningTest {
     coordinator.put("nyala.policy.admin.tls.truststore", trust.toString());
     try (PolicyEnforcement enforcement =
         PolicyEnforcement.open(new SiteConfiguration(coordinator), nyala, user -> Set.of())) {
-      enforcement.ready().get(120, TimeUnit.SECONDS);
+      enforcement.whenPoliciesAvailable().get(120, TimeUnit.SECONDS);
       assertThat(enforcement.accessControl().policyVersion()).isPositive();
     }
     coordinator.put("nyala.policy.admin.url", "http://192.0.2.1:6080");

@@ -73,10 +73,11 @@ class PolicyAdminServerTest {
   static void start() throws Exception {
     kdc = new TestKdc(directory);
     Path http = kdc.keytab("HTTP/localhost");
-    admin = KerberosLogin.initiator("admin@" + TestKdc.REALM, kdc.keytab("admin"));
-    alice = KerberosLogin.initiator("alice@" + TestKdc.REALM, kdc.keytab("alice"));
+    admin = KerberosLogin.logInAsInitiator("admin@" + TestKdc.REALM, kdc.keytab("admin"));
+    alice = KerberosLogin.logInAsInitiator("alice@" + TestKdc.REALM, kdc.keytab("alice"));
     nyala =
-        KerberosLogin.initiator("nyala/localhost@" + TestKdc.REALM, kdc.keytab("nyala/localhost"));
+        KerberosLogin.logInAsInitiator(
+            "nyala/localhost@" + TestKdc.REALM, kdc.keytab("nyala/localhost"));
     configuration =
         configuration(
             Map.of(
@@ -358,7 +359,7 @@ class PolicyAdminServerTest {
         List.of(new AccessRequest(AccessAction.SELECT, new TableObject("live", "t")));
     try (PolicyEnforcement enforcement =
         PolicyEnforcement.open(coordinator, nyala, user -> Set.of())) {
-      enforcement.ready().get(120, TimeUnit.SECONDS);
+      enforcement.whenPoliciesAvailable().get(120, TimeUnit.SECONDS);
       AccessControl control = enforcement.accessControl();
       assertDenied(() -> control.require(ALICE, select));
       JsonNode created = ok(send(admin, "POST", API + "/policy", policy("live", "live", "bob")));
@@ -402,7 +403,7 @@ class PolicyAdminServerTest {
                 "nyala.security.decision.key.file", key.toString()));
     try (PolicyEnforcement enforcement =
         PolicyEnforcement.open(coordinator, nyala, user -> Set.of())) {
-      enforcement.ready().get(120, TimeUnit.SECONDS);
+      enforcement.whenPoliciesAvailable().get(120, TimeUnit.SECONDS);
       assertThat(enforcement.status())
           .containsEntry("policiesWithheld", List.of(id))
           .containsEntry("policyVersion", enforcement.policyVersion());

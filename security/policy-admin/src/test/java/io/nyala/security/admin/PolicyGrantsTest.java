@@ -61,7 +61,8 @@ class PolicyGrantsTest {
   private void policy(String service, int type, String resources, String items) {
     String text =
         "{'service': '%s', 'name': 'p%s', 'policyType': %d, 'resources': {%s}, %s}"
-            .formatted(service, admin.policies().ofService(service).size(), type, resources, items);
+            .formatted(
+                service, admin.policies().listOfService(service).size(), type, resources, items);
     try {
       admin
           .policies()
@@ -192,14 +193,14 @@ class PolicyGrantsTest {
       })
   void whatATagWithholdsIsNotHandedOn(int type, String items, boolean handedOn) {
     tag("staff", "ssn", "PII");
-    String tags = admin.services().byName(SERVICE).getTagService();
+    String tags = admin.services().getByName(SERVICE).getTagService();
     policy(tags, type, "'tag': {'values': ['PII']}", items);
     assertThat(mayGrant("staff")).as("the table with the column").isEqualTo(handedOn);
     assertThat(mayGrant("*")).isEqualTo(handedOn);
     assertThat(mayGrant("rooms")).isTrue();
     assertThat(
             TagMatch.tagsOfRelatedResources(
-                Map.of(), RangerServiceTags.toServiceTags(admin.tags().ofService(SERVICE))))
+                Map.of(), RangerServiceTags.toServiceTags(admin.tags().listOfService(SERVICE))))
         .as("of everything")
         .containsExactly("PII");
     Map<String, String> ssn = Map.of("database", "hr", "table", "staff", "column", "ssn");
@@ -280,7 +281,7 @@ class PolicyGrantsTest {
         request("eve", "select", Map.of("database", "hr", "table", "staff", "column", "*")),
         "root");
     assertThat(
-            admin.policies().ofService(SERVICE).stream()
+            admin.policies().listOfService(SERVICE).stream()
                 .flatMap(policy -> policy.getPolicyItems().stream())
                 .filter(item -> item.getUsers().contains("eve"))
                 .flatMap(item -> item.getAccesses().stream())
@@ -299,7 +300,7 @@ class PolicyGrantsTest {
         SERVICE,
         request("eve", "select", Map.of("database", "hr", "table", "staff", "column", "*")),
         "root");
-    assertThat(admin.policies().ofService(SERVICE))
+    assertThat(admin.policies().listOfService(SERVICE))
         .anyMatch(
             policy ->
                 Boolean.TRUE.equals(policy.getIsDenyAllElse())
@@ -324,19 +325,19 @@ class PolicyGrantsTest {
     String access = names.containsKey("url") ? "read" : "select";
     grants.grant(SERVICE, request("ben", access, names), "root");
     grants.grant(SERVICE, request("eve", access, names), "root");
-    assertThat(admin.policies().find(SERVICE, null, name)).isPresent();
-    assertThat(admin.policies().find(SERVICE, null, name + " (2)")).isEmpty();
+    assertThat(admin.policies().findByName(SERVICE, null, name)).isPresent();
+    assertThat(admin.policies().findByName(SERVICE, null, name + " (2)")).isEmpty();
   }
 
   @Test
   void aNameThatSomebodyTookGetsANumber() {
     Map<String, String> orders = Map.of("database", "sales", "table", "orders", "column", "*");
     grants.grant(SERVICE, request("ben", "select", orders), "root");
-    RangerPolicy named = admin.policies().byName(SERVICE, null, "grants on table sales.orders");
+    RangerPolicy named = admin.policies().getByName(SERVICE, null, "grants on table sales.orders");
     named.setResources(new HashMap<>(Map.of("database", new RangerPolicyResource("other"))));
     admin.policies().update(named, named.getId(), "root");
     grants.grant(SERVICE, request("ben", "select", orders), "root");
-    assertThat(admin.policies().find(SERVICE, null, "grants on table sales.orders (2)"))
+    assertThat(admin.policies().findByName(SERVICE, null, "grants on table sales.orders (2)"))
         .isPresent();
   }
 }

@@ -62,7 +62,7 @@ class PolicyPageTest {
     values.put("nyala.security.decision.key.file", key.toString());
     values.put("nyala.policy.admin.url", "http://localhost:" + server.port());
     values.put("nyala.work.dir", directory.resolve("coordinator").toString());
-    coordinator = KerberosLogin.initiator(engine, kdc.keytab("nyala/localhost"));
+    coordinator = KerberosLogin.logInAsInitiator(engine, kdc.keytab("nyala/localhost"));
     policies = PolicyEnforcement.open(new SiteConfiguration(values), coordinator, user -> Set.of());
     policies.serveStatementEvaluations(PolicyPageTest::readOrders);
   }

@@ -36,7 +36,7 @@ class RestoredDatabaseTest {
     Path backup = directory.resolve("backup");
     try (TestKdc kdc = new TestKdc(directory);
         KerberosLogin admin =
-            KerberosLogin.initiator("admin@" + TestKdc.REALM, kdc.keytab("admin"))) {
+            KerberosLogin.logInAsInitiator("admin@" + TestKdc.REALM, kdc.keytab("admin"))) {
       httpKeytab = kdc.keytab("HTTP/localhost");
       start().close();
       Files.copy(database, backup);

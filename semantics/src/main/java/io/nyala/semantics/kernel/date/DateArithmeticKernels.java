@@ -156,7 +156,7 @@ public final class DateArithmeticKernels {
 
   public static void plusTimestampMonths(
       TimestampHolder timestamp, long months, TimestampHolder result) {
-    long day = CivilCalendar.epochDayOfSecond(timestamp.seconds);
+    long day = CivilCalendar.epochSecondToEpochDay(timestamp.seconds);
     long moved = CivilCalendar.plusMonths(day, months);
     result.set(timestamp.seconds + (moved - day) * CivilCalendar.SECONDS_PER_DAY, timestamp.nanos);
   }

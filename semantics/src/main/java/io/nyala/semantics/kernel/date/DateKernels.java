@@ -202,7 +202,7 @@ public final class DateKernels {
       ByteRange pattern,
       DateFormat state,
       BytesBuilder result) {
-    long day = CivilCalendar.epochDayOfSecond(timestamp.seconds);
+    long day = CivilCalendar.epochSecondToEpochDay(timestamp.seconds);
     long shift = (addMonthsKeepingEndOfMonth(day, months) - day) * CivilCalendar.SECONDS_PER_DAY;
     if (!state.appendWithSimpleFormat(
         timestamp.seconds + shift, timestamp.nanos, pattern, result)) {
@@ -421,8 +421,8 @@ public final class DateKernels {
    * each remaining day adds 1/31 of a month.
    */
   public static double monthsBetween(TimestampHolder a, TimestampHolder b, boolean round) {
-    long left = CivilCalendar.epochDayOfSecond(a.seconds);
-    long right = CivilCalendar.epochDayOfSecond(b.seconds);
+    long left = CivilCalendar.epochSecondToEpochDay(a.seconds);
+    long right = CivilCalendar.epochSecondToEpochDay(b.seconds);
     int leftDay = CivilCalendar.day(left);
     int rightDay = CivilCalendar.day(right);
     long months =

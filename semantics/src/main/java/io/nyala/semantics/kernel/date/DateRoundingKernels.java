@@ -42,7 +42,7 @@ public final class DateRoundingKernels {
 
   /** Rounds a timestamp down to the start of its week, which is Monday at midnight. */
   public static void floorWeek(TimestampHolder value, TimestampHolder result) {
-    long day = CivilCalendar.epochDayOfSecond(value.seconds);
+    long day = CivilCalendar.epochSecondToEpochDay(value.seconds);
     result.set((day - CivilCalendar.dayOfWeek(day) + 1) * CivilCalendar.SECONDS_PER_DAY, 0);
   }
 
@@ -60,7 +60,7 @@ public final class DateRoundingKernels {
 
   private static void floorToMultipleOfMonths(
       TimestampHolder value, int months, TimestampHolder result) {
-    long day = CivilCalendar.epochDayOfSecond(value.seconds);
+    long day = CivilCalendar.epochSecondToEpochDay(value.seconds);
     int month = (CivilCalendar.month(day) - 1) / months * months + 1;
     long first = CivilCalendar.epochDay(CivilCalendar.year(day), month, 1);
     result.set(first * CivilCalendar.SECONDS_PER_DAY, 0);
@@ -117,7 +117,7 @@ public final class DateRoundingKernels {
      * Gregorian calendar, and returns the epoch day of that date. The proleptic calendar extends
      * the Gregorian rules to all earlier years.
      */
-    long sameDateInGregorian(long epochDay) {
+    long relabelWithHybridDate(long epochDay) {
       calendar.setTimeInMillis(epochDay * CivilCalendar.SECONDS_PER_DAY * 1_000);
       int year = calendar.get(Calendar.YEAR);
       boolean isBeforeChrist = calendar.get(Calendar.ERA) == GregorianCalendar.BC;
@@ -134,12 +134,12 @@ public final class DateRoundingKernels {
    * not change.
    */
   public static long hybridCalendar(long date, HybridCalendar state) {
-    return state.sameDateInGregorian(date);
+    return state.relabelWithHybridDate(date);
   }
 
   public static void hybridCalendar(
       TimestampHolder value, HybridCalendar state, TimestampHolder result) {
-    long day = state.sameDateInGregorian(CivilCalendar.epochDayOfSecond(value.seconds));
+    long day = state.relabelWithHybridDate(CivilCalendar.epochSecondToEpochDay(value.seconds));
     result.set(
         day * CivilCalendar.SECONDS_PER_DAY + CivilCalendar.secondOfDay(value.seconds),
         value.nanos);

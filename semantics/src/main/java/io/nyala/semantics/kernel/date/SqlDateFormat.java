@@ -36,7 +36,8 @@ public final class SqlDateFormat {
    */
   public static void validatePattern(String pattern, boolean isCastToText) {
     SqlDatePattern compiled = SqlDatePattern.of(pattern);
-    var unused = isCastToText ? compiled.requirePrintable() : compiled.requireParsable();
+    var unused =
+        isCastToText ? compiled.requireValidForFormatting() : compiled.requireValidForParsing();
   }
 
   private SqlDatePattern compileOnce(ByteRange patternText) {

@@ -16,7 +16,7 @@ import java.util.Map;
 
 /**
  * Parses one string with a {@link SqlDatePattern}. The pattern must have passed {@link
- * SqlDatePattern#requireParsable}. An instance cannot be reused for another string.
+ * SqlDatePattern#requireValidForParsing}. An instance cannot be reused for another string.
  */
 final class SqlDateParser {
   private static final int MAX_ZONE_HOUR = 15;
@@ -149,7 +149,7 @@ final class SqlDateParser {
         switch (element.field()) {
           case YEAR, ISO_YEAR -> fillInLeadingYearDigits(value, count);
           case ROUNDED_YEAR ->
-              count == 2 ? addCenturyByRrRule(value) : fillInLeadingYearDigits(value, count);
+              count == 2 ? addCenturyToTwoDigitYear(value) : fillInLeadingYearDigits(value, count);
           case FRACTION -> value * (int) Math.pow(10, 9 - count);
           default -> value;
         });
@@ -166,7 +166,7 @@ final class SqlDateParser {
    * year ends in 50 to 99, the values 0 to 49 are years of the next century. All other values are
    * years of the current century.
    */
-  private int addCenturyByRrRule(int year) {
+  private int addCenturyToTwoDigitYear(int year) {
     int century = currentYear / 100 * 100;
     boolean inSecondHalfOfCentury = currentYear % 100 >= 50;
     return century

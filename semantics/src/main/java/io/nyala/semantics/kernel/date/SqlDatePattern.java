@@ -113,7 +113,7 @@ record SqlDatePattern(List<Element> elements, boolean requiresExactMatch) {
    * @throws NyalaException SEMANTIC_ERROR if the pattern contains a time zone element (TZH or TZM),
    *     because DATE and TIMESTAMP have no time zone
    */
-  SqlDatePattern requirePrintable() {
+  SqlDatePattern requireValidForFormatting() {
     for (Element element : elements) {
       if (element.field == SqlDateField.ZONE_HOUR || element.field == SqlDateField.ZONE_MINUTE) {
         throw invalidPatternError(
@@ -131,7 +131,7 @@ record SqlDatePattern(List<Element> elements, boolean requiresExactMatch) {
    * @throws NyalaException SEMANTIC_ERROR if the pattern lacks a field that a complete date needs,
    *     or contains a field twice
    */
-  SqlDatePattern requireParsable() {
+  SqlDatePattern requireValidForParsing() {
     Set<SqlDateField> fields = EnumSet.noneOf(SqlDateField.class);
     Set<String> hiveFieldNames = new HashSet<>();
     for (Element element : elements) {

@@ -64,7 +64,7 @@ import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.edit.TableEditor;
-import io.nyala.storage.metastore.model.StorageEdits;
+import io.nyala.storage.metastore.model.StorageDescriptorEditor;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +135,7 @@ public final class AlterStatements {
     Section tables = table.section(TABLES);
     tables
         .alterTable()
-        .onTable(ALTER, AlterTable::table)
+        .requiresOnExistingTable(ALTER, AlterTable::table)
         .requiresNoRowFilterOrMask()
         .handleInScope(
             (scope, target, statement) -> {
@@ -159,7 +159,7 @@ public final class AlterStatements {
         // SELECT is needed only to truncate a partition of an Iceberg table.
         .handlerRequires(SELECT, ColumnObject.class)
         .allowUnderImpersonation()
-        .onTable(UPDATE, TruncateTable::table)
+        .requiresOnExistingTable(UPDATE, TruncateTable::table)
         .requiresNoRowFilterOrMask()
         .handle(truncateStatement::compile);
   }
@@ -168,7 +168,7 @@ public final class AlterStatements {
     tables
         .change(Rename.class, "ALTER TABLE … RENAME TO", "alter table u rename to n")
         .allowUnderImpersonation()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(CREATE, TableObject.class)
         .onIceberg(tableRename::compileForIceberg)
@@ -180,11 +180,11 @@ public final class AlterStatements {
             "alter table u set tblproperties ('k' = 'v')")
         .allowUnderImpersonation()
         .allowedOnMaterializedViews()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(READ, UrlObject.class)
-        .onIceberg(propertyChanges::setOnIceberg)
-        .handle(propertyChanges::set);
+        .onIceberg(propertyChanges::compileSetForIceberg)
+        .handle(propertyChanges::compileSet);
     tables
         .change(
             UnsetProperties.class,
@@ -192,27 +192,27 @@ public final class AlterStatements {
             "alter table u unset tblproperties if exists ('k')")
         .allowUnderImpersonation()
         .allowedOnMaterializedViews()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, ColumnObject.class)
-        .onIceberg(propertyChanges::unsetOnIceberg)
-        .handle(propertyChanges::unset);
+        .onIceberg(propertyChanges::compileUnsetForIceberg)
+        .handle(propertyChanges::compileUnset);
     tables
         .change(
             SetLocation.class,
             "ALTER TABLE … SET LOCATION",
             "alter table u set location 'hdfs://nyala/data/u'")
         .allowUnderImpersonation()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
         .refusedIfTransactional(LOCATION_REFUSAL_REASON)
-        .handle(partitionMoves::setLocation);
+        .handle(partitionMoves::compileSetLocation);
     tables
         .change(SetOwner.class, "ALTER TABLE … SET OWNER", "alter table u set owner user x")
         .allowUnderImpersonation()
         .allowedOnMaterializedViews()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .handlerRequires(ALL, TableObject.class)
         .onIceberg((context, table, set) -> setOwner(context, table, List.of(), set))
         .handle(this::setOwner);
@@ -220,7 +220,7 @@ public final class AlterStatements {
         .change(Touch.class, "ALTER TABLE … TOUCH", "alter table u touch")
         .allowUnderImpersonation()
         .allowedOnMaterializedViews()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .handle(this::compileTouch);
     tables
         .change(
@@ -232,7 +232,7 @@ public final class AlterStatements {
             "alter table u update statistics for column a set ('numNulls' = '0', 'numDVs' = '1')")
         .allowUnderImpersonation()
         .allowedOnMaterializedViews()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, ColumnObject.class)
         .handle(statisticsChanges::compile);
   }
@@ -241,16 +241,16 @@ public final class AlterStatements {
     tables
         .change(AddColumns.class, "ALTER TABLE … ADD COLUMNS", "alter table u add columns (c int)")
         .allowUnderImpersonation()
-        .onIceberg(icebergColumnChanges::add)
-        .handle(columnChanges::add);
+        .onIceberg(icebergColumnChanges::compileAddColumns)
+        .handle(columnChanges::compileAddColumns);
     tables
         .change(
             ReplaceColumns.class,
             "ALTER TABLE … REPLACE COLUMNS",
             "alter table u replace columns (a int, b string)")
         .allowUnderImpersonation()
-        .onIceberg(icebergColumnChanges::replace)
-        .handle(columnChanges::replace);
+        .onIceberg(icebergColumnChanges::compileReplaceColumns)
+        .handle(columnChanges::compileReplaceColumns);
     tables
         .change(
             ChangeColumn.class,
@@ -258,8 +258,8 @@ public final class AlterStatements {
             "alter table u change column a a bigint")
         .allowUnderImpersonation()
         .handlerRequires(SELECT, TableObject.class)
-        .onIceberg(icebergColumnChanges::change)
-        .handle(columnChanges::change);
+        .onIceberg(icebergColumnChanges::compileChangeColumn)
+        .handle(columnChanges::compileChangeColumn);
     tables
         .change(
             UpdateColumns.class,
@@ -267,21 +267,22 @@ public final class AlterStatements {
             "alter table u update columns")
         .allowUnderImpersonation()
         .refusedIfTransactional(
-            "UPDATE COLUMNS does not apply, because the table's columns are not defined by its files. Use ADD COLUMNS or CHANGE COLUMN")
-        .handle(columnChanges::update);
+            "UPDATE COLUMNS does not apply, because the table's columns are not defined by its"
+                + " files. Use ADD COLUMNS or CHANGE COLUMN")
+        .handle(columnChanges::compileUpdateColumns);
     tables
         .change(
             AddConstraint.class,
             "ALTER TABLE … ADD CONSTRAINT",
             "alter table u add constraint k primary key (a) disable novalidate")
         .allowUnderImpersonation()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
         .handle(
             (context, target, partition, add) -> {
               CompiledStatement compiled =
-                  constraintStatements.add(context, target, add.constraint());
+                  constraintStatements.compileAdd(context, target, add.constraint());
               expressions.validateConstraints(context, target.columns(), List.of(add.constraint()));
               return compiled;
             });
@@ -291,10 +292,10 @@ public final class AlterStatements {
             "ALTER TABLE … DROP CONSTRAINT",
             "alter table u drop constraint k")
         .allowUnderImpersonation()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .handle(
             (context, target, partition, drop) ->
-                constraintStatements.drop(context, target, drop.name().name()));
+                constraintStatements.compileDrop(context, target, drop.name().name()));
   }
 
   private void registerFormatChanges(Section tables) {
@@ -334,19 +335,19 @@ public final class AlterStatements {
         .change(Compact.class, "ALTER TABLE … COMPACT", "alter table acid compact 'major'")
         .form("OPTIMIZE TABLE … REWRITE DATA", "optimize table acid rewrite data")
         .allowUnderImpersonation()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .onIcebergInScope(
             (scope, table, compact) -> {
               CompactionRequests.requireMajorOrMinor(compact);
               return rewrites.compile(scope, table);
             })
-        .handle(compactionRequests::compact);
+        .handle(compactionRequests::compileCompact);
     tables
         .change(Concatenate.class, "ALTER TABLE … CONCATENATE", "alter table acid concatenate")
         .allowUnderImpersonation()
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         .onIcebergInScope((scope, table, concatenate) -> rewrites.compile(scope, table))
-        .handle(compactionRequests::concatenate);
+        .handle(compactionRequests::compileConcatenate);
   }
 
   private void registerBucketAndSkewChanges(Section tables) {
@@ -361,7 +362,7 @@ public final class AlterStatements {
     tables
         .change(NotSorted.class, "ALTER TABLE … NOT SORTED", "alter table u not sorted")
         .allowUnderImpersonation()
-        .handle(storageChanges.handlerFor(StorageEdits::clearSortColumns));
+        .handle(storageChanges.handlerFor(StorageDescriptorEditor::clearSortColumns));
     tables
         .change(
             SetBucketCount.class, "ALTER TABLE … INTO n BUCKETS", "alter table u into 4 buckets")
@@ -375,14 +376,14 @@ public final class AlterStatements {
     tables
         .change(NotSkewed.class, "ALTER TABLE … NOT SKEWED", "alter table u not skewed")
         .allowUnderImpersonation()
-        .handle(storageChanges.handlerFor(StorageEdits::clearSkew));
+        .handle(storageChanges.handlerFor(StorageDescriptorEditor::clearSkew));
     tables
         .change(
             NotStoredAsDirectories.class,
             "ALTER TABLE … NOT STORED AS DIRECTORIES",
             "alter table u not stored as directories")
         .allowUnderImpersonation()
-        .handle(storageChanges.handlerFor(StorageEdits::clearStoredAsDirectories));
+        .handle(storageChanges.handlerFor(StorageDescriptorEditor::clearStoredAsDirectories));
     tables
         .change(
             SetSkewedLocations.class,
@@ -402,18 +403,18 @@ public final class AlterStatements {
             "ALTER TABLE … PARTITION … RENAME TO PARTITION",
             "alter table t partition (p = 'x') rename to partition (p = 'y')")
         .allowUnderImpersonation()
-        .handle(partitionMoves::rename);
+        .handle(partitionMoves::compileRenamePartition);
     partitions
         .change(
             ExchangePartition.class,
             "ALTER TABLE … EXCHANGE PARTITION",
             "alter table t exchange partition (p = 'z') with table t2")
-        .withoutAllColumnsCheck()
+        .withoutSelectCheckOnAllColumns()
         // No allowUnderImpersonation(): the metastore moves the files as its service user, so HDFS
         // would not check the permissions of the user who runs the statement.
         .handlerRequires(UPDATE, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
-        .handle(partitionMoves::exchange);
+        .handle(partitionMoves::compileExchangePartition);
     partitions
         .change(
             ChangePartitionColumn.class,
@@ -425,7 +426,7 @@ public final class AlterStatements {
 
   private static void requireMatchingViewKeyword(TableSnapshot table, boolean isAlterView) {
     if (table.isView() && !isAlterView) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.ALTER_VIEW_NEEDED, "To alter a view you need to use the ALTER VIEW command.");
     }
     if (!table.isView() && isAlterView) {
@@ -437,12 +438,12 @@ public final class AlterStatements {
       StatementContext context, TableSnapshot table, List<PartitionKey> partition, SetOwner set) {
     context.authorizeOwnerChange(new TableObject(table.name().database(), table.name().table()));
     externalCatalogs.requireInMetastore(table.name().database(), "ALTER TABLE … SET OWNER");
-    return changeCompiler.changeMetadata(
+    return changeCompiler.compileMetadataChange(
         context,
         table,
         () ->
             editor
-                .authorizedFor(table)
+                .withAuthorizedSnapshot(table)
                 .setOwner(table.name(), context.user(), set.owner().kind(), set.owner().name()));
   }
 
@@ -452,11 +453,11 @@ public final class AlterStatements {
     for (var keys : touch.partitions()) {
       partitions.add(
           partitionSpecs
-              .find(context, table, keys)
+              .findPartition(context, table, keys)
               .orElseThrow(() -> DdlErrors.failed("Specified partition does not exist"))
               .name());
     }
-    return changeCompiler.changeMetadata(
+    return changeCompiler.compileMetadataChange(
         context,
         table,
         () -> editor.recordModificationTime(table.name(), context.user(), partitions));

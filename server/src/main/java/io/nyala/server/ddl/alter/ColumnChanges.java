@@ -28,7 +28,7 @@ import io.nyala.spi.security.TagPolicies;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.Constraint;
 import io.nyala.storage.metastore.model.RcFileTypeChanges;
-import io.nyala.storage.metastore.model.StorageEdits;
+import io.nyala.storage.metastore.model.StorageDescriptorEditor;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,7 +63,7 @@ final class ColumnChanges {
     this.constraintStatements = constraintStatements;
   }
 
-  CompiledStatement add(
+  CompiledStatement compileAddColumns(
       StatementContext context, TableSnapshot table, List<PartitionKey> partition, AddColumns add) {
     return compileColumnEdit(
         context,
@@ -74,7 +74,7 @@ final class ColumnChanges {
         Optional.empty());
   }
 
-  CompiledStatement replace(
+  CompiledStatement compileReplaceColumns(
       StatementContext context,
       TableSnapshot table,
       List<PartitionKey> partition,
@@ -88,7 +88,7 @@ final class ColumnChanges {
         Optional.empty());
   }
 
-  CompiledStatement change(
+  CompiledStatement compileChangeColumn(
       StatementContext context,
       TableSnapshot table,
       List<PartitionKey> partition,
@@ -118,20 +118,21 @@ final class ColumnChanges {
     AvroSchemaColumns.requireNoSchemaProperty(table);
     if (!partition.isEmpty()) {
       if (newConstraint.isPresent()) {
-        var unused = ConstraintStatements.columnConstraint(context, table, newConstraint.get());
+        var unused = ConstraintStatements.toColumnConstraint(context, table, newConstraint.get());
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
-            "A constraint cannot be added to a partition, because a constraint applies to the whole table. Remove the PARTITION clause");
+            "A constraint cannot be added to a partition, because a constraint applies to the"
+                + " whole table. Remove the PARTITION clause");
       }
-      return alterPartitions(context, table, partition, edit);
+      return compilePartitionColumnEdit(context, table, partition, edit);
     }
-    return setColumns(
+    return compileSetColumns(
         context,
         table,
         edit.apply(table.columns()),
         cascade,
         newConstraint.map(
-            constraint -> ConstraintStatements.columnConstraint(context, table, constraint)));
+            constraint -> ConstraintStatements.toColumnConstraint(context, table, constraint)));
   }
 
   /**
@@ -140,16 +141,16 @@ final class ColumnChanges {
    * and Nyala would return different values. After the change, each column of a partition must
    * therefore have the same name and type as the table's column at the same position.
    */
-  private CompiledStatement alterPartitions(
+  private CompiledStatement compilePartitionColumnEdit(
       StatementContext context,
       TableSnapshot table,
       List<PartitionKey> partition,
       UnaryOperator<List<Column>> edit) {
     List<String> names =
-        partitionSpecs.requireMatching(context, table, partition).stream()
+        partitionSpecs.requireMatchingPartitions(context, table, partition).stream()
             .map(PartitionSnapshot::name)
             .toList();
-    return changeCompiler.changeMetadata(
+    return changeCompiler.compileMetadataChange(
         context,
         table,
         () ->
@@ -158,7 +159,7 @@ final class ColumnChanges {
                 context.user(),
                 names,
                 descriptor -> {
-                  StorageEdits edits = new StorageEdits(descriptor);
+                  StorageDescriptorEditor edits = new StorageDescriptorEditor(descriptor);
                   List<Column> columns = edit.apply(edits.columns());
                   requireSameColumnsAsTable(table, columns);
                   edits.columns(columns);
@@ -181,7 +182,8 @@ final class ColumnChanges {
                 + column.type().hiveName()
                 + " at position "
                 + (i + 1)
-                + " because the table has no such column at this position. Change the columns of the table instead, and add CASCADE to change all partitions too");
+                + " because the table has no such column at this position. Change the columns of"
+                + " the table instead, and add CASCADE to change all partitions too");
       }
     }
   }
@@ -191,7 +193,7 @@ final class ColumnChanges {
    * schema of an Avro table. For JSON tables nothing changes, because Nyala reads their columns
    * only from the metastore.
    */
-  CompiledStatement update(
+  CompiledStatement compileUpdateColumns(
       StatementContext context,
       TableSnapshot table,
       List<PartitionKey> partition,
@@ -199,7 +201,7 @@ final class ColumnChanges {
     List<String> names =
         partition.isEmpty()
             ? List.of()
-            : List.of(partitionSpecs.require(context, table, partition).name());
+            : List.of(partitionSpecs.requirePartition(context, table, partition).name());
     StorageFormat storage = table.storage();
     List<Column> columns =
         switch (storage.kind()) {
@@ -216,9 +218,9 @@ final class ColumnChanges {
         };
     requireNoClashWithPartitionColumns(table, columns);
     if (names.isEmpty()) {
-      return setColumns(context, table, columns, update.cascade(), Optional.empty());
+      return compileSetColumns(context, table, columns, update.cascade(), Optional.empty());
     }
-    return changeCompiler.changeMetadata(
+    return changeCompiler.compileMetadataChange(
         context,
         table,
         () ->
@@ -226,10 +228,10 @@ final class ColumnChanges {
                 table.name(),
                 context.user(),
                 names,
-                descriptor -> new StorageEdits(descriptor).columns(columns)));
+                descriptor -> new StorageDescriptorEditor(descriptor).columns(columns)));
   }
 
-  private CompiledStatement setColumns(
+  private CompiledStatement compileSetColumns(
       StatementContext context,
       TableSnapshot table,
       List<Column> columns,
@@ -238,9 +240,10 @@ final class ColumnChanges {
     columns.stream()
         .filter(column -> !table.columns().contains(column))
         .forEach(column -> TableClauses.requireStorable(column, table.storage()));
-    RcFileTypeChanges.requireReadable(table.name(), table.storage(), table.columns(), columns);
+    RcFileTypeChanges.requireReadableWithNewTypes(
+        table.name(), table.storage(), table.columns(), columns);
     if (cascade && !table.isPartitioned()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.CASCADE_UNPARTITIONED,
           "Alter table with non-partitioned table does not support cascade"
               + ". Remove CASCADE: table "
@@ -249,11 +252,11 @@ final class ColumnChanges {
     }
     Map<String, Set<String>> tags =
         inheritedTags(context.accessControl().tagPolicies(), table, columns);
-    return changeCompiler.changeMetadata(
+    return changeCompiler.compileMetadataChange(
         context,
         table,
         () -> {
-          editor.addTags(table.name(), context.user(), tags);
+          editor.addColumnTags(table.name(), context.user(), tags);
           editor.setColumns(table.name(), context.user(), columns, cascade);
           constraint.ifPresent(added -> constraintStatements.addToMetastore(table.name(), added));
         });
@@ -317,7 +320,7 @@ final class ColumnChanges {
   private static List<Column> replaceColumns(
       TableSnapshot table, List<Column> currentColumns, List<ColumnDefinition> definitions) {
     if (isOrc(table) && definitions.size() < currentColumns.size()) {
-      throw HiveErrors.ddlTask(
+      throw HiveErrors.ddlTaskError(
           ErrorCode.COLUMNS_DROPPED,
           "Replacing columns cannot drop columns for table "
               + table.name()
@@ -340,7 +343,7 @@ final class ColumnChanges {
   private static List<Column> changeColumn(
       TableSnapshot table, List<Column> oldColumns, ChangeColumn change) {
     if (isOrc(table) && (change.movesToFirst() || change.afterColumn().isPresent())) {
-      throw HiveErrors.ddlTask(
+      throw HiveErrors.ddlTaskError(
           ErrorCode.COLUMNS_REORDERED,
           "Reordering columns is not supported for table "
               + table.name()
@@ -398,11 +401,11 @@ final class ColumnChanges {
   }
 
   static NyalaException duplicateColumnError(String name) {
-    return HiveErrors.ddlTask(ErrorCode.DUPLICATE_COLUMN, "Duplicate column name: " + name);
+    return HiveErrors.ddlTaskError(ErrorCode.DUPLICATE_COLUMN, "Duplicate column name: " + name);
   }
 
   static NyalaException unknownColumnError(String name) {
-    return HiveErrors.ddlTask(
+    return HiveErrors.ddlTaskError(
         ErrorCode.INVALID_COLUMN_REFERENCE, "Invalid column reference " + name);
   }
 }

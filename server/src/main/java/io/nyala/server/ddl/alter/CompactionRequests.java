@@ -55,11 +55,11 @@ final class CompactionRequests {
     this.partitionSpecs = partitionSpecs;
   }
 
-  CompiledStatement compact(
+  CompiledStatement compileCompact(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys, Compact change) {
     boolean isMajor = isMajor(change.type());
     if (table.transactionalType() == TransactionalType.NONE) {
-      throw HiveErrors.ddlTask(
+      throw HiveErrors.ddlTaskError(
           ErrorCode.COMPACT_NOT_TRANSACTIONAL,
           "Compaction is not allowed on non-ACID table "
               + table.name()
@@ -73,13 +73,13 @@ final class CompactionRequests {
               + " cannot be compacted, because its definition has SORTED BY. To merge its files,"
               + " use INSERT OVERWRITE");
     }
-    String pool = choosePool(table, change);
+    String pool = chooseCompactionPool(table, change);
     List<PartitionSnapshot> partitions = selectPartitions(context, table, keys);
     // The error message of a failed compaction may contain file names, partition names and write
     // ids. Show the message only to users who may read the whole table without a row filter or
     // mask.
     boolean showsErrorMessages = context.mayReadAllData(table);
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation -> {
           cancellation.runInterruptibly(() -> requireWritable(context, table, partitions));
           List<Long> requests = submit(table, partitions, isMajor, pool, cancellation);
@@ -99,16 +99,16 @@ final class CompactionRequests {
    * CONCATENATE of a transactional table runs a major compaction and waits for its end, like {@code
    * COMPACT 'major' AND WAIT}.
    */
-  CompiledStatement concatenate(
+  CompiledStatement compileConcatenate(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys, Concatenate change) {
     if (table.transactionalType() == TransactionalType.NONE) {
       fileMerges.requireConcatenable(table, context.session().settings());
       List<String> partitions =
           selectPartitions(context, table, keys).stream().map(PartitionSnapshot::name).toList();
-      return CatalogStatementFactory.cancellable(
+      return CatalogStatementFactory.cancellableAction(
           fileMerges.concatenateAction(context, table, partitions));
     }
-    return compact(context, table, keys, new Compact("major", true, Optional.empty()));
+    return compileCompact(context, table, keys, new Compact("major", true, Optional.empty()));
   }
 
   /** Checks that the statement asks for a major or a minor compaction. */
@@ -125,13 +125,13 @@ final class CompactionRequests {
               ErrorCode.NOT_SUPPORTED,
               "COMPACT 'rebalance' is not supported. Run it in Hive, or use INSERT OVERWRITE");
       default ->
-          throw HiveErrors.unnumberedSemantic(
+          throw HiveErrors.unnumberedSemanticError(
               ErrorCode.INVALID_COMPACTION_TYPE,
               "Invalid compaction type, supported values are 'major' and" + " 'minor'");
     };
   }
 
-  private String choosePool(TableSnapshot table, Compact change) {
+  private String chooseCompactionPool(TableSnapshot table, Compact change) {
     String pool =
         change
             .pool()
@@ -156,7 +156,7 @@ final class CompactionRequests {
     List<PartitionSnapshot> partitions =
         keys.isEmpty()
             ? context.snapshot().partitions(table)
-            : partitionSpecs.requireMatching(context, table, keys);
+            : partitionSpecs.requireMatchingPartitions(context, table, keys);
     if (partitions.size() > MAX_PARTITIONS_PER_STATEMENT) {
       throw new NyalaException(
           ErrorCode.TOO_MANY_PARTITIONS,
@@ -181,7 +181,7 @@ final class CompactionRequests {
       StatementContext context, TableSnapshot table, List<PartitionSnapshot> partitions) {
     String user = context.hdfsUser(table.name());
     if (!user.isEmpty()) {
-      HdfsPermissionCheck check = new HdfsPermissionCheck(hdfs.as(user));
+      HdfsPermissionCheck check = new HdfsPermissionCheck(hdfs.asUser(user));
       partitions.forEach(partition -> check.requireCanCreateFiles(new Path(partition.location())));
     }
     return true;

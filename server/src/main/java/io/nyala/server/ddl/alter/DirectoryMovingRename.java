@@ -67,7 +67,7 @@ final class DirectoryMovingRename {
   void rename(StatementContext context, TableName name, TableName target, long lockId) {
     TableSnapshot table = TableChangeCompiler.reloadTable(catalog, name);
     requireRenameable(table, target);
-    HdfsAccess userHdfs = hdfs.as(context.hdfsUser(name));
+    HdfsAccess userHdfs = hdfs.asUser(context.hdfsUser(name));
     Path from = userHdfs.qualify(table.location());
     if (!isNamedAfterTable(table, from)) {
       tableEditor.renameWithoutMovingDirectory(name, target, context.user(), Optional.empty());

@@ -33,7 +33,8 @@ final class IcebergColumnChanges {
     this.changeCompiler = changeCompiler;
   }
 
-  CompiledStatement add(StatementContext context, TableSnapshot table, AddColumns add) {
+  CompiledStatement compileAddColumns(
+      StatementContext context, TableSnapshot table, AddColumns add) {
     Set<String> names = new HashSet<>(table.columns().stream().map(Column::name).toList());
     List<Column> addedColumns = new ArrayList<>();
     for (ColumnDefinition definition : add.columns()) {
@@ -50,7 +51,8 @@ final class IcebergColumnChanges {
    * Compiles REPLACE COLUMNS. On an Iceberg table, this statement can only drop columns: it drops
    * those that it does not list. As in Hive, any other change to the columns is rejected.
    */
-  CompiledStatement replace(StatementContext context, TableSnapshot table, ReplaceColumns replace) {
+  CompiledStatement compileReplaceColumns(
+      StatementContext context, TableSnapshot table, ReplaceColumns replace) {
     List<ColumnDefinition> remainingColumns = replace.columns();
     List<String> droppedNames = new ArrayList<>();
     int matchedCount = 0;
@@ -66,7 +68,8 @@ final class IcebergColumnChanges {
       throw DdlErrors.failed(
           "REPLACE COLUMNS can only drop columns of the Iceberg table "
               + table.name()
-              + ". List the remaining columns unchanged and in their current order, or use ADD COLUMNS or"
+              + ". List the remaining columns unchanged and in their current order, or use ADD"
+              + " COLUMNS or"
               + " CHANGE COLUMN");
     }
     return changeCompiler.compile(
@@ -79,7 +82,8 @@ final class IcebergColumnChanges {
         && definition.comment().map(column.comment()::equals).orElse(true);
   }
 
-  CompiledStatement change(StatementContext context, TableSnapshot table, ChangeColumn change) {
+  CompiledStatement compileChangeColumn(
+      StatementContext context, TableSnapshot table, ChangeColumn change) {
     if (change.constraint().isPresent()) {
       table.requireNotIceberg("A constraint");
     }

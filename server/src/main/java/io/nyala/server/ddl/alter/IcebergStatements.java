@@ -103,7 +103,7 @@ final class IcebergStatements {
                 "ALTER TABLE … CREATE BRANCH",
                 "alter table ice create branch b")
             .form("ALTER TABLE … CREATE TAG", "alter table ice create tag g"),
-        IcebergStatements::createBranchOrTag);
+        IcebergStatements::prepareBranchOrTagCreation);
     registerHandler(
         tables
             .change(
@@ -122,7 +122,7 @@ final class IcebergStatements {
             Rollback.class,
             "ALTER TABLE … EXECUTE ROLLBACK",
             "alter table ice execute rollback(1)"),
-        IcebergStatements::rollBack);
+        IcebergStatements::prepareRollback);
     registerHandlerRequiringUpdate(
         tables.change(
             SetCurrentSnapshot.class,
@@ -156,7 +156,7 @@ final class IcebergStatements {
             DeleteOrphanFiles.class,
             "ALTER TABLE … EXECUTE DELETE ORPHAN-FILES",
             "alter table ice execute delete orphan-files"),
-        this::deleteOrphans);
+        this::prepareOrphanFileDeletion);
     registerHandlerRequiringUpdate(
         tables.change(
             RewriteManifests.class,
@@ -196,7 +196,7 @@ final class IcebergStatements {
             });
   }
 
-  private static Consumer<IcebergEdit> createBranchOrTag(
+  private static Consumer<IcebergEdit> prepareBranchOrTagCreation(
       StatementContext context, CreateBranchOrTag create) {
     TableVersion version =
         create
@@ -210,7 +210,8 @@ final class IcebergStatements {
         : edit -> edit.snapshotEdits().createTag(create.name(), version, create.maxAge());
   }
 
-  private static Consumer<IcebergEdit> rollBack(StatementContext context, Rollback rollback) {
+  private static Consumer<IcebergEdit> prepareRollback(
+      StatementContext context, Rollback rollback) {
     if (rollback.snapshot() instanceof SnapshotSelector.ByTime selector) {
       Instant time = parseTime(context, selector.time());
       return edit -> edit.snapshotEdits().rollBackTo(time);
@@ -230,11 +231,12 @@ final class IcebergStatements {
     } else if (expiry instanceof Expiry.RetainLast last) {
       cleanup.expireRetainingLast(last.count());
     } else {
-      cleanup.expireByTableProperties();
+      cleanup.expireSnapshotsByRetentionProperties();
     }
   }
 
-  private Consumer<IcebergEdit> deleteOrphans(StatementContext context, DeleteOrphanFiles delete) {
+  private Consumer<IcebergEdit> prepareOrphanFileDeletion(
+      StatementContext context, DeleteOrphanFiles delete) {
     Instant now = clock.instant();
     Instant olderThan =
         delete
@@ -243,9 +245,10 @@ final class IcebergStatements {
             .orElse(now.minus(DEFAULT_ORPHAN_AGE_THRESHOLD));
     if (olderThan.isAfter(now.minus(MIN_ORPHAN_AGE_THRESHOLD))) {
       throw DdlErrors.failed(
-          "Cannot delete orphan files from the last 24 hours, because they may belong to running writes. In the OLDER THAN clause, give a time that is at least 24 hours ago");
+          "Cannot delete orphan files from the last 24 hours, because they may belong to running"
+              + " writes. In the OLDER THAN clause, give a time that is at least 24 hours ago");
     }
-    return edit -> edit.fileCleanup().deleteOrphans(olderThan);
+    return edit -> edit.fileCleanup().deleteOrphanFiles(olderThan);
   }
 
   private static TableVersion toVersion(StatementContext context, SnapshotSelector selector) {
@@ -265,7 +268,7 @@ final class IcebergStatements {
         .map(time -> Instant.ofEpochSecond(time.seconds(), time.nanos()))
         .orElseThrow(
             () ->
-                HiveErrors.semantic(
+                HiveErrors.semanticError(
                     "'"
                         + text
                         + "' is not a valid timestamp. Use a format like '2026-01-31 12:00:00'"));
@@ -286,17 +289,19 @@ final class IcebergStatements {
       throw DdlErrors.failed(
           "Table "
               + table.name()
-              + " cannot be converted to Iceberg: its location contains another table or is inside the location of another table."
+              + " cannot be converted to Iceberg: its location contains another table or is"
+              + " inside the location of another table."
               + " Copy its rows with CREATE TABLE … STORED BY ICEBERG AS");
     }
     context.snapshot().requireWritable(table);
     IcebergProperties.requireValid(table.name(), convert.properties());
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation -> {
-          IcebergCaller caller = IcebergChangeCompiler.caller(context, table.name(), cancellation);
+          IcebergCaller caller =
+              IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation);
           try {
             new IcebergConversion(storage.icebergCatalog(), caller, table.name())
-                .convert(() -> listFiles(table, caller), convert.properties());
+                .convert(() -> readConversionSource(table, caller), convert.properties());
           } finally {
             storage.catalog().invalidate(table);
           }
@@ -306,7 +311,7 @@ final class IcebergStatements {
   /**
    * Reloads a table and lists its files, bypassing all caches. Called while the table is locked.
    */
-  private IcebergConversion.Source listFiles(
+  private IcebergConversion.Source readConversionSource(
       TableSnapshot tableAtCompileTime, IcebergCaller caller) {
     storage.catalog().invalidate(tableAtCompileTime);
     TableSnapshot table =
@@ -319,7 +324,7 @@ final class IcebergStatements {
       List<PartitionSnapshot> partitions = snapshot.partitions(table);
       return new IcebergConversion.Source(table, partitions, snapshot.files(table, partitions));
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
   }
 }

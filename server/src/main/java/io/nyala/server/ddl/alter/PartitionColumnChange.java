@@ -46,7 +46,7 @@ final class PartitionColumnChange {
     List<Column> columns = new ArrayList<>(table.partitionColumns());
     int index = columns.stream().map(Column::name).toList().indexOf(name);
     if (index < 0) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.INVALID_COLUMN_REFERENCE, "Invalid column reference " + name);
     }
     Column oldColumn = columns.get(index);
@@ -74,10 +74,10 @@ final class PartitionColumnChange {
     try {
       partitions = snapshot.partitions(table);
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
     for (PartitionSnapshot partition : partitions) {
-      String value = PartitionNames.values(partition.name()).get(index);
+      String value = PartitionNames.parseValues(partition.name()).get(index);
       if (!value.equals(PartitionNames.DEFAULT_PARTITION)
           && PartitionValues.parse(column.type(), value).value() == null) {
         throw DdlErrors.failed(

@@ -53,7 +53,10 @@ final class PropertyChanges {
    */
   private static boolean affectsColumnAccess(Collection<String> keys) {
     return keys.stream()
-        .anyMatch(key -> TableTags.isTagParameter(key) || ReadAffectingParameters.contains(key));
+        .anyMatch(
+            key ->
+                TableTags.isTagParameter(key)
+                    || ReadAffectingParameters.affectsReadingOfFiles(key));
   }
 
   /**
@@ -89,7 +92,7 @@ final class PropertyChanges {
     }
   }
 
-  CompiledStatement set(
+  CompiledStatement compileSet(
       StatementContext context,
       TableSnapshot table,
       List<PartitionKey> partition,
@@ -112,12 +115,12 @@ final class PropertyChanges {
       return transactionalConversion.compile(
           context, table, requestedTransactionalType, changedProperties);
     }
-    return changeCompiler.changeMetadata(
+    return changeCompiler.compileMetadataChange(
         context,
         table,
         () ->
             editor
-                .authorizedFor(table)
+                .withAuthorizedSnapshot(table)
                 .alterParameters(table.name(), context.user(), changedProperties));
   }
 
@@ -136,7 +139,7 @@ final class PropertyChanges {
     }
   }
 
-  CompiledStatement unset(
+  CompiledStatement compileUnset(
       StatementContext context,
       TableSnapshot table,
       List<PartitionKey> partition,
@@ -145,30 +148,31 @@ final class PropertyChanges {
     TablePropertyChecks.requireChangeable(table, unset.keys(), Map.of());
     requireNoFileMove(context, table, unset.keys(), Map.of());
     Map<String, @Nullable String> removedProperties = propertyRemovals(table, unset);
-    return changeCompiler.changeMetadata(
+    return changeCompiler.compileMetadataChange(
         context,
         table,
         () ->
             editor
-                .authorizedFor(table)
+                .withAuthorizedSnapshot(table)
                 .alterParameters(table.name(), context.user(), removedProperties));
   }
 
-  CompiledStatement setOnIceberg(StatementContext context, TableSnapshot table, SetProperties set) {
+  CompiledStatement compileSetForIceberg(
+      StatementContext context, TableSnapshot table, SetProperties set) {
     requireColumnAccess(context, table, set.properties().keySet());
     IcebergProperties.requireValid(table.name(), set.properties());
     TablePropertyChecks.requireChangeable(table, set.properties().keySet(), set.properties());
-    return changeOnIceberg(context, table, set.properties());
+    return compileChangeForIceberg(context, table, set.properties());
   }
 
-  CompiledStatement unsetOnIceberg(
+  CompiledStatement compileUnsetForIceberg(
       StatementContext context, TableSnapshot table, UnsetProperties unset) {
     requireColumnAccess(context, table, unset.keys());
     IcebergProperties.requireSettable(table.name(), unset.keys());
-    return changeOnIceberg(context, table, propertyRemovals(table, unset));
+    return compileChangeForIceberg(context, table, propertyRemovals(table, unset));
   }
 
-  private CompiledStatement changeOnIceberg(
+  private CompiledStatement compileChangeForIceberg(
       StatementContext context,
       TableSnapshot table,
       Map<String, ? extends @Nullable String> changedProperties) {
@@ -185,7 +189,7 @@ final class PropertyChanges {
     Map<String, @Nullable String> removedProperties = new HashMap<>();
     for (String key : unset.keys()) {
       if (!unset.ifExists() && !table.parameters().containsKey(key)) {
-        throw HiveErrors.semantic(
+        throw HiveErrors.semanticError(
             ErrorCode.PROPERTY_NOT_FOUND,
             "Please use the following syntax if not sure whether the property existed or"
                 + " not:\nALTER TABLE tableName UNSET TBLPROPERTIES IF EXISTS (key1, key2, ...)\n"

@@ -84,14 +84,14 @@ final class RemoteTableChanges {
     RemoteTable current = RemoteTable.of(table);
     List<Column> declared = current.kind().withoutMetadataColumns(table.columns());
     RemoteTable changed =
-        current.withColumns(declared).withProperties(propertiesAfter(table, change));
+        current.withColumns(declared).withProperties(propertiesAfterChange(table, change));
     boolean isOwnTable = table.owner().equals(context.user()) && !(change instanceof SetOwner);
     RemoteHandler handler =
         remoteAccess.authorizeDefinition(
             context.accessControl(), context.access(), changed, !isOwnTable);
     if (!changed.properties().equals(current.properties())) {
       requireStoredSecretsSetAgain(changed, change);
-      var unused = handler.define(changed);
+      var unused = handler.validateAndComplete(changed);
     }
     boolean changesColumns =
         change instanceof AddColumns
@@ -109,7 +109,8 @@ final class RemoteTableChanges {
     return changesColumns ? table.withSchema(declared, table.snapshotId()) : table;
   }
 
-  private static Map<String, String> propertiesAfter(TableSnapshot table, TableChange change) {
+  private static Map<String, String> propertiesAfterChange(
+      TableSnapshot table, TableChange change) {
     Map<String, String> serde = new HashMap<>(table.storage().serdeProperties());
     Map<String, String> parameters = new HashMap<>(table.parameters());
     if (change instanceof SetProperties set) {
@@ -141,7 +142,7 @@ final class RemoteTableChanges {
         .forEach(
             (key, value) -> {
               if (RemoteTables.isSecret(key, value) && !given.containsKey(key)) {
-                throw changed.invalidProperty(
+                throw changed.invalidPropertyError(
                     key,
                     "holds a secret, so the other properties cannot be changed. Remove this"
                         + " property, or set it again in the same statement");

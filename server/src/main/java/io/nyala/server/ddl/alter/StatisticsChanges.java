@@ -39,13 +39,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class StatisticsChanges {
   private static final Set<String> TABLE_STATISTICS_KEYS =
-      Set.of(StatisticsStore.ROW_COUNT, StatisticsStore.RAW_DATA_SIZE);
+      Set.of(StatisticsStore.ROW_COUNT_PARAMETER, StatisticsStore.RAW_DATA_SIZE_PARAMETER);
 
   /**
    * A change to the parameters of a table or partition that removes COLUMN_STATS_ACCURATE. In such
    * a change, a null value means that the key is removed.
    */
-  private static final Map<String, @Nullable String> REMOVE_ACCURATE_PARAMETER =
+  private static final Map<String, @Nullable String> ACCURACY_PARAMETER_REMOVAL =
       Collections.singletonMap(StatisticsStore.ACCURACY_PARAMETER, null);
 
   private final TableEditor editor;
@@ -71,7 +71,7 @@ final class StatisticsChanges {
     if (change.column().isEmpty()) {
       Map<String, @Nullable String> parameters = toParameters(change.values());
       String partition = partitionName(context, table, keys);
-      return changeCompiler.changeMetadata(
+      return changeCompiler.compileMetadataChange(
           context, table, () -> alterParameters(context, table, partition, parameters));
     }
     context.requireOnAllColumns(AccessAction.SELECT, table);
@@ -80,14 +80,15 @@ final class StatisticsChanges {
           ErrorCode.NOT_SUPPORTED,
           "Column statistics of the transactional table "
               + table.name()
-              + " cannot be set, because the metastore links statistics to the transaction that wrote the rows. To compute the statistics, use ANALYZE TABLE");
+              + " cannot be set, because the metastore links statistics to the transaction that"
+              + " wrote the rows. To compute the statistics, use ANALYZE TABLE");
     }
     Column column = requireColumn(table, change.column().get().name());
-    ColumnSummary summary = new GivenColumnStatistics(column, change.values()).summary();
+    ColumnSummary summary = new GivenColumnStatistics(column, change.values()).toColumnSummary();
     String partition = partitionName(context, table, keys);
     StatisticsDelta delta =
         new StatisticsDelta(partition, 0, Set.of(), Map.of(column.name(), summary));
-    return changeCompiler.changeMetadata(
+    return changeCompiler.compileMetadataChange(
         context,
         table,
         () -> {
@@ -97,7 +98,7 @@ final class StatisticsChanges {
               partition,
               // Remove COLUMN_STATS_ACCURATE first, so that no reader treats the new statistics as
               // accurate.
-              REMOVE_ACCURATE_PARAMETER);
+              ACCURACY_PARAMETER_REMOVAL);
           statisticsWriter.updateColumnStatistics(table, List.of(delta));
           alterParameters(
               context,
@@ -105,7 +106,7 @@ final class StatisticsChanges {
               partition,
               // Remove COLUMN_STATS_ACCURATE again: the metastore sets this parameter whenever it
               // stores statistics.
-              REMOVE_ACCURATE_PARAMETER);
+              ACCURACY_PARAMETER_REMOVAL);
         });
   }
 
@@ -119,13 +120,13 @@ final class StatisticsChanges {
       return "";
     }
     if (table.isPartitioned() && keys.size() < table.partitionColumns().size()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.PARTIAL_PARTITION,
           "Alter table partition type update stats does not allow partial partition spec"
               + ". Give a value for every partition column of "
               + table.name());
     }
-    return partitionSpecs.require(context, table, keys).name();
+    return partitionSpecs.requirePartition(context, table, keys).name();
   }
 
   private void alterParameters(
@@ -141,17 +142,17 @@ final class StatisticsChanges {
   }
 
   private static Map<String, @Nullable String> toParameters(Map<String, String> statistics) {
-    Map<String, @Nullable String> parameters = new HashMap<>(REMOVE_ACCURATE_PARAMETER);
+    Map<String, @Nullable String> parameters = new HashMap<>(ACCURACY_PARAMETER_REMOVAL);
     statistics.forEach(
         (name, value) -> {
           if (!TABLE_STATISTICS_KEYS.contains(name)) {
-            throw HiveErrors.semantic(
+            throw HiveErrors.semanticError(
                 "AlterTable UpdateStats "
                     + name
                     + " failed because the only valid keys are numRows and rawDataSize");
           }
           if (!value.matches("\\d{1,18}")) {
-            throw HiveErrors.semantic(
+            throw HiveErrors.semanticError(
                 "AlterTable "
                     + name
                     + " failed with value "
@@ -169,7 +170,7 @@ final class StatisticsChanges {
         .findFirst()
         .orElseThrow(
             () ->
-                HiveErrors.semantic(
+                HiveErrors.semanticError(
                     "column type not found: " + table.name() + " has no data column " + name));
   }
 
@@ -178,9 +179,9 @@ final class StatisticsChanges {
    * statistics, such as {@code numNulls}.
    */
   private record GivenColumnStatistics(Column column, Map<String, String> values) {
-    ColumnSummary summary() {
+    ColumnSummary toColumnSummary() {
       TypeKind kind = column.type().kind();
-      if (!HiveColumnStatistics.isSupported(column.type())) {
+      if (!HiveColumnStatistics.hasStatisticsForType(column.type())) {
         throw ddlError(
             "Unsupported type " + column.type().hiveName() + " of column " + column.name());
       }
@@ -282,7 +283,7 @@ final class StatisticsChanges {
     }
 
     private static NyalaException ddlError(String message) {
-      return HiveErrors.columnStatisticsTask(ErrorCode.DDL_FAILED, message);
+      return HiveErrors.columnStatisticsTaskError(ErrorCode.DDL_FAILED, message);
     }
   }
 }

@@ -29,7 +29,7 @@ import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.FileFormat;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.NewTable;
-import io.nyala.storage.metastore.model.StorageEdits;
+import io.nyala.storage.metastore.model.StorageDescriptorEditor;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -66,7 +66,7 @@ final class StorageChanges {
 
   CompiledStatement setBuckets(
       StatementContext context, TableSnapshot table, List<PartitionKey> partition, SetBuckets set) {
-    return changeBuckets(
+    return compileBucketChange(
         context,
         table,
         set.buckets().map(definition -> TableClauses.toBucketSpec(definition, table.columns())));
@@ -85,7 +85,8 @@ final class StorageChanges {
           current -> {
             throw new NyalaException(
                 ErrorCode.NOT_SUPPORTED,
-                "ALTER TABLE … PARTITION … INTO n BUCKETS is not supported. To change the bucket count of the table, remove the PARTITION clause");
+                "ALTER TABLE … PARTITION … INTO n BUCKETS is not supported. To change the bucket"
+                    + " count of the table, remove the PARTITION clause");
           });
     }
     BucketSpec current =
@@ -93,12 +94,12 @@ final class StorageChanges {
             .buckets()
             .orElseThrow(
                 () ->
-                    HiveErrors.ddlTask(
+                    HiveErrors.ddlTaskError(
                         ErrorCode.SEMANTIC_ERROR,
                         "Table "
                             + table.name()
                             + " has no buckets; use CLUSTERED BY (…) INTO n BUCKETS"));
-    return changeBuckets(context, table, Optional.of(current.withCount(set.count())));
+    return compileBucketChange(context, table, Optional.of(current.withCount(set.count())));
   }
 
   CompiledStatement setSerdeProperties(
@@ -195,7 +196,7 @@ final class StorageChanges {
         table,
         partition,
         current -> {
-          Map<List<String>, String> locations = skewedLocations(context, set);
+          Map<List<String>, String> locations = authorizeSkewedLocations(context, set);
           return edits -> edits.addSkewedLocations(locations);
         });
   }
@@ -204,7 +205,7 @@ final class StorageChanges {
    * Returns a handler that changes how a table or a partition is stored. Use this method only for
    * edits that need no validation.
    */
-  <C> TableChangeHandler<C> handlerFor(Consumer<StorageEdits> edit) {
+  <C> TableChangeHandler<C> handlerFor(Consumer<StorageDescriptorEditor> edit) {
     return (context, table, partition, change) ->
         compileStorageEdit(context, table, partition, current -> edit);
   }
@@ -219,12 +220,12 @@ final class StorageChanges {
       StatementContext context,
       TableSnapshot table,
       List<PartitionKey> keys,
-      Function<StorageFormat, Consumer<StorageEdits>> change) {
+      Function<StorageFormat, Consumer<StorageDescriptorEditor>> change) {
     Optional<PartitionSnapshot> partition =
         keys.isEmpty()
             ? Optional.empty()
-            : Optional.of(partitionSpecs.require(context, table, keys));
-    Consumer<StorageEdits> edit =
+            : Optional.of(partitionSpecs.requirePartition(context, table, keys));
+    Consumer<StorageDescriptorEditor> edit =
         change.apply(partition.map(PartitionSnapshot::storage).orElse(table.storage()));
     List<String> names = partition.map(PartitionSnapshot::name).map(List::of).orElse(List.of());
     return changeCompiler.withExclusiveLock(
@@ -232,18 +233,18 @@ final class StorageChanges {
         table,
         () ->
             editor
-                .authorizedFor(table)
+                .withAuthorizedSnapshot(table)
                 .alterStorage(
                     table.name(),
                     context.user(),
                     names,
-                    descriptor -> edit.accept(new StorageEdits(descriptor))));
+                    descriptor -> edit.accept(new StorageDescriptorEditor(descriptor))));
   }
 
   private static void requireSupportedProperties(
       TableSnapshot table, StorageFormat format, Map<String, String> properties) {
     HiveProperty.requireSupported(table.name(), properties);
-    TextFiles.requireReadable(
+    TextFiles.requireSupportedProperties(
         format.withTableParameters(properties).withTableParameters(table.parameters()));
   }
 
@@ -253,14 +254,14 @@ final class StorageChanges {
    * there instead of the table's own directories. Nyala stores the locations for Hive but does not
    * read from them.
    */
-  private static Map<List<String>, String> skewedLocations(
+  private static Map<List<String>, String> authorizeSkewedLocations(
       StatementContext context, SetSkewedLocations set) {
     Map<List<String>, String> locations = new HashMap<>();
     set.locations()
         .forEach(
             (values, location) -> {
               if (!location.contains(":")) {
-                throw HiveErrors.semantic(
+                throw HiveErrors.semanticError(
                     location
                         + " is not absolute or has no scheme information. Please specify a"
                         + " complete absolute uri with scheme information.");
@@ -272,7 +273,7 @@ final class StorageChanges {
 
   private static void requireNotOrc(StorageFormat current, String message) {
     if (StorageFormats.kindOfFiles(current) == StorageFormat.Kind.ORC) {
-      throw HiveErrors.ddlTask(ErrorCode.SEMANTIC_ERROR, message);
+      throw HiveErrors.ddlTaskError(ErrorCode.SEMANTIC_ERROR, message);
     }
   }
 
@@ -302,7 +303,8 @@ final class StorageChanges {
   private static StorageFormat requestedFormat(StorageClause clause) {
     String name = clause.fileFormat().orElse("");
     if (clause.fileFormat().isPresent() && FileFormat.fromKeyword(name).isEmpty()) {
-      throw HiveErrors.semantic("Unrecognized file format in STORED AS clause: '" + name + "'");
+      throw HiveErrors.semanticError(
+          "Unrecognized file format in STORED AS clause: '" + name + "'");
     }
     return TableClauses.toStorageFormat(clause);
   }
@@ -313,7 +315,7 @@ final class StorageChanges {
    * buckets. If the table has files, this method therefore sets a table parameter that disables
    * bucket pruning.
    */
-  private CompiledStatement changeBuckets(
+  private CompiledStatement compileBucketChange(
       StatementContext context, TableSnapshot table, Optional<BucketSpec> buckets) {
     return changeCompiler.withExclusiveLock(
         context,
@@ -321,14 +323,14 @@ final class StorageChanges {
         () -> {
           if (!hasNoFiles(table, context.hdfsUser(table.name()))) {
             Map<String, @Nullable String> bucketsAlteredParameter = new HashMap<>();
-            bucketsAlteredParameter.put(BucketFileNames.BUCKETS_ALTERED, "true");
+            bucketsAlteredParameter.put(BucketFileNames.BUCKETS_ALTERED_PARAMETER, "true");
             editor.alterParameters(table.name(), context.user(), bucketsAlteredParameter);
           }
           editor.alterStorage(
               table.name(),
               context.user(),
               List.of(),
-              descriptor -> new StorageEdits(descriptor).setBuckets(buckets));
+              descriptor -> new StorageDescriptorEditor(descriptor).setBuckets(buckets));
         });
   }
 
@@ -339,7 +341,7 @@ final class StorageChanges {
     try {
       return snapshot.files(table, snapshot.partitions(table)).stream().allMatch(List::isEmpty);
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
   }
 }

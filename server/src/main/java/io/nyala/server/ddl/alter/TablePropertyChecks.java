@@ -27,7 +27,7 @@ final class TablePropertyChecks {
           "storage_handler",
           "table_type",
           TableMarks.CLAIM_PARAMETER,
-          BucketFileNames.BUCKETS_ALTERED,
+          BucketFileNames.BUCKETS_ALTERED_PARAMETER,
           Materialization.FILE_DIGEST_PARAMETER);
 
   private TablePropertyChecks() {}

@@ -64,7 +64,7 @@ final class TableRename {
       StatementContext context, TableSnapshot table, List<PartitionKey> partition, Rename rename) {
     TableName target = context.qualify(rename.target());
     if (TemporaryMetastore.isTemporary(table.name())) {
-      return renameTemporary(context, table, target);
+      return compileTemporaryTableRename(context, table, target);
     }
     boolean isImpersonated = !table.isView() && !context.hdfsUser(table.name()).isEmpty();
     if (isImpersonated) {
@@ -94,7 +94,7 @@ final class TableRename {
         table,
         lockId -> {
           directoryMoves.requireMovable(table);
-          editor.addTags(table.name(), context.user(), tags);
+          editor.addColumnTags(table.name(), context.user(), tags);
           if (isImpersonated || needsDirectoryMoveByNyala(table)) {
             directoryMovingRename.rename(context, table.name(), target, lockId);
           } else {
@@ -155,11 +155,11 @@ final class TableRename {
     Map<String, Set<String>> tags =
         TagPreservation.missingTags(
             context, tableWithAllColumnVersions, target, new TableTags(table.parameters()));
-    if (externalCatalogs.contains(target.database())) {
-      return CatalogStatementFactory.cancellable(
+    if (externalCatalogs.containsDatabase(target.database())) {
+      return CatalogStatementFactory.cancellableAction(
           cancellation ->
               restTables.rename(
-                  IcebergChangeCompiler.caller(context, table.name(), cancellation),
+                  IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation),
                   table.name(),
                   target,
                   tags));
@@ -168,19 +168,19 @@ final class TableRename {
         context,
         table,
         () -> {
-          editor.addTags(table.name(), context.user(), tags);
+          editor.addColumnTags(table.name(), context.user(), tags);
           editor.renameWithoutMovingDirectory(
               table.name(), target, context.user(), Optional.empty());
         },
         target);
   }
 
-  private CompiledStatement renameTemporary(
+  private CompiledStatement compileTemporaryTableRename(
       StatementContext context, TableSnapshot table, TableName target) {
     context.requireUsableDatabase(target.database());
     TemporaryTables temporaryTables = context.session().temporaryTables();
     if (!temporaryTables.resolve(target).equals(target)) {
-      throw HiveErrors.ddlTask(
+      throw HiveErrors.ddlTaskError(
           ErrorCode.ALTER_FAILED,
           "Unable to alter table. Cannot rename temporary table to "
               + target.table()

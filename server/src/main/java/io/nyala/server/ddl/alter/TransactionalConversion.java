@@ -68,10 +68,10 @@ final class TransactionalConversion {
       TransactionalType requestedType,
       Map<String, @Nullable String> properties) {
     if (TemporaryMetastore.isTemporary(table.name())) {
-      throw TransactionalTypeChooser.temporaryTableError(table.name());
+      throw TransactionalTypeChooser.transactionalTemporaryTableError(table.name());
     }
     if (table.isView() || table.isMaterializedView()) {
-      throw TransactionalTypeChooser.viewError(table.name());
+      throw TransactionalTypeChooser.transactionalViewError(table.name());
     }
     context.require(AccessAction.UPDATE, table.name());
     context.requireOnAllColumns(AccessAction.SELECT, table);
@@ -80,7 +80,7 @@ final class TransactionalConversion {
     if (externalProperty == null
         ? table.kind() == TableKind.EXTERNAL_TABLE
         : !externalProperty.equalsIgnoreCase("false")) {
-      throw TransactionalTypeChooser.externalTableError(
+      throw TransactionalTypeChooser.transactionalExternalTableError(
           table.name(), "also set 'EXTERNAL'='FALSE'");
     }
     if (requestedType == TransactionalType.INSERT_ONLY) {
@@ -103,7 +103,8 @@ final class TransactionalConversion {
           ErrorCode.NOT_SUPPORTED,
           "Table "
               + table.name()
-              + " cannot be converted to a transactional table: another statement has just made it transactional");
+              + " cannot be converted to a transactional table: another statement has just made"
+              + " it transactional");
     }
     storage.directoryMoves().requireNoPendingChange(table);
     boolean isSorted = table.buckets().filter(spec -> !spec.sortColumns().isEmpty()).isPresent();
@@ -113,7 +114,7 @@ final class TransactionalConversion {
               throw DdlErrors.failed(obstacle);
             });
     String hdfsUser = context.hdfsUser(table.name());
-    HdfsAccess hdfs = storage.hdfs().as(hdfsUser);
+    HdfsAccess hdfs = storage.hdfs().asUser(hdfsUser);
     QuerySnapshot snapshot = storage.catalog().openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
     List<PartitionSnapshot> partitions;
     List<List<DataFile>> files;
@@ -121,7 +122,7 @@ final class TransactionalConversion {
       partitions = snapshot.partitions(table);
       files = snapshot.files(table, partitions);
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
     Map<Path, Path> renames = new LinkedHashMap<>();
     for (int i = 0; i < partitions.size(); i++) {

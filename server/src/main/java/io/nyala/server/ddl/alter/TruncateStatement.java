@@ -17,7 +17,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.AcidWriter;
 import io.nyala.storage.commit.StagedWrite;
-import io.nyala.storage.commit.WriteTransactions;
+import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.WriterTransactions.WriteOperation;
 import io.nyala.storage.metastore.edit.CatalogEditor;
@@ -36,7 +36,7 @@ import java.util.function.Predicate;
 final class TruncateStatement {
 
   private final Catalog catalog;
-  private final WriteTransactions writeTransactions;
+  private final WriteTransactionService writeTransactions;
   private final AcidWriter acidWriter;
   private final PartitionSpecs partitionSpecs;
   private final IcebergChangeCompiler icebergChangeCompiler;
@@ -52,9 +52,9 @@ final class TruncateStatement {
   CompiledStatement compile(
       StatementContext context, TableSnapshot table, TruncateTable statement) {
     table.requireNotRemote("TRUNCATE");
-    boolean mayTruncate = CatalogEditor.ownsData(table) || statement.force();
+    boolean mayTruncate = CatalogEditor.isManagedOrPurged(table) || statement.force();
     if (table.isView() || table.isMaterializedView() || !mayTruncate) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.TRUNCATE_NOT_MANAGED,
           "Cannot truncate non-managed table "
               + table.name().table()
@@ -65,7 +65,7 @@ final class TruncateStatement {
     }
     context.snapshot().requireWritable(table);
     if (!statement.partition().isEmpty() && !table.isPartitioned()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.PARTITION_OF_UNPARTITIONED,
           "Partition spec for non partitioned table "
               + table.name().table()
@@ -77,7 +77,7 @@ final class TruncateStatement {
         && context.snapshot().partitions(table).stream().noneMatch(isSelected)) {
       throw partitionSpecs.partitionNotFoundError(statement.partition());
     }
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation -> {
           QuerySnapshot currentSnapshot =
               catalog.openSnapshot(TemporaryNames.INTERNAL, context.hdfsUser(table.name()));
@@ -95,7 +95,7 @@ final class TruncateStatement {
               write.abort(); // does nothing after a commit
             }
           } finally {
-            currentSnapshot.end();
+            currentSnapshot.endReadTransaction();
             catalog.invalidate(table);
           }
         });
@@ -126,7 +126,7 @@ final class TruncateStatement {
     String queryId = context.access().queryId();
     return table.transactionalType() == TransactionalType.NONE
         ? writeTransactions.begin(
-            List.of(new WriteTransactions.Target(table, queryId, true)),
+            List.of(new WriteTransactionService.Target(table, queryId, true)),
             context.hdfsUser(table.name()),
             cancellation,
             MetastoreLocks.LOCK_TIMEOUT_MILLIS)

@@ -69,7 +69,7 @@ public final class ConnectorStatements {
 
   public ConnectorStatements(CoordinatorStorage storage) {
     this.store = storage.connectors();
-    this.remoteTables = storage.remote().tables();
+    this.remoteTables = storage.remoteStorage().tables();
     this.remoteAccess = new RemoteTableAccess(storage);
   }
 
@@ -85,30 +85,32 @@ public final class ConnectorStatements {
         .allowUnderImpersonation()
         .handlerRequires(CREATE, UrlObject.class)
         .handlerRequires(READ, UrlObject.class)
-        .handle(this::create);
+        .handle(this::compileCreate);
     declareAlterForm(
             section, SetConnectorProperties.class, "DCPROPERTIES", "dcproperties ('k'='v')")
         .handle(
             (context, set) ->
-                alter(context, set.name(), old -> withProperties(old, set.properties())));
+                compileAlter(
+                    context, set.name(), old -> withAddedProperties(old, set.properties())));
     declareAlterForm(section, SetConnectorUrl.class, "URL", "url 'jdbc:postgresql://localhost/e'")
-        .handle((context, set) -> alter(context, set.name(), old -> old.withUrl(set.url())));
+        .handle((context, set) -> compileAlter(context, set.name(), old -> old.withUrl(set.url())));
     declareAlterForm(section, SetConnectorOwner.class, "OWNER USER", "owner user u")
-        .handle((context, set) -> alter(context, set.name(), c -> c.withOwningUser(set.user())));
+        .handle(
+            (context, set) -> compileAlter(context, set.name(), c -> c.withOwningUser(set.user())));
     section
         .on(DropConnector.class, "DROP CONNECTOR", "drop connector c")
         .allowUnderImpersonation()
         .handlerRequires(DROP, UrlObject.class)
-        .handle(this::drop);
+        .handle(this::compileDrop);
     section
         .on(DescribeConnector.class, "DESCRIBE CONNECTOR [EXTENDED]", "describe connector c")
         .allowUnderImpersonation()
         .handlerRequires(ANY, UrlObject.class)
-        .handle(this::describe);
+        .handle(this::compileDescribe);
     section
         .on(ShowConnectors.class, "SHOW CONNECTORS", "show connectors")
         .allowUnderImpersonation()
-        .handle(this::show);
+        .handle(this::compileShow);
   }
 
   /**
@@ -128,23 +130,24 @@ public final class ConnectorStatements {
   /**
    * Requires a privilege on a connector. The check does not depend on whether the connector exists.
    */
-  public static void require(StatementContext context, AccessAction action, String connector) {
+  public static void requirePrivilege(
+      StatementContext context, AccessAction action, String connector) {
     if (!VALID_NAME.matcher(connector).matches()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "Invalid connector name " + connector + ". Use up to 128 letters, digits and _");
     }
     context.require(action, RemoteTableAccess.connectorObject(connector));
   }
 
   public static NyalaException notFoundError(String connector) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.CONNECTOR_NOT_FOUND,
         "Dataconnector does not exist: " + connector + ". SHOW CONNECTORS lists the connectors");
   }
 
-  private CompiledStatement create(StatementContext context, CreateConnector statement) {
+  private CompiledStatement compileCreate(StatementContext context, CreateConnector statement) {
     String name = statement.name().name();
-    require(context, CREATE, name);
+    requirePrivilege(context, CREATE, name);
     ConnectorInfo connector =
         new ConnectorInfo(
             name,
@@ -172,16 +175,18 @@ public final class ConnectorStatements {
    */
   private void authorizeDefinition(
       StatementContext context, ConnectorInfo connector, boolean includingWrite) {
-    ConnectorDefinitions.requireStorable(connector);
+    ConnectorDefinitions.requireSafeToStore(connector);
     RemoteTable table =
-        ConnectorDefinitions.asTable(connector, new TableName("connector", connector.name()));
-    remoteAccess.requireOnUrls(context.accessControl(), context.access(), table, includingWrite);
+        ConnectorDefinitions.toJdbcTableTemplate(
+            connector, new TableName("connector", connector.name()));
+    remoteAccess.requireUrlPrivileges(
+        context.accessControl(), context.access(), table, includingWrite);
   }
 
   /** Checks that Nyala's configuration allows connections to each server in the connector's URL. */
   private void requireAllowedServers(ConnectorInfo connector) {
-    for (String server : ConnectorDefinitions.url(connector).serverNames()) {
-      remoteTables.requireAllowed(server, "Connector " + connector.name());
+    for (String server : ConnectorDefinitions.parseUrl(connector).serverNames()) {
+      remoteTables.requireServerAllowed(server, "Connector " + connector.name());
     }
   }
 
@@ -191,9 +196,9 @@ public final class ConnectorStatements {
    * after the change. Without this rule, the user could point the connector at another database and
    * write to that database with the owner's privileges.
    */
-  private CompiledStatement alter(
+  private CompiledStatement compileAlter(
       StatementContext context, Identifier name, UnaryOperator<ConnectorInfo> change) {
-    require(context, ALTER, name.name());
+    requirePrivilege(context, ALTER, name.name());
     return CatalogStatementFactory.action(
         () -> {
           ConnectorInfo changed = change.apply(load(name.name()));
@@ -203,7 +208,7 @@ public final class ConnectorStatements {
         });
   }
 
-  private static ConnectorInfo withProperties(
+  private static ConnectorInfo withAddedProperties(
       ConnectorInfo connector, Map<String, String> properties) {
     Map<String, String> all = new HashMap<>(connector.properties());
     all.putAll(properties);
@@ -214,9 +219,9 @@ public final class ConnectorStatements {
     return store.find(name).orElseThrow(() -> notFoundError(name));
   }
 
-  private CompiledStatement drop(StatementContext context, DropConnector statement) {
+  private CompiledStatement compileDrop(StatementContext context, DropConnector statement) {
     String name = statement.name().name();
-    require(context, DROP, name);
+    requirePrivilege(context, DROP, name);
     return CatalogStatementFactory.action(
         () -> {
           if (store.find(name).isPresent()) {
@@ -227,11 +232,11 @@ public final class ConnectorStatements {
         });
   }
 
-  private CompiledStatement describe(StatementContext context, DescribeConnector statement) {
-    require(context, ANY, statement.name().name());
+  private CompiledStatement compileDescribe(StatementContext context, DescribeConnector statement) {
+    requirePrivilege(context, ANY, statement.name().name());
     int columns = DESCRIBE_COLUMN_NAMES.length - (statement.extended() ? 0 : 1);
     return CatalogStatementFactory.rows(
-        TextRows.schema(Arrays.copyOf(DESCRIBE_COLUMN_NAMES, columns)),
+        TextRows.stringSchema(Arrays.copyOf(DESCRIBE_COLUMN_NAMES, columns)),
         rows -> {
           ConnectorInfo connector = load(statement.name().name());
           String[] row = {
@@ -251,9 +256,9 @@ public final class ConnectorStatements {
         });
   }
 
-  private CompiledStatement show(StatementContext context, ShowConnectors statement) {
+  private CompiledStatement compileShow(StatementContext context, ShowConnectors statement) {
     return CatalogStatementFactory.rows(
-        TextRows.schema("connector_name"),
+        TextRows.stringSchema("connector_name"),
         rows -> {
           for (String name : store.names()) {
             if (VALID_NAME.matcher(name).matches()

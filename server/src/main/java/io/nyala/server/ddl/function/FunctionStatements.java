@@ -85,12 +85,12 @@ public final class FunctionStatements {
         .handlerRequires(CREATE, FunctionObject.class)
         .handlerRequires(TEMPUDFADMIN, GlobalObject.class)
         .handlerRequires(READ, UrlObject.class)
-        .handle(this::create);
+        .handle(this::compileCreate);
     section
         .on(DropFunction.class, "DROP FUNCTION", "drop function f")
         .allowUnderImpersonation()
         .handlerRequires(DROP, FunctionObject.class)
-        .handle(this::drop);
+        .handle(this::compileDrop);
     section
         .on(ReloadFunctions.class, "RELOAD FUNCTIONS", "reload functions")
         .allowUnderImpersonation()
@@ -101,7 +101,7 @@ public final class FunctionStatements {
         .handle(
             (context, create) -> {
               expressions.validateMacro(context, create.macro());
-              return createMacro(context, create);
+              return compileCreateMacro(context, create);
             });
     section
         .on(DropMacro.class, "DROP TEMPORARY MACRO", "drop temporary macro f")
@@ -112,7 +112,7 @@ public final class FunctionStatements {
                     () -> context.session().definitions().removeMacro(drop.name())));
   }
 
-  private CompiledStatement create(StatementContext context, CreateFunction statement) {
+  private CompiledStatement compileCreate(StatementContext context, CreateFunction statement) {
     QualifiedFunctionName name;
     if (statement.temporary()) {
       name = validateTemporaryName(statement.name());
@@ -133,12 +133,12 @@ public final class FunctionStatements {
           null);
     }
     if (!statement.temporary() && !context.snapshot().databaseExists(name.database)) {
-      throw HiveErrors.semantic(HiveErrors.DATABASE_NOT_FOUND + name.database);
+      throw HiveErrors.semanticError(HiveErrors.DATABASE_NOT_FOUND + name.database);
     }
     StoredFunction storedFunction =
         new StoredFunction(
             name.database, name.function, statement.className(), context.user(), jars);
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation -> {
           requireLoadableClass(context, storedFunction, cancellation);
           if (statement.temporary()) {
@@ -151,12 +151,12 @@ public final class FunctionStatements {
 
   private QualifiedFunctionName validateTemporaryName(String text) {
     if (text.contains(".")) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "Temporary function cannot be created with a qualified name."
               + " Remove the database from the name.");
     }
     if (builtInFunctions.find(text).isPresent() || LibraryFunctions.find(text).isPresent()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "The name '"
               + text
               + "' cannot be used, because it is the name of a built-in function. Choose another"
@@ -183,21 +183,21 @@ public final class FunctionStatements {
 
   private static NyalaException ddlError(
       String text, @org.jspecify.annotations.Nullable Throwable cause) {
-    return HiveErrors.ddlTask(ErrorCode.FUNCTION_FAILED, text, cause);
+    return HiveErrors.ddlTaskError(ErrorCode.FUNCTION_FAILED, text, cause);
   }
 
   private Documentation fetchDocumentation(
       StatementContext context, UserFunction function, CancellationToken cancellation) {
     return userFunctions
         .workers()
-        .documentation(function, context.user(), context.access().queryId(), cancellation);
+        .loadDocumentation(function, context.user(), context.access().queryId(), cancellation);
   }
 
   /**
    * Compiles CREATE TEMPORARY MACRO. No privilege is needed, because a macro is only an
    * abbreviation for an expression that the user could write out.
    */
-  private CompiledStatement createMacro(StatementContext context, CreateMacro create) {
+  private CompiledStatement compileCreateMacro(StatementContext context, CreateMacro create) {
     validateTemporaryName(create.macro().name());
     MacroSource source =
         new MacroSource(create.text(), context.session().settings().parseSettings());
@@ -208,7 +208,7 @@ public final class FunctionStatements {
   /**
    * Compiles DROP FUNCTION. As in Hive, the statement succeeds even if the function does not exist.
    */
-  private CompiledStatement drop(StatementContext context, DropFunction statement) {
+  private CompiledStatement compileDrop(StatementContext context, DropFunction statement) {
     if (statement.temporary()) {
       return CatalogStatementFactory.action(
           () -> context.session().temporaryFunctions().remove(statement.name()));
@@ -220,10 +220,10 @@ public final class FunctionStatements {
         () -> userFunctions.store().drop(name.database, name.function));
   }
 
-  public CompiledStatement show(StatementContext context, ShowFunctions statement) {
+  public CompiledStatement compileShow(StatementContext context, ShowFunctions statement) {
     ShowPattern pattern = ShowPattern.of(statement.pattern());
     return CatalogStatementFactory.rows(
-        TextRows.schema("tab_name"),
+        TextRows.stringSchema("tab_name"),
         rows -> {
           TreeSet<String> names = new TreeSet<>(context.session().temporaryFunctions().names());
           builtInFunctions.functions().stream()
@@ -231,7 +231,7 @@ public final class FunctionStatements {
               .forEach(function -> names.add(function.name()));
           names.addAll(LibraryFunctions.names());
           List<FunctionObject> permanentFunctions =
-              userFunctions.store().all().stream()
+              userFunctions.store().listAll().stream()
                   .map(function -> new FunctionObject(function.database(), function.name()))
                   .toList();
           context
@@ -245,13 +245,13 @@ public final class FunctionStatements {
   public CompiledStatement describe(StatementContext context, DescribeFunction statement) {
     String text = statement.function().toLowerCase(Locale.ROOT);
     return CatalogStatementFactory.rows(
-        TextRows.schema("tab_name"),
+        TextRows.stringSchema("tab_name"),
         rows -> {
           Optional<FunctionDefinition> builtInFunction = builtInFunctions.find(text);
           if (builtInFunction.isPresent()) {
             builtInFunction.get().documentation().summary().lines().forEach(rows::add);
             if (statement.extended()) {
-              builtInFunction.get().documentation().extended().lines().forEach(rows::add);
+              builtInFunction.get().documentation().extendedText().lines().forEach(rows::add);
               rows.add("Function type:BUILTIN");
             }
             return;

@@ -36,7 +36,7 @@ public final class JarAccessCheck {
   public String requireReadable(StatementContext context, String jar) {
     String location = context.locations().normalize(jar);
     context.requireOnAllUris(AccessAction.READ, location);
-    HdfsAccess userHdfs = hdfs.as(hdfs.effectiveUser(context.user()));
+    HdfsAccess userHdfs = hdfs.asUser(hdfs.effectiveUser(context.user()));
     if (!userHdfs.user().isEmpty()) {
       try {
         userHdfs.requireReadable(new Path(location));

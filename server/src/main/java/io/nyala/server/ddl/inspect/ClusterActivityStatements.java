@@ -54,7 +54,7 @@ final class ClusterActivityStatements {
   /**
    * Compiles SHOW LOCKS. The result contains only locks on objects that are visible to the user.
    */
-  CompiledStatement showLocks(StatementContext context, ShowLocks statement) {
+  CompiledStatement compileShowLocks(StatementContext context, ShowLocks statement) {
     Optional<TableName> table =
         authorizeDatabaseAndTable(context, statement.database(), statement.table());
     Optional<String> partition =
@@ -64,7 +64,7 @@ final class ClusterActivityStatements {
     Optional<String> database =
         table.map(TableName::database).or(() -> statement.database().map(Identifier::name));
     return CatalogStatementFactory.rows(
-        TextRows.schema(
+        TextRows.stringSchema(
             "lockid",
             "database",
             "table",
@@ -191,26 +191,27 @@ final class ClusterActivityStatements {
    * plans. Instead, the resource pools in Nyala's configuration divide the capacity of the
    * executors among users.
    */
-  CompiledStatement showResourcePlans(ShowResourcePlans statement) {
+  CompiledStatement compileShowResourcePlans(ShowResourcePlans statement) {
     if (statement.plan().isPresent()) {
-      throw HiveErrors.ddlTask(
+      throw HiveErrors.ddlTaskError(
           ErrorCode.DDL_FAILED,
           "Resource plan " + statement.plan().get().name() + " does not exist");
     }
-    List<ResultColumn> columns = new ArrayList<>(TextRows.schema("rp_name", "status").columns());
+    List<ResultColumn> columns =
+        new ArrayList<>(TextRows.stringSchema("rp_name", "status").columns());
     columns.add(new ResultColumn("query_parallelism", DataType.INT, "from deserializer"));
     return CatalogStatementFactory.rows(new ResultSchema(columns), rows -> {});
   }
 
-  CompiledStatement showConfiguration(ShowConfiguration statement) {
+  CompiledStatement compileShowConfiguration(ShowConfiguration statement) {
     SessionSetting setting =
         SessionSetting.find(statement.key())
             .orElseThrow(
                 () ->
-                    HiveErrors.ddlTask(
+                    HiveErrors.ddlTaskError(
                         ErrorCode.DDL_FAILED, "invalid configuration name " + statement.key()));
     return CatalogStatementFactory.rows(
-        TextRows.schema("default", "type", "desc"),
+        TextRows.stringSchema("default", "type", "desc"),
         rows -> rows.add(setting.defaultValue(), setting.typeName(), setting.documentation()));
   }
 }

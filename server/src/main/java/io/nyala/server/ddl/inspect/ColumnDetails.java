@@ -61,7 +61,8 @@ final class ColumnDetails {
     if (maySeeStatistics && partition.isEmpty()) {
       rows.add(
           StatisticsStore.ACCURACY_PARAMETER,
-          TableDetails.escapeAndPad(accuracyText(table, column, partitions, isPartitionColumn)));
+          TableDetails.escapeAndPad(
+              formatAccuracyParameter(table, column, partitions, isPartitionColumn)));
     }
   }
 
@@ -114,7 +115,7 @@ final class ColumnDetails {
    * Returns the JSON value of COLUMN_STATS_ACCURATE, which tells whether the statistics are up to
    * date.
    */
-  private static String accuracyText(
+  private static String formatAccuracyParameter(
       TableSnapshot table,
       Column column,
       Collection<PartitionSnapshot> partitions,

@@ -77,9 +77,9 @@ final class ConstraintText {
         for (int i = 0; i < constraint.columns().size(); i++) {
           details.addPaddedRow(
               "Parent Column Name:"
-                  + constraint.parent().orElseThrow()
+                  + constraint.referencedTable().orElseThrow()
                   + "."
-                  + constraint.parentColumns().get(i),
+                  + constraint.referencedColumns().get(i),
               "Column Name:" + constraint.columns().get(i),
               "Key Sequence:" + (i + 1));
         }
@@ -139,9 +139,9 @@ final class ConstraintText {
                   "FOREIGN KEY ("
                       + quoteNames(constraint.columns())
                       + ") REFERENCES "
-                      + quoteName(constraint.parent().orElseThrow())
+                      + quoteName(constraint.referencedTable().orElseThrow())
                       + "("
-                      + quoteNames(constraint.parentColumns())
+                      + quoteNames(constraint.referencedColumns())
                       + ")");
           case DEFAULT ->
               changeColumnClause(constraint, "DEFAULT " + constraint.expression().orElseThrow());

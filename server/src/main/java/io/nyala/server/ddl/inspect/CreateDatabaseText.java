@@ -10,7 +10,7 @@ import java.util.TreeMap;
 final class CreateDatabaseText {
   private CreateDatabaseText() {}
 
-  static List<String> of(DatabaseInfo database) {
+  static List<String> formatLines(DatabaseInfo database) {
     List<String> lines = new ArrayList<>();
     lines.add(
         (database.isRemote() ? "CREATE REMOTE DATABASE `" : "CREATE DATABASE `")

@@ -7,7 +7,7 @@ import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.Identifiers;
 import io.nyala.spi.catalog.Materialization;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.type.DataType;
@@ -35,7 +35,7 @@ final class CreateTableText {
       Set.of(
           "EXTERNAL",
           "comment",
-          RemoteKind.HANDLER_PARAMETER,
+          RemoteTableKind.HANDLER_PARAMETER,
           Materialization.FILE_DIGEST_PARAMETER);
 
   private final List<String> lines = new ArrayList<>();
@@ -51,7 +51,8 @@ final class CreateTableText {
    * @param skew the SKEWED BY clause to print; empty if the table has no such clause or if the user
    *     may not see the skewed values
    */
-  static List<String> of(TableSnapshot table, QualifiedName writtenName, NewTable.Skew skew) {
+  static List<String> formatLines(
+      TableSnapshot table, QualifiedName writtenName, NewTable.Skew skew) {
     CreateTableText text = new CreateTableText();
     String name = formatName(writtenName);
     if (table.isView()) {
@@ -93,7 +94,7 @@ final class CreateTableText {
                 .equals(
                     table.storage().serdeProperties().getOrDefault("serialization.format", "1"));
     lines.add("  " + quoteLiteral(table.storage().serdeLibrary()) + " ");
-    String handler = table.parameters().get(RemoteKind.HANDLER_PARAMETER);
+    String handler = table.parameters().get(RemoteTableKind.HANDLER_PARAMETER);
     if (handler != null) {
       lines.add("STORED BY ");
       lines.add("  " + quoteLiteral(handler) + " ");

@@ -75,21 +75,21 @@ final class DescribeStatements {
     this.managedWarehouseDirectory = managedWarehouseDirectory;
   }
 
-  CompiledStatement describeTable(StatementContext context, DescribeTable statement) {
+  CompiledStatement compileDescribeTable(StatementContext context, DescribeTable statement) {
     boolean isBasicDescribe = statement.detail() == Detail.PLAIN && statement.partition().isEmpty();
     TableSnapshot table =
         context.authorizedTable(
             isBasicDescribe ? AccessAction.ANY : AccessAction.SELECT,
             context.resolve(statement.table()));
     if (statement.column().isPresent()) {
-      return describeColumn(context, table, statement);
+      return compileDescribeColumn(context, table, statement);
     }
     Optional<PartitionSnapshot> partition =
         statement.partition().isEmpty()
             ? Optional.empty()
             : Optional.of(authorizedPartition(context, table, statement));
     return CatalogStatementFactory.rows(
-        TextRows.schema("col_name", "data_type", "comment"),
+        TextRows.stringSchema("col_name", "data_type", "comment"),
         rows -> {
           TableDetails details = new TableDetails(rows);
           List<Column> dataColumns = visibleColumns(context, table, table.columns());
@@ -102,7 +102,7 @@ final class DescribeStatements {
             details.addPartitionInformation(partitionColumns);
           }
           if (table.isIceberg()) {
-            icebergInspection.describeTransforms(context, table, details);
+            icebergInspection.addPartitionTransformSection(context, table, details);
           }
           if (statement.detail() == Detail.EXTENDED) {
             details.addBlankRow();
@@ -123,7 +123,7 @@ final class DescribeStatements {
         .findFirst()
         .orElseThrow(
             () ->
-                HiveErrors.semantic(
+                HiveErrors.semanticError(
                     ErrorCode.INVALID_PARTITION, "Partition not found in " + table.name()));
   }
 
@@ -132,7 +132,7 @@ final class DescribeStatements {
     return columns.stream().filter(column -> context.mayDescribe(table, column.name())).toList();
   }
 
-  private CompiledStatement describeColumn(
+  private CompiledStatement compileDescribeColumn(
       StatementContext context, TableSnapshot table, DescribeTable statement) {
     String name = statement.column().orElseThrow().name();
     Column column =
@@ -141,11 +141,11 @@ final class DescribeStatements {
             .findFirst()
             .orElseThrow(
                 () ->
-                    HiveErrors.semantic(
+                    HiveErrors.semanticError(
                         ErrorCode.INVALID_COLUMN, "Invalid column reference " + name));
     if (statement.detail() != Detail.FORMATTED) {
       return CatalogStatementFactory.rows(
-          TextRows.schema("col_name", "data_type", "comment"),
+          TextRows.stringSchema("col_name", "data_type", "comment"),
           rows -> rows.add(column.name(), column.type().hiveName(), "from deserializer"));
     }
     Optional<PartitionSnapshot> partition =
@@ -154,7 +154,7 @@ final class DescribeStatements {
             : Optional.of(authorizedPartition(context, table, statement));
     boolean maySeeStatistics = !context.hasRowFilterOrMask(table) && context.maySelect(table, name);
     return CatalogStatementFactory.rows(
-        TextRows.schema("column_property", "value"),
+        TextRows.stringSchema("column_property", "value"),
         rows ->
             new ColumnDetails(statisticsStore)
                 .addRows(
@@ -190,7 +190,7 @@ final class DescribeStatements {
       rows.add(
           "Detailed Table Information",
           TableDetails.escapeAndPad(
-              (isQueryVisible ? description : description.withoutQuery())
+              (isQueryVisible ? description : description.withoutViewText())
                   .toThriftText(
                       context.session().temporaryTables().userVisibleName(table.name()).database(),
                       isColumnVisible,
@@ -237,7 +237,7 @@ final class DescribeStatements {
       boolean isQueryVisible = ViewTextVisibility.isVisible(context, table);
       details.addProperty(
           "Original Query",
-          isQueryVisible ? loadDescription(table).originalQuery() : HIDDEN_QUERY_TEXT);
+          isQueryVisible ? loadDescription(table).originalViewText() : HIDDEN_QUERY_TEXT);
       details.addProperty(
           "Expanded Query", isQueryVisible ? table.viewText().orElse("") : HIDDEN_QUERY_TEXT);
     } else if (table.materialization().isPresent() && partition.isEmpty()) {
@@ -389,7 +389,7 @@ final class DescribeStatements {
         : database.managedLocation();
   }
 
-  CompiledStatement describeDatabase(StatementContext context, DescribeDatabase statement) {
+  CompiledStatement compileDescribeDatabase(StatementContext context, DescribeDatabase statement) {
     String name = statement.database().name();
     context.requireDatabase(name);
     String[] labels = {
@@ -405,7 +405,7 @@ final class DescribeStatements {
     };
     int columns = statement.extended() ? labels.length : labels.length - 1;
     return CatalogStatementFactory.rows(
-        TextRows.schema(java.util.Arrays.copyOf(labels, columns)),
+        TextRows.stringSchema(java.util.Arrays.copyOf(labels, columns)),
         rows -> {
           DatabaseInfo info =
               metastore.database(name).orElseThrow(() -> StatementContext.databaseNotFound(name));

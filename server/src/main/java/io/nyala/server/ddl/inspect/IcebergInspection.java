@@ -49,13 +49,13 @@ final class IcebergInspection {
    * state. Users cannot set these properties, so the printed CREATE TABLE statement would fail if
    * it contained them.
    */
-  CompiledStatement showCreateTable(
+  CompiledStatement compileShowCreateTable(
       StatementContext context, TableSnapshot table, ShowCreateTable statement) {
     String name =
         statement.table().database().map(database -> quoteName(database) + ".").orElse("")
             + quoteName(statement.table().table());
     return CatalogStatementFactory.rows(
-        TextRows.schema("createtab_stmt"),
+        TextRows.stringSchema("createtab_stmt"),
         rows -> {
           IcebergDefinition definition = icebergChangeCompiler.readDefinition(context, table);
           addParenthesizedList(
@@ -75,7 +75,7 @@ final class IcebergInspection {
           }
           rows.add("STORED BY ");
           rows.add("  " + quoteLiteral(IcebergDefinition.STORAGE_HANDLER) + " ");
-          if (!externalCatalogs.contains(table.name().database())) {
+          if (!externalCatalogs.containsDatabase(table.name().database())) {
             rows.add("LOCATION");
             rows.add("  " + quoteLiteral(table.location()));
           }
@@ -102,7 +102,8 @@ final class IcebergInspection {
   private static List<String> formatProperties(TableSnapshot table, IcebergDefinition definition) {
     Map<String, String> properties = new TreeMap<>(table.parameters());
     properties.remove("comment");
-    properties.put(IcebergProperties.FORMAT_VERSION, Integer.toString(definition.formatVersion()));
+    properties.put(
+        IcebergProperties.FORMAT_VERSION_PROPERTY, Integer.toString(definition.formatVersion()));
     return properties.keySet().stream()
         .filter(
             name ->
@@ -116,7 +117,8 @@ final class IcebergInspection {
    * lists a transform only if the user may see its source column. Adds nothing if the Iceberg
    * metadata cannot be read, so that DESCRIBE still works for the table.
    */
-  void describeTransforms(StatementContext context, TableSnapshot table, TableDetails details) {
+  void addPartitionTransformSection(
+      StatementContext context, TableSnapshot table, TableDetails details) {
     List<PartitionTransform> transforms;
     try {
       transforms = icebergChangeCompiler.readDefinition(context, table).partitioning();
@@ -132,7 +134,7 @@ final class IcebergInspection {
       details.addHeading("# Partition Transform Information");
       details.addRow("# col_name", "transform_type");
       for (PartitionTransform transform : visible) {
-        String size = transform.kind().hasSize() ? "[" + transform.size() + "]" : "";
+        String size = transform.kind().takesSizeArgument() ? "[" + transform.size() + "]" : "";
         details.addRow(transform.column(), transform.kind() + size);
       }
     }
@@ -154,7 +156,7 @@ final class IcebergInspection {
    * can contain values of current, renamed and dropped columns. The user therefore needs SELECT on
    * all these columns, and no row filter or column mask may apply to the user.
    */
-  CompiledStatement showPartitions(
+  CompiledStatement compileShowPartitions(
       StatementContext context, TableSnapshot table, ShowPartitions statement) {
     TableSnapshot unused = icebergChangeCompiler.authorizeAllColumnVersions(context, table);
     if (!statement.partition().isEmpty()
@@ -167,11 +169,11 @@ final class IcebergInspection {
     boolean decodesNames =
         context.session().settings().booleanValue(SessionSetting.DECODE_PARTITION_NAMES);
     return CatalogStatementFactory.rows(
-        TextRows.schema("partition"),
+        TextRows.stringSchema("partition"),
         rows -> {
-          SortedSet<String> names = IcebergPartitions.names(icebergSnapshot, hdfs);
+          SortedSet<String> names = IcebergPartitions.listPartitionNames(icebergSnapshot, hdfs);
           if (names.isEmpty() && IcebergDefinition.of(icebergSnapshot).partitioning().isEmpty()) {
-            throw HiveErrors.ddlTask(
+            throw HiveErrors.ddlTaskError(
                 ErrorCode.NOT_PARTITIONED,
                 "Table " + table.name().table() + " is not a partitioned table");
           }

@@ -75,7 +75,8 @@ public final class InspectionStatements {
     this.hdfsStatements = new HdfsStatements(storage);
     this.transactions =
         new TransactionStatements(
-            storage.metastoreTransactions()::list, storage.metastoreTransactions()::abort);
+            storage.metastoreTransactions()::listUncommitted,
+            storage.metastoreTransactions()::abort);
   }
 
   /**
@@ -89,14 +90,14 @@ public final class InspectionStatements {
         .on(AbortTransactions.class, "ABORT TRANSACTIONS", "abort transactions 1")
         .allowUnderImpersonation()
         .handlerRequires(SERVICEADMIN, ServiceObject.class)
-        .handle(transactions::abort);
+        .handle(transactions::compileAbort);
     hdfsStatements.addTo(table);
-    addListingStatements(section);
-    addDetailStatements(section);
-    addFunctionAndClusterStatements(section);
+    registerListingStatements(section);
+    registerDetailStatements(section);
+    registerFunctionAndClusterStatements(section);
   }
 
-  private void addListingStatements(Section section) {
+  private void registerListingStatements(Section section) {
     section
         .on(ShowCatalogs.class, "SHOW CATALOGS", "show catalogs")
         .allowUnderImpersonation()
@@ -121,41 +122,41 @@ public final class InspectionStatements {
         .handlerRequires(ANY, DatabaseObject.class)
         .handlerRequires(SELECT, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
-        .handle(showTableExtended::show);
+        .handle(showTableExtended::compile);
   }
 
   /** Registers the SHOW and DESCRIBE statements that are about a single table or database. */
-  private void addDetailStatements(Section section) {
+  private void registerDetailStatements(Section section) {
     section
         .on(ShowTableProperties.class, "SHOW TBLPROPERTIES", "show tblproperties t")
         .allowUnderImpersonation()
-        .onTable(SELECT, ShowTableProperties::table)
+        .requiresOnExistingTable(SELECT, ShowTableProperties::table)
         .requiresSelectOnAllColumns()
         .handle(showStatements::showTableProperties);
     section
         .on(ShowColumns.class, "SHOW COLUMNS", "show columns from t")
         .allowUnderImpersonation()
-        .onTable(ANY, ShowColumns::table)
+        .requiresOnExistingTable(ANY, ShowColumns::table)
         .handle(showStatements::showColumns);
     section
         .on(ShowPartitions.class, "SHOW PARTITIONS", "show partitions t")
         .allowUnderImpersonation()
         .handlerRequires(SELECT, ColumnObject.class)
-        .onTable(SELECT, ShowPartitions::table)
+        .requiresOnExistingTable(SELECT, ShowPartitions::table)
         .handle(
             (context, table, statement) ->
                 table.isIceberg()
-                    ? icebergInspection.showPartitions(context, table, statement)
+                    ? icebergInspection.compileShowPartitions(context, table, statement)
                     : showStatements.showPartitions(context, table, statement));
     section
         .on(ShowCreateTable.class, "SHOW CREATE TABLE", "show create table t")
         .allowUnderImpersonation()
-        .onTable(SELECT, ShowCreateTable::table)
+        .requiresOnExistingTable(SELECT, ShowCreateTable::table)
         .requiresSelectOnAllColumns()
         .handle(
             (context, table, statement) ->
                 table.isIceberg()
-                    ? icebergInspection.showCreateTable(context, table, statement)
+                    ? icebergInspection.compileShowCreateTable(context, table, statement)
                     : showStatements.showCreateTable(context, table, statement));
     section
         .on(ShowCreateDatabase.class, "SHOW CREATE DATABASE", "show create database default")
@@ -168,20 +169,20 @@ public final class InspectionStatements {
         .handlerRequires(ANY, TableObject.class)
         .handlerRequires(SELECT, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
-        .handle(describeStatements::describeTable);
+        .handle(describeStatements::compileDescribeTable);
     section
         .on(DescribeDatabase.class, "DESCRIBE DATABASE", "describe database default")
         .allowUnderImpersonation()
         .handlerRequires(ANY, DatabaseObject.class)
-        .handle(describeStatements::describeDatabase);
+        .handle(describeStatements::compileDescribeDatabase);
   }
 
   /** Registers SHOW and DESCRIBE for functions, locks, compactions, transactions and settings. */
-  private void addFunctionAndClusterStatements(Section section) {
+  private void registerFunctionAndClusterStatements(Section section) {
     section
         .on(ShowFunctions.class, "SHOW FUNCTIONS", "show functions")
         .allowUnderImpersonation()
-        .handle(functions::show);
+        .handle(functions::compileShow);
     section
         .on(DescribeFunction.class, "DESCRIBE FUNCTION", "describe function concat")
         .allowUnderImpersonation()
@@ -194,7 +195,7 @@ public final class InspectionStatements {
         .handlerRequires(ANY, TableObject.class)
         .handlerRequires(SELECT, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
-        .handle(clusterActivity::showLocks);
+        .handle(clusterActivity::compileShowLocks);
     section
         .on(ShowCompactions.class, "SHOW COMPACTIONS", "show compactions t")
         .allowUnderImpersonation()
@@ -205,14 +206,14 @@ public final class InspectionStatements {
     section
         .on(ShowTransactions.class, "SHOW TRANSACTIONS", "show transactions")
         .allowUnderImpersonation()
-        .handle((context, statement) -> transactions.show(context));
+        .handle((context, statement) -> transactions.compileShow(context));
     section
         .on(ShowResourcePlans.class, "SHOW RESOURCE PLANS", "show resource plans")
         .allowUnderImpersonation()
-        .handle((context, plans) -> clusterActivity.showResourcePlans(plans));
+        .handle((context, plans) -> clusterActivity.compileShowResourcePlans(plans));
     section
         .on(ShowConfiguration.class, "SHOW CONF", "show conf 'hive.exec.dynamic.partition'")
         .allowUnderImpersonation()
-        .handle((context, setting) -> clusterActivity.showConfiguration(setting));
+        .handle((context, setting) -> clusterActivity.compileShowConfiguration(setting));
   }
 }

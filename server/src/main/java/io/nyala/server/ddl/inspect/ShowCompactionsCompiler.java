@@ -60,7 +60,7 @@ final class ShowCompactionsCompiler {
           "hightestwriteid"); // misspelled as in Hive
 
   /** What a user may see of the compactions of one table. */
-  private enum Disclosure {
+  private enum CompactionVisibility {
     NOTHING,
     /**
      * The user sees the compactions but not their error messages, which may name files and columns.
@@ -83,17 +83,17 @@ final class ShowCompactionsCompiler {
             .and(request -> matches(statement.filter(), request));
     Comparator<String[]> order = rowComparator(statement.order());
     return CatalogStatementFactory.rows(
-        TextRows.schema(COLUMNS.toArray(String[]::new)),
+        TextRows.stringSchema(COLUMNS.toArray(String[]::new)),
         rows -> {
-          Map<TableName, Disclosure> disclosureByTable = new HashMap<>();
+          Map<TableName, CompactionVisibility> disclosureByTable = new HashMap<>();
           queue.list().stream()
               .filter(isSelected)
               .flatMap(
                   request -> {
-                    Disclosure disclosure =
+                    CompactionVisibility disclosure =
                         disclosureByTable.computeIfAbsent(
-                            tableName(request), name -> disclosureFor(context, name));
-                    return disclosure == Disclosure.NOTHING
+                            tableName(request), name -> visibilityFor(context, name));
+                    return disclosure == CompactionVisibility.NOTHING
                         ? Stream.empty()
                         : Stream.<String[]>of(formatRow(request, disclosure));
                   })
@@ -145,10 +145,10 @@ final class ShowCompactionsCompiler {
    * applies to the user, the user sees no compaction of the table, because the partitions, times
    * and write ids of compactions can reveal information about hidden rows.
    */
-  private static Disclosure disclosureFor(StatementContext context, TableName name) {
+  private static CompactionVisibility visibilityFor(StatementContext context, TableName name) {
     List<TableObject> object = List.of(new TableObject(name.database(), name.table()));
     if (context.accessControl().filterVisible(context.access(), object).isEmpty()) {
-      return Disclosure.NOTHING;
+      return CompactionVisibility.NOTHING;
     }
     return context
         .snapshot()
@@ -157,12 +157,13 @@ final class ShowCompactionsCompiler {
         .map(
             table ->
                 context.mayReadAllData(table)
-                    ? Disclosure.EVERYTHING
-                    : Disclosure.WITHOUT_ERROR_MESSAGES)
-        .orElse(Disclosure.NOTHING);
+                    ? CompactionVisibility.EVERYTHING
+                    : CompactionVisibility.WITHOUT_ERROR_MESSAGES)
+        .orElse(CompactionVisibility.NOTHING);
   }
 
-  private static String[] formatRow(ShowCompactResponseElement request, Disclosure disclosure) {
+  private static String[] formatRow(
+      ShowCompactResponseElement request, CompactionVisibility disclosure) {
     return new String[] {
       Long.toString(request.getId()),
       request.getDbname(),
@@ -178,7 +179,7 @@ final class ShowCompactionsCompiler {
           request.isSetStart() && request.isSetEndTime(),
           request.getEndTime() - request.getStart()),
       textCell(request.getHadoopJobId()),
-      textCell(disclosure == Disclosure.EVERYTHING ? request.getErrorMessage() : null),
+      textCell(disclosure == CompactionVisibility.EVERYTHING ? request.getErrorMessage() : null),
       hostPart(request.getInitiatorId()),
       threadPart(request.getInitiatorId()),
       poolName(request),

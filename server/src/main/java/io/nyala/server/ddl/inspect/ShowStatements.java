@@ -73,7 +73,7 @@ final class ShowStatements {
   CompiledStatement showCatalogs(ShowCatalogs statement) {
     ShowPattern pattern = ShowPattern.of(statement.pattern());
     return CatalogStatementFactory.rows(
-        TextRows.schema("catalog_name"),
+        TextRows.stringSchema("catalog_name"),
         rows -> {
           if (pattern.matches(DEFAULT_CATALOG)) {
             rows.add(DEFAULT_CATALOG);
@@ -84,7 +84,7 @@ final class ShowStatements {
   CompiledStatement showDatabases(StatementContext context, ShowDatabases statement) {
     ShowPattern pattern = ShowPattern.of(statement.pattern());
     return CatalogStatementFactory.rows(
-        TextRows.schema("database_name"),
+        TextRows.stringSchema("database_name"),
         rows -> {
           List<DatabaseObject> matchingDatabases =
               metastore.databases().stream()
@@ -126,7 +126,9 @@ final class ShowStatements {
     context.requireUsableDatabase(name);
     ShowPattern namePattern = ShowPattern.of(pattern);
     return CatalogStatementFactory.rows(
-        extended ? TextRows.schema("tab_name", "table_type") : TextRows.schema("tab_name"),
+        extended
+            ? TextRows.stringSchema("tab_name", "table_type")
+            : TextRows.stringSchema("tab_name"),
         rows -> {
           Map<String, TableKind> kindByTable = new HashMap<>();
           List<TableObject> matchingTables = new ArrayList<>();
@@ -163,9 +165,9 @@ final class ShowStatements {
     String name = statement.database().name();
     context.requireDatabase(name);
     return CatalogStatementFactory.rows(
-        TextRows.schema("createdb_stmt"),
+        TextRows.stringSchema("createdb_stmt"),
         rows ->
-            CreateDatabaseText.of(
+            CreateDatabaseText.formatLines(
                     metastore
                         .database(name)
                         .orElseThrow(() -> StatementContext.databaseNotFound(name)))
@@ -175,7 +177,7 @@ final class ShowStatements {
   CompiledStatement showPartitions(
       StatementContext context, TableSnapshot table, ShowPartitions statement) {
     if (!table.isPartitioned()) {
-      throw HiveErrors.ddlTask(
+      throw HiveErrors.ddlTaskError(
           ErrorCode.NOT_PARTITIONED,
           "Table " + table.name().table() + " is not a partitioned table");
     }
@@ -191,7 +193,7 @@ final class ShowStatements {
     boolean decodesNames =
         context.session().settings().booleanValue(SessionSetting.DECODE_PARTITION_NAMES);
     return CatalogStatementFactory.rows(
-        TextRows.schema("partition"),
+        TextRows.stringSchema("partition"),
         rows ->
             context.snapshot().partitions(table).stream()
                 .filter(partitionFilter)
@@ -206,7 +208,7 @@ final class ShowStatements {
       StatementContext context, TableSnapshot table, ShowColumns statement) {
     ShowPattern pattern = ShowPattern.ofColumns(statement.pattern());
     return CatalogStatementFactory.rows(
-        TextRows.schema("field"),
+        TextRows.stringSchema("field"),
         rows -> {
           List<Column> columns = new ArrayList<>(table.allColumns());
           if (statement.sorted()) {
@@ -226,11 +228,11 @@ final class ShowStatements {
       ViewTextVisibility.requireVisible(context, table);
     }
     return CatalogStatementFactory.rows(
-        TextRows.schema("createtab_stmt"),
+        TextRows.stringSchema("createtab_stmt"),
         rows -> {
           List<String> lines =
               new ArrayList<>(
-                  CreateTableText.of(
+                  CreateTableText.formatLines(
                       table.isRemote()
                           ? RemoteTables.redactedForDisplay(table, context.mayReadAllData(table))
                           : table,
@@ -269,7 +271,7 @@ final class ShowStatements {
   CompiledStatement showTableProperties(
       StatementContext context, TableSnapshot table, ShowTableProperties statement) {
     return CatalogStatementFactory.rows(
-        TextRows.schema("prpt_name", "prpt_value"),
+        TextRows.stringSchema("prpt_name", "prpt_value"),
         rows -> {
           Map<String, String> parameters = visibleParameters(context, table);
           if (statement.key().isPresent()) {

@@ -45,7 +45,7 @@ final class ShowTableExtended {
     this.partitionSpecs = partitionSpecs;
   }
 
-  CompiledStatement show(StatementContext context, ShowTableStatus statement) {
+  CompiledStatement compile(StatementContext context, ShowTableStatus statement) {
     String database =
         statement.database().map(Identifier::name).orElse(context.session().currentDatabase());
     context.requireUsableDatabase(database);
@@ -58,14 +58,15 @@ final class ShowTableExtended {
                   .temporaryTables()
                   .resolve(new TableName(database, statement.pattern())));
       context.requirePartitionNameAccess(table);
-      PartitionSnapshot partition = partitionSpecs.require(context, table, statement.partition());
+      PartitionSnapshot partition =
+          partitionSpecs.requirePartition(context, table, statement.partition());
       return CatalogStatementFactory.rows(
-          TextRows.schema("tab_name"),
+          TextRows.stringSchema("tab_name"),
           rows -> addTableRows(context, table, Optional.of(partition), rows));
     }
     ShowPattern pattern = ShowPattern.of(Optional.of(statement.pattern()));
     return CatalogStatementFactory.rows(
-        TextRows.schema("tab_name"),
+        TextRows.stringSchema("tab_name"),
         rows -> {
           List<TableObject> matchingTables =
               metastore.tableNames(database).stream()
@@ -128,7 +129,7 @@ final class ShowTableExtended {
       boolean mayReadAllData,
       TextRows rows) {
     DirectorySummary summary =
-        new DirectorySummary(hdfs.as(context.snapshot().hdfsUser(table.name())));
+        new DirectorySummary(hdfs.asUser(context.snapshot().hdfsUser(table.name())));
     // An Iceberg table of a REST catalog has an empty location if its real location is outside the
     // directories allowed for that catalog. The table's files are then not listed.
     boolean lacksLocation = table.isIceberg() && table.location().isEmpty();

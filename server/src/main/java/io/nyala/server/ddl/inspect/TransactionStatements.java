@@ -43,10 +43,10 @@ final class TransactionStatements {
         .isAllowed(context.access(), new AccessRequest(SERVICEADMIN, new ServiceObject()));
   }
 
-  CompiledStatement show(StatementContext context) {
+  CompiledStatement compileShow(StatementContext context) {
     boolean seesAllUsers = maySeeOtherUsers(context);
     return CatalogStatementFactory.rows(
-        TextRows.schema("txnid", "state", "startedtime", "lastheartbeattime", "user", "host"),
+        TextRows.stringSchema("txnid", "state", "startedtime", "lastheartbeattime", "user", "host"),
         rows ->
             uncommittedTransactions.get().stream()
                 .filter(transaction -> seesAllUsers || context.user().equals(transaction.user()))
@@ -65,7 +65,7 @@ final class TransactionStatements {
    * Compiles ABORT TRANSACTIONS. If the user may not abort one of the listed transactions, none is
    * aborted.
    */
-  CompiledStatement abort(StatementContext context, AbortTransactions statement) {
+  CompiledStatement compileAbort(StatementContext context, AbortTransactions statement) {
     if (maySeeOtherUsers(context) || !ownTransactionIds(context).containsAll(statement.ids())) {
       // For an administrator, this check always passes and serves to record the abort in the audit
       // log. Any other user gets here by naming an id that is not their own, and is refused. An id

@@ -241,13 +241,13 @@ public final class VisibleTables {
   /** Sums the statistics in the metastore parameters of several partitions. */
   private static StoredSize sizeOf(List<Map<String, String>> parameters) {
     return new StoredSize(
-        sum(parameters, StatisticsStore.ROW_COUNT),
-        sum(parameters, StatisticsStore.FILE_COUNT),
-        sum(parameters, StatisticsStore.TOTAL_SIZE),
+        sumParameter(parameters, StatisticsStore.ROW_COUNT_PARAMETER),
+        sumParameter(parameters, StatisticsStore.FILE_COUNT_PARAMETER),
+        sumParameter(parameters, StatisticsStore.TOTAL_SIZE_PARAMETER),
         parameters.stream().allMatch(one -> AccurateStatistics.of(one).isRowCountAccurate()));
   }
 
-  private static OptionalLong sum(List<Map<String, String>> parameters, String key) {
+  private static OptionalLong sumParameter(List<Map<String, String>> parameters, String key) {
     long sum = 0;
     for (Map<String, String> ofPartition : parameters) {
       String value = ofPartition.getOrDefault(key, "");

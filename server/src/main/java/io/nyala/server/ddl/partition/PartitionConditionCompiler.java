@@ -155,7 +155,7 @@ public final class PartitionConditionCompiler {
         return Optional.of(i);
       }
     }
-    throw HiveErrors.semantic(
+    throw HiveErrors.semanticError(
         ErrorCode.INVALID_COLUMN,
         "Not a filter expr: null. Line "
             + name.location()
@@ -195,7 +195,7 @@ public final class PartitionConditionCompiler {
   }
 
   private static NyalaException unsupportedExpressionError(SqlExpression expression) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.NOT_SUPPORTED,
         "Line "
             + expression.location()

@@ -60,7 +60,8 @@ final class PartitionDirectories {
   private void findPartitionsBelow(Path directory, List<@Nullable String> parentValues) {
     if (parentValues.size() == partitionColumns.size()) {
       String name =
-          PartitionNames.name(partitionColumns.stream().map(Column::name).toList(), parentValues);
+          PartitionNames.buildName(
+              partitionColumns.stream().map(Column::name).toList(), parentValues);
       directoriesByName.put(name, new PartitionDirectory(parentValues, directory.toString()));
       return;
     }
@@ -70,7 +71,7 @@ final class PartitionDirectories {
       while (entries != null && entries.hasNext()) {
         LocatedFileStatus entry = entries.next();
         Path path = entry.getPath();
-        if (DataFile.isHidden(path.getName())) {
+        if (DataFile.isHiddenName(path.getName())) {
           continue;
         }
         hasEntries = true;

@@ -59,14 +59,14 @@ public final class PartitionMoves {
     this.partitionSpecs = partitionSpecs;
   }
 
-  public CompiledStatement setLocation(
+  public CompiledStatement compileSetLocation(
       StatementContext context,
       TableSnapshot table,
       List<PartitionKey> keys,
       SetLocation statement) {
     String declaredLocation = statement.location();
     if (!declaredLocation.startsWith("/") && !declaredLocation.contains(":")) {
-      throw HiveErrors.ddlTask(
+      throw HiveErrors.ddlTaskError(
           ErrorCode.RELATIVE_LOCATION,
           declaredLocation + "  is not absolute.  Please specify a complete absolute uri.");
     }
@@ -78,28 +78,28 @@ public final class PartitionMoves {
           context,
           table,
           () -> {
-            tableEditor.addTags(table.name(), context.user(), missingTags);
+            tableEditor.addColumnTags(table.name(), context.user(), missingTags);
             tableEditor.setLocation(table.name(), context.user(), location);
           });
     }
     if (keys.size() < table.partitionColumns().size()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.PARTIAL_PARTITION,
           "Alter table partition type set location does not allow partial partition spec"
               + ". Give a value for every partition column of "
               + table.name());
     }
-    String partition = partitionSpecs.require(context, table, keys).name();
+    String partition = partitionSpecs.requirePartition(context, table, keys).name();
     return changeCompiler.withExclusiveLock(
         context,
         table,
         () -> {
-          tableEditor.addTags(table.name(), context.user(), missingTags);
+          tableEditor.addColumnTags(table.name(), context.user(), missingTags);
           tableEditor.setPartitionLocation(table.name(), context.user(), partition, location);
         });
   }
 
-  public CompiledStatement rename(
+  public CompiledStatement compileRenamePartition(
       StatementContext context,
       TableSnapshot table,
       List<PartitionKey> from,
@@ -108,21 +108,22 @@ public final class PartitionMoves {
     partitionSpecs.fullSpecValues(table, from);
     List<@Nullable String> values = partitionSpecs.fullSpecValues(table, to);
     List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
-    String target = PartitionNames.name(keys, values);
+    String target = PartitionNames.buildName(keys, values);
     PartitionSnapshot partition =
         partitionSpecs
-            .find(context, table, from)
+            .findPartition(context, table, from)
             .orElseThrow(
                 () ->
                     DdlErrors.failed(
                         "Rename partition: source partition ["
-                            + PartitionNames.name(keys, partitionSpecs.fullSpecValues(table, from))
+                            + PartitionNames.buildName(
+                                keys, partitionSpecs.fullSpecValues(table, from))
                             + "] does not exist."));
-    if (partitionSpecs.find(context, table, to).isPresent()) {
+    if (partitionSpecs.findPartition(context, table, to).isPresent()) {
       throw DdlErrors.failed(
           "Unable to rename partition. Partition already exists:" + table.name() + "." + values);
     }
-    HdfsAccess userHdfs = hdfs.as(context.hdfsUser(table.name()));
+    HdfsAccess userHdfs = hdfs.asUser(context.hdfsUser(table.name()));
     requireNoMoveByMetastore(userHdfs, table);
     return changeCompiler.withExclusiveLock(
         context,
@@ -173,7 +174,7 @@ public final class PartitionMoves {
     Path from = new Path(move.oldLocation());
     Path to = new Path(move.newLocation());
     boolean shouldMoveDirectory =
-        CatalogEditor.ownsData(table)
+        CatalogEditor.isManagedOrPurged(table)
             && from.equals(userHdfs.qualify(table.location() + "/" + partition.name()))
             && userHdfs.statusOrNull(from) != null;
     if (!shouldMoveDirectory) {
@@ -195,7 +196,7 @@ public final class PartitionMoves {
    * Compiles EXCHANGE PARTITION. Requires privileges on both tables, because the statement removes
    * rows from the source table and adds them to the target table.
    */
-  public CompiledStatement exchange(
+  public CompiledStatement compileExchangePartition(
       StatementContext context,
       TableSnapshot target,
       List<PartitionKey> partition,
@@ -211,10 +212,10 @@ public final class PartitionMoves {
     Predicate<PartitionSnapshot> isExchanged =
         partitionSpecs.specFilter(source, exchange.partition());
     if (context.snapshot().partitions(source).stream().noneMatch(isExchanged)) {
-      throw partitionNotFound(values);
+      throw partitionNotFoundError(values);
     }
     if (context.snapshot().partitions(target).stream().anyMatch(isExchanged)) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.PARTITION_EXISTS,
           "Partition already exists ["
               + target.name().table()
@@ -230,14 +231,14 @@ public final class PartitionMoves {
         () -> {
           directoryMoves.requireMovable(source);
           catalog.metastore().tablesByLocation().requireOutsideExternalCatalogs(target);
-          tableEditor.addTags(target.name(), context.user(), missingTags);
+          tableEditor.addColumnTags(target.name(), context.user(), missingTags);
           tableEditor.exchangePartitions(sourceName, target.name(), values);
         },
         target.name());
   }
 
-  static NyalaException partitionNotFound(Map<String, String> values) {
-    return HiveErrors.semantic(ErrorCode.INVALID_PARTITION, "Partition not found " + values);
+  static NyalaException partitionNotFoundError(Map<String, String> values) {
+    return HiveErrors.semanticError(ErrorCode.INVALID_PARTITION, "Partition not found " + values);
   }
 
   private static void requireExchangeable(TableSnapshot source, TableSnapshot target) {
@@ -257,7 +258,7 @@ public final class PartitionMoves {
             && withoutComments(source.partitionColumns())
                 .equals(withoutComments(target.partitionColumns()));
     if (!isCompatible) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.TABLES_DIFFER,
           "Tables have incompatible schemas and their partitions  cannot be exchanged."
               + " Both tables must have the same columns and partition columns.");
@@ -290,7 +291,7 @@ public final class PartitionMoves {
             .equals(
                 table.partitionColumns().stream().limit(values.size()).map(Column::name).toList());
     if (values.isEmpty() || values.size() != keys.size() || !areLeadingColumns) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "EXCHANGE PARTITION needs values for the leading partition columns of table "
               + table.name()
               + ". Start with the first partition column, and do not skip a column");

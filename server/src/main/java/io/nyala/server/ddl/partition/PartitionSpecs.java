@@ -82,12 +82,12 @@ public final class PartitionSpecs {
     if (!hasAllValues) {
       throw partitionNotFoundError(keys);
     }
-    return PartitionNames.name(
+    return PartitionNames.buildName(
         table.partitionColumns().stream().map(Column::name).toList(), fullSpecValues(table, keys));
   }
 
   /** Returns the partition for a full specification; empty if it does not exist. */
-  public Optional<PartitionSnapshot> find(
+  public Optional<PartitionSnapshot> findPartition(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
     requirePartitionedForSpec(table, keys);
     fullSpecValues(table, keys);
@@ -110,7 +110,7 @@ public final class PartitionSpecs {
    *
    * @throws NyalaException INVALID_PARTITION if no partition matches
    */
-  public List<PartitionSnapshot> requireMatching(
+  public List<PartitionSnapshot> requireMatchingPartitions(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
     requirePartitionedForSpec(table, keys);
     List<PartitionSnapshot> found =
@@ -126,13 +126,13 @@ public final class PartitionSpecs {
    *
    * @throws NyalaException INVALID_PARTITION if it does not exist
    */
-  public PartitionSnapshot require(
+  public PartitionSnapshot requirePartition(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
-    return find(context, table, keys).orElseThrow(() -> partitionNotFoundError(keys));
+    return findPartition(context, table, keys).orElseThrow(() -> partitionNotFoundError(keys));
   }
 
   public NyalaException partitionNotFoundError(List<PartitionKey> keys) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.INVALID_PARTITION, "Partition not found " + formatSpec(keys));
   }
 
@@ -273,7 +273,7 @@ public final class PartitionSpecs {
 
   private static void requirePartitioned(TableSnapshot table) {
     if (!table.isPartitioned()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.NOT_PARTITIONED, "Table " + table.name() + " is not a partitioned table");
     }
   }
@@ -325,7 +325,7 @@ public final class PartitionSpecs {
     String text = constantText(expression);
     Literal literal = PartitionValues.parse(column.type(), text);
     if (literal.value() == null && !text.equals(PartitionNames.DEFAULT_PARTITION)) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.PARTITION_VALUE_TYPE,
           "Cannot add partition column "
               + column.name()
@@ -363,7 +363,7 @@ public final class PartitionSpecs {
         && (call.name().equals("-") || call.name().equals("negative"))) {
       return "-" + constantText(call.arguments().get(0));
     }
-    throw HiveErrors.semantic(
+    throw HiveErrors.semanticError(
         "Line "
             + expression.location()
             + " a partition value must be a constant, such as 'x', 1 or DATE '2001-02-03'");

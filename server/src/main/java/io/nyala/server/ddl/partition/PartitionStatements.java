@@ -76,9 +76,9 @@ public final class PartitionStatements {
         .allowUnderImpersonation()
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
-        .onTable(ALTER, AddPartitions::table)
+        .requiresOnExistingTable(ALTER, AddPartitions::table)
         .requiresNoRowFilterOrMask()
-        .handle(this::add);
+        .handle(this::compileAddPartitions);
     section
         .on(
             DropPartitions.class,
@@ -86,18 +86,18 @@ public final class PartitionStatements {
             "alter table t drop partition (p = 'x')")
         .allowUnderImpersonation()
         .handlerRequires(DROP, TableObject.class)
-        .onTable(ALTER, DropPartitions::table)
-        .handle(this::drop);
+        .requiresOnExistingTable(ALTER, DropPartitions::table)
+        .handle(this::compileDropPartitions);
     section
         .on(RepairTable.class, "MSCK REPAIR TABLE", "msck repair table t")
         .allowUnderImpersonation()
         .handlerRequires(DROP, TableObject.class)
-        .onTable(ALTER, RepairTable::table)
+        .requiresOnExistingTable(ALTER, RepairTable::table)
         .requiresNoRowFilterOrMask()
         .handle(repairStatement::compile);
   }
 
-  private CompiledStatement add(
+  private CompiledStatement compileAddPartitions(
       StatementContext context, TableSnapshot table, AddPartitions statement) {
     table.requireNotIceberg("ADD PARTITION");
     table.requireNotRemote("ADD PARTITION");
@@ -124,9 +124,9 @@ public final class PartitionStatements {
         currentTable -> {
           directoryMoves.requireNoPendingMove(table.name());
           missingTagsPerLocation.forEach(
-              each -> tableEditor.addTags(table.name(), context.user(), each));
+              each -> tableEditor.addColumnTags(table.name(), context.user(), each));
           catalogEditor
-              .as(context.hdfsUser(table.name()))
+              .asUser(context.hdfsUser(table.name()))
               .addPartitions(currentTable, added, statement.ifNotExists());
         });
   }
@@ -137,7 +137,7 @@ public final class PartitionStatements {
    * each file. Success or failure could reveal these values, so the user needs SELECT on all
    * columns.
    */
-  private CompiledStatement dropFromIceberg(
+  private CompiledStatement compileDropFromIceberg(
       StatementContext context, TableSnapshot table, DropPartitions statement) {
     context.requireOnAllColumns(AccessAction.SELECT, table);
     List<List<PartitionCondition>> clauses =
@@ -152,12 +152,12 @@ public final class PartitionStatements {
         context, table, edit -> edit.snapshotEdits().dropPartitions(clauses));
   }
 
-  private CompiledStatement drop(
+  private CompiledStatement compileDropPartitions(
       StatementContext context, TableSnapshot table, DropPartitions statement) {
     context.require(DROP, table.name());
     context.requireNoRowFilterOrMask(ALTER, table);
     if (table.isIceberg()) {
-      return dropFromIceberg(context, table, statement);
+      return compileDropFromIceberg(context, table, statement);
     }
     List<Predicate<PartitionSnapshot>> clauseFilters =
         statement.partitions().stream()
@@ -180,7 +180,7 @@ public final class PartitionStatements {
             names.addAll(matched);
           }
           catalogEditor
-              .as(context.hdfsUser(table.name()))
+              .asUser(context.hdfsUser(table.name()))
               .dropPartitions(currentTable, List.copyOf(names));
         });
   }

@@ -78,7 +78,12 @@ final class RepairStatement {
         table,
         () -> {
           try {
-            repair(table, statement, skipUnrelatedEntries, hdfs.as(hdfsUser), editor.as(hdfsUser));
+            repair(
+                table,
+                statement,
+                skipUnrelatedEntries,
+                hdfs.asUser(hdfsUser),
+                editor.asUser(hdfsUser));
           } catch (NyalaException e) {
             throw maySeePartitionNames ? e : redactPartitionNames(table, e);
           }
@@ -114,7 +119,7 @@ final class RepairStatement {
     try {
       registeredPartitions = snapshot.partitions(table);
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
     Map<String, PartitionDirectories.PartitionDirectory> directoriesByName =
         PartitionDirectories.find(hdfs, table, skipUnrelatedEntries);

@@ -40,7 +40,8 @@ public final class AvroSchemaColumns {
     if (storage.kind() != StorageFormat.Kind.AVRO) {
       return declaredColumns;
     }
-    Optional<String> schemaText = AvroTableSchema.literal(parameters, storage.serdeProperties());
+    Optional<String> schemaText =
+        AvroTableSchema.findSchemaLiteral(parameters, storage.serdeProperties());
     if (schemaText.isPresent()) {
       Set<String> partitionColumnNames =
           partitionColumns.stream().map(Column::name).collect(Collectors.toSet());
@@ -49,7 +50,7 @@ public final class AvroSchemaColumns {
           .toList();
     }
     if (declaredColumns.isEmpty()
-        && AvroTableSchema.hasOnlyUrl(parameters, storage.serdeProperties())) {
+        && AvroTableSchema.hasSchemaUrlButNoLiteral(parameters, storage.serdeProperties())) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Table "
@@ -134,8 +135,8 @@ public final class AvroSchemaColumns {
   public static void requireNoSchemaProperty(TableSnapshot table) {
     Map<String, String> serdeProperties = table.storage().serdeProperties();
     if (table.storage().kind() == StorageFormat.Kind.AVRO
-        && (AvroTableSchema.literal(table.parameters(), serdeProperties).isPresent()
-            || AvroTableSchema.hasOnlyUrl(table.parameters(), serdeProperties))) {
+        && (AvroTableSchema.findSchemaLiteral(table.parameters(), serdeProperties).isPresent()
+            || AvroTableSchema.hasSchemaUrlButNoLiteral(table.parameters(), serdeProperties))) {
       throw DdlErrors.failed(
           "Not allowed to alter schema of Avro stored table having external schema. Consider"
               + " removing avro.schema.literal or avro.schema.url from table properties.");

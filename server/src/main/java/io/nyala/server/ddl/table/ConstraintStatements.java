@@ -32,7 +32,7 @@ public final class ConstraintStatements {
     this.constraintStore = constraintStore;
   }
 
-  public CompiledStatement add(
+  public CompiledStatement compileAdd(
       StatementContext context, TableSnapshot table, TableConstraint newConstraint) {
     Constraint constraint = toConstraint(context, table.name(), newConstraint);
     constraint
@@ -45,7 +45,7 @@ public final class ConstraintStatements {
                         "InvalidObjectException", "Parent column not found: " + column));
               }
             });
-    return changeCompiler.changeMetadata(
+    return changeCompiler.compileMetadataChange(
         context, table, () -> addToMetastore(table.name(), constraint));
   }
 
@@ -86,7 +86,7 @@ public final class ConstraintStatements {
    * a table can already have enabled constraints from its CREATE TABLE statement. SHOW CREATE TABLE
    * prints them as CHANGE COLUMN statements, and users must be able to run those statements.
    */
-  public static Constraint columnConstraint(
+  public static Constraint toColumnConstraint(
       StatementContext context, TableSnapshot table, TableConstraint definition) {
     if (definition.enabled()
         && table.kind() == TableKind.EXTERNAL_TABLE
@@ -97,7 +97,7 @@ public final class ConstraintStatements {
   }
 
   static NyalaException enabledOnExternalTableError() {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.INVALID_CONSTRAINT,
         "Invalid Constraint syntax Constraints are disallowed with External tables. Only"
             + " RELY is allowed. Declare the constraint with DISABLE NOVALIDATE");
@@ -145,9 +145,9 @@ public final class ConstraintStatements {
   }
 
   private static boolean isVisible(StatementContext context, Constraint constraint) {
-    return constraint.parent().isEmpty()
-        || constraint.parentColumns().stream()
-            .map(column -> columnObject(constraint.parent().get(), column))
+    return constraint.referencedTable().isEmpty()
+        || constraint.referencedColumns().stream()
+            .map(column -> columnObject(constraint.referencedTable().get(), column))
             .allMatch(column -> context.accessControl().isVisible(context.access(), column));
   }
 
@@ -159,8 +159,8 @@ public final class ConstraintStatements {
     return identifiers.stream().map(Identifier::name).toList();
   }
 
-  public CompiledStatement drop(StatementContext context, TableSnapshot table, String name) {
-    return changeCompiler.changeMetadata(
+  public CompiledStatement compileDrop(StatementContext context, TableSnapshot table, String name) {
+    return changeCompiler.compileMetadataChange(
         context,
         table,
         () -> {

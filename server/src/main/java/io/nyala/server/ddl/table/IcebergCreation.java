@@ -114,7 +114,7 @@ final class IcebergCreation {
     if (declaredLocation.isPresent()) {
       externalCatalogs.requireInMetastore(table.database(), "CREATE TABLE with LOCATION");
     }
-    return externalCatalogs.contains(table.database())
+    return externalCatalogs.containsDatabase(table.database())
         ? Optional.empty()
         : Optional.of(chooseLocationOfMetastoreTable(context, table, declaredLocation));
   }
@@ -213,13 +213,13 @@ final class IcebergCreation {
       NewTable table,
       List<PartitionTransform> partitioning,
       boolean ifNotExists) {
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation -> {
           try {
             storage
                 .icebergCatalog()
                 .create(
-                    IcebergChangeCompiler.caller(context, table.name(), cancellation),
+                    IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation),
                     table,
                     partitioning);
           } catch (NyalaException e) {

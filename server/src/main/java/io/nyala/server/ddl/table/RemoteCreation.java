@@ -5,8 +5,8 @@ import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.RemoteKind;
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TransactionalType;
@@ -68,17 +68,17 @@ final class RemoteCreation {
    * Authorizes and validates the statement, and returns the table definition to store in the
    * metastore. The table is always external, because Nyala does not own its rows.
    */
-  NewTable define(
+  NewTable authorizeAndDefineTable(
       StatementContext context,
       DefinitionStatement.CreateTable statement,
       TableName name,
       List<Column> columns) {
-    RemoteKind kind = statement.remoteKind().orElseThrow();
+    RemoteTableKind kind = statement.remoteKind().orElseThrow();
     Map<String, String> serdeProperties = statement.storage().serdeProperties();
     Map<String, String> parameters = new HashMap<>(statement.properties());
     // Tolerate the storage handler among the properties, because Hive's SHOW CREATE TABLE prints it
     // there.
-    parameters.remove(RemoteKind.HANDLER_PARAMETER, kind.handlerClass());
+    parameters.remove(RemoteTableKind.HANDLER_PARAMETER, kind.handlerClass());
     Map<String, String> properties = new HashMap<>(serdeProperties);
     properties.putAll(parameters);
     HiveProperty.requireSupported(name, properties);
@@ -88,7 +88,7 @@ final class RemoteCreation {
     RemoteHandler handler =
         remoteAccess.authorizeDefinition(
             context.accessControl(), context.access(), declared, false);
-    StorageFormat format = handler.format();
+    StorageFormat format = handler.metastoreFormat();
     refuseIf(
         statement,
         statement
@@ -109,7 +109,7 @@ final class RemoteCreation {
               + " declares a column with the name of a metadata column, but with a different"
               + " type. Rename the column");
     }
-    RemoteTable defined = handler.define(declared);
+    RemoteTable defined = handler.validateAndComplete(declared);
     defined
         .properties()
         .forEach(
@@ -118,7 +118,7 @@ final class RemoteCreation {
                 parameters.put(key, value);
               }
             });
-    parameters.put(RemoteKind.HANDLER_PARAMETER, kind.handlerClass());
+    parameters.put(RemoteTableKind.HANDLER_PARAMETER, kind.handlerClass());
     statement.comment().ifPresent(comment -> parameters.put("comment", comment));
     return new NewTable(
         name,

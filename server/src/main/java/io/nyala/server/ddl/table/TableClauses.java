@@ -92,7 +92,7 @@ public final class TableClauses {
     sortColumns.forEach(column -> referencedNames.add(column.name()));
     for (String name : referencedNames) {
       if (columns.stream().noneMatch(column -> column.name().equals(name))) {
-        throw HiveErrors.semantic(
+        throw HiveErrors.semanticError(
             ErrorCode.INVALID_COLUMN_REFERENCE, "Invalid column reference " + name);
       }
     }
@@ -111,12 +111,12 @@ public final class TableClauses {
     }
     for (String column : columns) {
       if (tableColumns.stream().noneMatch(other -> other.name().equals(column))) {
-        throw HiveErrors.semantic(
+        throw HiveErrors.semanticError(
             ErrorCode.INVALID_SKEW_COLUMN, "Invalid skewed column name: " + column + " ");
       }
     }
     if (skewClause.values().stream().anyMatch(value -> value.size() != columns.size())) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "Each entry in the ON list of SKEWED BY must have one value for each of the "
               + columns.size()
               + " skewed columns");
@@ -151,7 +151,7 @@ public final class TableClauses {
    */
   public static void requirePartitionColumnType(Column column) {
     if (column.type().isNested()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.PARTITION_COLUMN_TYPE,
           "Partition column must be of primitive type. Found "
               + column.name()

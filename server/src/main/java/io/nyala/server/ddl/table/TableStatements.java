@@ -123,17 +123,17 @@ public final class TableStatements {
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
-        .handle(this::createLike);
+        .handle(this::compileCreateTableLike);
     section
         .on(DropTable.class, "DROP TABLE", "drop table u")
         .allowUnderImpersonation()
         .requiresOnTable(DROP, DropTable::name)
-        .handle(this::drop);
+        .handle(this::compileDrop);
     section
         .on(RefreshTable.class, "REFRESH [TABLE]", "refresh u")
         .allowUnderImpersonation()
         .requiresOnTable(REFRESH, RefreshTable::table)
-        .handle(this::refresh);
+        .handle(this::compileRefresh);
   }
 
   /** Compiles CREATE TABLE and validates the expressions of its constraints. */
@@ -154,7 +154,7 @@ public final class TableStatements {
   private CompiledStatement compileCreation(StatementContext context, CreateTable statement) {
     if (statement.iceberg().isPresent()) {
       List<PartitionTransform> partitioning = statement.iceberg().get().partitioning();
-      return newIcebergTable(context, statement, List.of(), List.of())
+      return prepareNewIcebergTable(context, statement, List.of(), List.of())
           .map(
               table ->
                   icebergCreation.compile(context, table, partitioning, statement.ifNotExists()))
@@ -162,8 +162,8 @@ public final class TableStatements {
     }
     Optional<NewTable> table =
         statement.remoteKind().isPresent()
-            ? newRemoteTable(context, statement)
-            : newTable(context, statement, List.of(), List.of());
+            ? prepareNewRemoteTable(context, statement)
+            : prepareNewTable(context, statement, List.of(), List.of());
     if (table.isEmpty()) {
       return CatalogStatementFactory.action(() -> {});
     }
@@ -186,7 +186,8 @@ public final class TableStatements {
    * The rows of a remote table are stored in another system, such as Kafka. Returns empty if the
    * table exists and the statement says IF NOT EXISTS.
    */
-  private Optional<NewTable> newRemoteTable(StatementContext context, CreateTable statement) {
+  private Optional<NewTable> prepareNewRemoteTable(
+      StatementContext context, CreateTable statement) {
     RemoteCreation.requireSupportedClauses(statement);
     context.require(CREATE, context.qualify(statement.name()));
     return chooseNameInCatalog(context, statement.name(), false, statement.ifNotExists())
@@ -195,7 +196,8 @@ public final class TableStatements {
               externalCatalogs()
                   .requireInMetastore(name.database(), "A table without STORED BY ICEBERG");
               NewTable table =
-                  remoteCreation.define(context, statement, name, toColumns(statement.columns()));
+                  remoteCreation.authorizeAndDefineTable(
+                      context, statement, name, toColumns(statement.columns()));
               requireValidColumns(table.columns(), List.of());
               // Check the location even for a remote table: the metastore gives every table a
               // directory, and DROP TABLE may delete that directory.
@@ -209,7 +211,7 @@ public final class TableStatements {
    * user.
    */
   private CatalogEditor editorFor(StatementContext context, TableName table) {
-    return editor.as(context.hdfsUser(table));
+    return editor.asUser(context.hdfsUser(table));
   }
 
   private static void requireValidConstraints(
@@ -221,7 +223,7 @@ public final class TableStatements {
             .filter(one -> one.kind() == Constraint.Kind.PRIMARY_KEY)
             .count()
         > 1) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.INVALID_CONSTRAINT_DEFINITION,
           "Invalid constraint definition Cannot exist more than one primary key definition for"
               + " the same table");
@@ -229,7 +231,7 @@ public final class TableStatements {
     for (Constraint constraint : declaredConstraints) {
       for (String column : constraint.columns()) {
         if (table.columns().stream().noneMatch(known -> known.name().equals(column))) {
-          throw HiveErrors.semantic(
+          throw HiveErrors.semanticError(
               ErrorCode.INVALID_COLUMN_REFERENCE, "Invalid column reference " + column);
         }
       }
@@ -322,7 +324,8 @@ public final class TableStatements {
    * Compiles CREATE TABLE LIKE, which creates a table with the columns of another table or view.
    * The source's rows and properties are not copied.
    */
-  private CompiledStatement createLike(StatementContext context, CreateTableLike statement) {
+  private CompiledStatement compileCreateTableLike(
+      StatementContext context, CreateTableLike statement) {
     if (!statement.temporary()) {
       context.require(CREATE, context.qualify(statement.name()));
     }
@@ -376,7 +379,7 @@ public final class TableStatements {
       StorageFormat format =
           source.transactionalType() == TransactionalType.NONE
               ? source.storage()
-              : StorageFormats.withFileKind(source.storage());
+              : StorageFormats.withRealFileKind(source.storage());
       if (format.kind() == StorageFormat.Kind.UNSUPPORTED) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
@@ -399,7 +402,7 @@ public final class TableStatements {
   }
 
   private static NyalaException tableExistsError(TableName name) {
-    return HiveErrors.ddlTask(
+    return HiveErrors.ddlTaskError(
         ErrorCode.TABLE_EXISTS,
         HiveErrors.formatMetastoreException(
             "AlreadyExistsException", "Table hive." + name + " already exists"));
@@ -414,7 +417,7 @@ public final class TableStatements {
    * @param queryPartitionColumns for CREATE TABLE AS, the query's result columns that become
    *     partition columns
    */
-  public Optional<NewTable> newTable(
+  public Optional<NewTable> prepareNewTable(
       StatementContext context,
       CreateTable statement,
       List<Column> queryColumns,
@@ -433,12 +436,12 @@ public final class TableStatements {
   }
 
   /**
-   * Like {@link #newTable}, but for CREATE TABLE … STORED BY ICEBERG. The result includes the
-   * table's directory, unless an Iceberg REST catalog will choose the directory. Pass the result
-   * and the statement's partitioning to {@link
+   * Like {@link #prepareNewTable}, but for CREATE TABLE … STORED BY ICEBERG. The result includes
+   * the table's directory, unless an Iceberg REST catalog will choose the directory. Pass the
+   * result and the statement's partitioning to {@link
    * io.nyala.storage.iceberg.IcebergCatalog#beginCreation}.
    */
-  public Optional<NewTable> newIcebergTable(
+  public Optional<NewTable> prepareNewIcebergTable(
       StatementContext context,
       CreateTable statement,
       List<Column> queryColumns,
@@ -472,10 +475,10 @@ public final class TableStatements {
   }
 
   /**
-   * Like {@link #newTable}, but returns the table that stores the rows of a materialized view. That
-   * table is never transactional.
+   * Like {@link #prepareNewTable}, but returns the table that stores the rows of a materialized
+   * view. That table is never transactional.
    */
-  public Optional<NewTable> newMaterializedViewTable(
+  public Optional<NewTable> prepareMaterializedViewTable(
       StatementContext context,
       CreateTable statement,
       List<Column> queryColumns,
@@ -487,7 +490,7 @@ public final class TableStatements {
                   TransactionalTypeChooser.normalizeKeys(table.parameters());
               if (TransactionalTypeChooser.requestedType(table.name(), parameters)
                   != TransactionalType.NONE) {
-                throw TransactionalTypeChooser.viewError(table.name());
+                throw TransactionalTypeChooser.transactionalViewError(table.name());
               }
               return checkLocationAndInheritTags(context, table);
             });
@@ -528,7 +531,7 @@ public final class TableStatements {
         requestedFormat.withTableParameters(
             AvroSchemaColumns.authorizeSchemaUrl(context, requestedFormat.serdeProperties()));
     HiveProperty.requireSupported(name, storage.serdeProperties());
-    TextFiles.requireReadable(storage.withTableParameters(parameters));
+    TextFiles.requireSupportedProperties(storage.withTableParameters(parameters));
     List<Column> columns =
         queryColumns.isEmpty()
             ? AvroSchemaColumns.newTableColumns(
@@ -685,14 +688,14 @@ public final class TableStatements {
     Set<String> names = new HashSet<>();
     for (Column column : columns) {
       if (!names.add(column.name())) {
-        throw HiveErrors.semantic(
+        throw HiveErrors.semanticError(
             ErrorCode.DUPLICATE_COLUMN, "Duplicate column name: " + column.name());
       }
     }
     for (Column column : partitionColumns) {
       TableClauses.requirePartitionColumnType(column);
       if (!names.add(column.name())) {
-        throw HiveErrors.semantic(
+        throw HiveErrors.semanticError(
             ErrorCode.REPEATED_PARTITION_COLUMN,
             "Column repeated in partitioning columns: "
                 + column.name()
@@ -700,14 +703,14 @@ public final class TableStatements {
       }
     }
     if (columns.isEmpty()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.NO_COLUMNS,
           "Either list of columns or a custom serializer should be specified"
               + ". List at least one column that is not a partition column");
     }
   }
 
-  private CompiledStatement drop(StatementContext context, DropTable statement) {
+  private CompiledStatement compileDrop(StatementContext context, DropTable statement) {
     TableName name = context.resolve(statement.name());
     Optional<TableSnapshot> table = context.snapshot().table(name);
     if (table.isEmpty()) {
@@ -726,18 +729,20 @@ public final class TableStatements {
       throw DdlErrors.failed(
           "Cannot drop a materialized view with DROP TABLE" + ". Use DROP MATERIALIZED VIEW");
     }
-    if (externalCatalogs().contains(name.database())) {
-      return CatalogStatementFactory.cancellable(
+    if (externalCatalogs().containsDatabase(name.database())) {
+      return CatalogStatementFactory.cancellableAction(
           cancellation ->
               storage
                   .restTables()
-                  .drop(IcebergChangeCompiler.caller(context, name, cancellation), name));
+                  .drop(
+                      IcebergChangeCompiler.createIcebergCaller(context, name, cancellation),
+                      name));
     }
     return changeCompiler.withExclusiveLock(
         context,
         table.get(),
         () -> {
-          Runnable deleteMarks = storage.tableMarks().deletionOf(name);
+          Runnable deleteMarks = storage.tableMarks().prepareDeletion(name);
           editorFor(context, name).dropTable(name, statement.purge());
           deleteMarks.run();
           context.session().temporaryTables().remove(name);
@@ -748,7 +753,7 @@ public final class TableStatements {
     return storage.catalog().metastore().externalCatalogs();
   }
 
-  private CompiledStatement refresh(StatementContext context, RefreshTable refresh) {
+  private CompiledStatement compileRefresh(StatementContext context, RefreshTable refresh) {
     TableName name = context.resolve(refresh.table());
     return CatalogStatementFactory.action(() -> storage.catalog().invalidate(name));
   }

@@ -166,10 +166,10 @@ public final class TransactionalTypeChooser {
 
   private static void requireSupportedType(NewTable table, TransactionalType type) {
     if (TemporaryMetastore.isTemporary(table.name())) {
-      throw temporaryTableError(table.name());
+      throw transactionalTemporaryTableError(table.name());
     }
     if (isExternal(table)) {
-      throw externalTableError(table.name(), "leave out EXTERNAL");
+      throw transactionalExternalTableError(table.name(), "leave out EXTERNAL");
     }
     if (type == TransactionalType.FULL) {
       whyNotFullAcid(table.name(), table.storage(), isSorted(table))
@@ -208,13 +208,13 @@ public final class TransactionalTypeChooser {
   }
 
   /** Returns the error for an attempt to make an external table transactional. */
-  public static NyalaException externalTableError(TableName table, String advice) {
+  public static NyalaException transactionalExternalTableError(TableName table, String advice) {
     return DdlErrors.failed(
         table + " cannot be declared transactional because it's an external table; " + advice);
   }
 
   /** Returns the error for an attempt to make a temporary table transactional. */
-  public static NyalaException temporaryTableError(TableName table) {
+  public static NyalaException transactionalTemporaryTableError(TableName table) {
     return new NyalaException(
         ErrorCode.NOT_SUPPORTED,
         "The temporary table "
@@ -223,7 +223,7 @@ public final class TransactionalTypeChooser {
   }
 
   /** Returns the error for an attempt to make a view or materialized view transactional. */
-  public static NyalaException viewError(TableName view) {
+  public static NyalaException transactionalViewError(TableName view) {
     return new NyalaException(
         ErrorCode.NOT_SUPPORTED,
         "The view " + view + " cannot be transactional; remove 'transactional'='true'");

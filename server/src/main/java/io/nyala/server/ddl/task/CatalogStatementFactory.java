@@ -48,14 +48,14 @@ public final class CatalogStatementFactory {
    * to make changes. After that, the action runs to its end.
    */
   public static CompiledStatement action(Runnable action) {
-    return cancellable(cancellation -> cancellation.runExternalChange(action));
+    return cancellableAction(cancellation -> cancellation.runExternalChange(action));
   }
 
   /**
    * Returns a statement that runs an action. The action receives the cancellation token, and is
    * responsible for checking it.
    */
-  public static CompiledStatement cancellable(Consumer<CancellationToken> action) {
+  public static CompiledStatement cancellableAction(Consumer<CancellationToken> action) {
     return new CompiledStatement() {
       @Override
       public Optional<ResultSchema> schema() {

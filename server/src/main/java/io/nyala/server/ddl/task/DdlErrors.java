@@ -13,12 +13,12 @@ public final class DdlErrors {
 
   /** Creates a DDL_FAILED error with the given message. */
   public static NyalaException failed(String message) {
-    return HiveErrors.ddlTask(ErrorCode.DDL_FAILED, message);
+    return HiveErrors.ddlTaskError(ErrorCode.DDL_FAILED, message);
   }
 
   /** Creates the error for an ALTER VIEW that names a table instead of a view. */
   public static NyalaException alterViewOnTableError() {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.ALTER_TABLE_NEEDED,
         "To alter a base table you need to use the ALTER TABLE command.");
   }

@@ -30,7 +30,7 @@ public final class IcebergChangeCompiler {
    * Returns the context for a statement's access to an Iceberg table: the HDFS user, the query id
    * and the cancellation token.
    */
-  public static IcebergCaller caller(
+  public static IcebergCaller createIcebergCaller(
       StatementContext context, TableName table, CancellationToken cancellation) {
     return new IcebergCaller(context.hdfsUser(table), context.access().queryId(), cancellation);
   }
@@ -41,9 +41,9 @@ public final class IcebergChangeCompiler {
    */
   public CompiledStatement compile(
       StatementContext context, TableSnapshot table, Consumer<IcebergEdit> change) {
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation -> {
-          IcebergCaller caller = caller(context, table.name(), cancellation);
+          IcebergCaller caller = createIcebergCaller(context, table.name(), cancellation);
           try {
             change.accept(new IcebergEdit(storage.icebergCatalog(), caller, table.name()));
           } finally {
@@ -57,7 +57,7 @@ public final class IcebergChangeCompiler {
     return storage
         .catalog()
         .iceberg()
-        .open(context.hdfsUser(table.name()), table, TableVersion.CURRENT);
+        .openSnapshot(context.hdfsUser(table.name()), table, TableVersion.CURRENT);
   }
 
   public IcebergDefinition readDefinition(StatementContext context, TableSnapshot table) {

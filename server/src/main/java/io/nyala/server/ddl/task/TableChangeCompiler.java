@@ -79,7 +79,7 @@ public final class TableChangeCompiler {
    * @throws NyalaException STALE_SNAPSHOT, thrown by the returned statement, if the table's columns
    *     changed while the statement waited for the lock
    */
-  public CompiledStatement changeMetadata(
+  public CompiledStatement compileMetadataChange(
       StatementContext context, TableSnapshot table, Runnable change) {
     if (table.isIceberg() || table.isRemote()) {
       return withExclusiveLock(context, table, change);
@@ -178,11 +178,11 @@ public final class TableChangeCompiler {
     boolean transactional = table.transactionalType() != TransactionalType.NONE;
     Map<TableName, TableLock> requestedLocks = Map.of(table.name(), lockType);
     String queryId = context.access().queryId();
-    return CatalogStatementFactory.cancellable(
+    return CatalogStatementFactory.cancellableAction(
         cancellation -> {
           long lockId =
               transactional || table.isRemote() || hasLockingIcebergWriters(table)
-                  ? locks.acquireEvenIfDisabled(
+                  ? locks.acquireEvenIfLockingDisabled(
                       requestedLocks, queryId, cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS)
                   : locks.acquire(
                       requestedLocks, queryId, cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS);

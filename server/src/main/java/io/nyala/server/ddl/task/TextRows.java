@@ -34,7 +34,7 @@ public final class TextRows {
    * Creates a schema of STRING columns. Each column gets the fixed column comment "from
    * deserializer", as in Hive.
    */
-  public static ResultSchema schema(String... labels) {
+  public static ResultSchema stringSchema(String... labels) {
     List<ResultColumn> columns = new ArrayList<>();
     for (String label : labels) {
       columns.add(new ResultColumn(label, DataType.STRING, "from deserializer"));

@@ -64,13 +64,13 @@ public final class MaterializedViewStatements {
     TableName name = analysis.definition().name();
     context.require(AccessAction.CREATE, name);
     if (!create.definition().ifNotExists() && context.snapshot().table(name).isPresent()) {
-      throw HiveErrors.wrappedSemantic("Table already exists: " + name);
+      throw HiveErrors.wrappedSemanticError("Table already exists: " + name);
     }
     Map<String, String> properties = new HashMap<>(create.definition().properties());
     properties.putAll(analysis.tableParameters());
     properties.remove(Materialization.FILE_DIGEST_PARAMETER);
     int dataColumnCount = analysis.definition().columns().size() - create.partitionColumns().size();
-    return tableStatements.newMaterializedViewTable(
+    return tableStatements.prepareMaterializedViewTable(
         context,
         new CreateTable(
             create.definition().name(),
@@ -115,7 +115,7 @@ public final class MaterializedViewStatements {
     TableSnapshot view =
         context.snapshot().table(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
     if (!view.isMaterializedView()) {
-      throw HiveErrors.wrappedSemantic("Rebuild command only valid for materialized views");
+      throw HiveErrors.wrappedSemanticError("Rebuild command only valid for materialized views");
     }
     return view;
   }
@@ -124,14 +124,14 @@ public final class MaterializedViewStatements {
    * Compiles ENABLE and DISABLE REWRITE, which decide whether the optimizer may rewrite queries to
    * read the view.
    */
-  public CompiledStatement setRewriting(
+  public CompiledStatement compileSetRewriteEnabled(
       StatementContext context, SetRewriteEnabled statement, TableSnapshot view) {
     context.requireNoRowFilterOrMask(AccessAction.ALTER, view);
     return changeCompiler.withoutLock(
         view, () -> viewStore.setRewriteEnabled(view.name(), statement.enabled()));
   }
 
-  public CompiledStatement drop(StatementContext context, DropMaterializedView statement) {
+  public CompiledStatement compileDrop(StatementContext context, DropMaterializedView statement) {
     TableName name = context.resolve(statement.name());
     Optional<TableSnapshot> view = context.snapshot().table(name);
     if (view.isEmpty()) {
@@ -145,16 +145,16 @@ public final class MaterializedViewStatements {
               + " with DROP MATERIALIZED VIEW");
     }
     return changeCompiler.withExclusiveLock(
-        context, view.get(), () -> editor.as(context.hdfsUser(name)).dropTable(name, false));
+        context, view.get(), () -> editor.asUser(context.hdfsUser(name)).dropTable(name, false));
   }
 
-  public CompiledStatement show(StatementContext context, ShowMaterializedViews statement) {
+  public CompiledStatement compileShow(StatementContext context, ShowMaterializedViews statement) {
     String database =
         statement.database().map(name -> name.name()).orElse(context.session().currentDatabase());
     context.requireUsableDatabase(database);
     ShowPattern pattern = ShowPattern.of(statement.pattern());
     return CatalogStatementFactory.rows(
-        TextRows.schema("mv_name", "rewrite_enabled", "mode", "incremental_rebuild"),
+        TextRows.stringSchema("mv_name", "rewrite_enabled", "mode", "incremental_rebuild"),
         rows -> {
           List<TableObject> matchingViews = new ArrayList<>();
           for (TableSummary table : metastore.tableSummaries(database)) {
@@ -185,7 +185,7 @@ public final class MaterializedViewStatements {
 
   private static String refreshModeText(TableSnapshot view) {
     return "Manual refresh"
-        + MaterializedViewStaleness.of(view)
+        + MaterializedViewStaleness.declaredRewritingWindow(view)
             .map(
                 window ->
                     window.isZero()

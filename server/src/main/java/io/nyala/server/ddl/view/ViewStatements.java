@@ -37,7 +37,7 @@ public final class ViewStatements {
    * @param expandedText the view's query with fully qualified names, so that it has the same
    *     meaning for every user
    */
-  public CompiledStatement create(
+  public CompiledStatement compileCreate(
       StatementContext context, CreateView statement, List<Column> columns, String expandedText) {
     TableName name = context.qualify(statement.name());
     context.require(AccessAction.CREATE, name);
@@ -50,7 +50,7 @@ public final class ViewStatements {
         if (statement.ifNotExists()) {
           return CatalogStatementFactory.action(() -> {});
         }
-        throw HiveErrors.ddlTask(ErrorCode.VIEW_EXISTS, "Table already exists: " + name);
+        throw HiveErrors.ddlTaskError(ErrorCode.VIEW_EXISTS, "Table already exists: " + name);
       }
       context.require(AccessAction.ALTER, name);
     }
@@ -72,7 +72,7 @@ public final class ViewStatements {
    * Compiles ALTER VIEW … AS. The statement replaces the view's query and columns. The view keeps
    * everything else, such as its owner and parameters.
    */
-  public CompiledStatement alter(
+  public CompiledStatement compileAlter(
       StatementContext context, AlterViewAs statement, List<Column> columns, String expandedText) {
     TableName name = context.qualify(statement.definition().name());
     TableSnapshot view = requireAlterableView(context, statement);
@@ -103,7 +103,7 @@ public final class ViewStatements {
             .table(name)
             .orElseThrow(
                 () ->
-                    HiveErrors.semantic(
+                    HiveErrors.semanticError(
                         ErrorCode.VIEW_NOT_FOUND,
                         "Cannot ALTER VIEW AS SELECT if view currently does not exist"
                             + ". Check the name, or use CREATE VIEW"));
@@ -113,7 +113,7 @@ public final class ViewStatements {
     return view;
   }
 
-  public CompiledStatement drop(StatementContext context, DropView statement) {
+  public CompiledStatement compileDrop(StatementContext context, DropView statement) {
     TableName name = context.qualify(statement.name());
     context.require(AccessAction.DROP, name);
     Optional<TableSnapshot> view = context.snapshot().table(name);

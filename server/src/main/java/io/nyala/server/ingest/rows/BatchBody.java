@@ -34,7 +34,7 @@ public final class BatchBody extends Reader {
   private final boolean isGzip;
   private final long maxBytes;
   private final long deadlineNanos;
-  private final MessageDigest digest = sha256();
+  private final MessageDigest digest = newSha256Digest();
   private final CharsetDecoder decoder = UTF_8.newDecoder();
   private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES).flip();
   private final CharBuffer characters = CharBuffer.allocate(BUFFER_BYTES).flip();
@@ -60,7 +60,7 @@ public final class BatchBody extends Reader {
     digest.update(format.canonicalText().getBytes(UTF_8));
   }
 
-  public static MessageDigest sha256() {
+  public static MessageDigest newSha256Digest() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
@@ -69,7 +69,7 @@ public final class BatchBody extends Reader {
   }
 
   /** Returns the error for a body that is larger than {@code maxBytes}. */
-  public static BatchRefusal tooLarge(long maxBytes) {
+  public static BatchRefusal tooLargeError(long maxBytes) {
     return new BatchRefusal(
         HttpStatus.PAYLOAD_TOO_LARGE_413,
         "The batch has more than "
@@ -140,7 +140,7 @@ public final class BatchBody extends Reader {
     int count;
     try {
       if (decompressedBody == null) {
-        InputStream limited = new LimitedRequest();
+        InputStream limited = new LimitedRawBodyStream();
         decompressedBody = isGzip ? new StrictGzip(limited) : limited;
       }
       count = decompressedBody.read(target, offset, length);
@@ -156,7 +156,7 @@ public final class BatchBody extends Reader {
       digest.update(target, offset, count);
     }
     if (decompressedByteCount > maxBytes) {
-      throw tooLarge(maxBytes);
+      throw tooLargeError(maxBytes);
     }
     return count;
   }
@@ -176,7 +176,7 @@ public final class BatchBody extends Reader {
    * Reads the rest of the body, and returns a SHA-256 digest over the format options and the
    * decompressed body.
    */
-  public byte[] finish() {
+  public byte[] readToEndAndDigest() {
     while (!isAtEnd) {
       isAtEnd = readDecompressedBytes(bytes.array(), 0, BUFFER_BYTES) < 0;
     }
@@ -192,7 +192,7 @@ public final class BatchBody extends Reader {
   }
 
   /** Reads the body before decompression, and enforces the limits on size and time. */
-  private final class LimitedRequest extends InputStream {
+  private final class LimitedRawBodyStream extends InputStream {
     private long receivedBytes;
 
     @Override
@@ -213,7 +213,7 @@ public final class BatchBody extends Reader {
       }
       receivedBytes += Math.max(0, count);
       if (receivedBytes > maxBytes) {
-        throw tooLarge(maxBytes);
+        throw tooLargeError(maxBytes);
       }
       if (System.nanoTime() - deadlineNanos > 0) {
         throw incompleteBodyError();

@@ -36,13 +36,13 @@ public final class BatchRefusal extends RuntimeException {
    * if it already has a line number or needs none.
    */
   BatchRefusal atLine(long number) {
-    return needsPosition()
+    return lacksPosition()
         ? new BatchRefusal(status, "Line " + number + ": " + getMessage(), number)
         : this;
   }
 
   /** Returns whether the message still lacks the column and line at which the problem occurred. */
-  boolean needsPosition() {
+  boolean lacksPosition() {
     return line == UNKNOWN_LINE;
   }
 

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * single-column input, where an empty line is a row.
  */
 final class CsvBatchReader {
-  private static final int END = -1;
+  private static final int END_OF_INPUT = -1;
   private static final int MAX_FIELDS = 100_000;
 
   private final BatchBody body;
   private final BatchFormat format;
-  private final CheckedRows rows;
+  private final PostedRowValidator rows;
   private final char[] buffer = new char[8 << 10];
   private final StringBuilder field = new StringBuilder();
   private final List<@Nullable String> fields = new ArrayList<>();
@@ -27,7 +27,7 @@ final class CsvBatchReader {
   private long recordStartLine = 1;
   private boolean isEmptyLine;
 
-  CsvBatchReader(BatchBody body, BatchFormat format, CheckedRows rows) {
+  CsvBatchReader(BatchBody body, BatchFormat format, PostedRowValidator rows) {
     this.body = body;
     this.format = format;
     this.rows = rows;
@@ -73,7 +73,7 @@ final class CsvBatchReader {
     recordStartLine = line;
     fields.clear();
     int next = read();
-    if (next == END) {
+    if (next == END_OF_INPUT) {
       return false;
     }
     isEmptyLine = next == '\n' || next == '\r';
@@ -90,9 +90,10 @@ final class CsvBatchReader {
       }
       next = read();
     }
-    if (next == '\r' ? read() != '\n' : next != '\n' && next != END) {
+    if (next == '\r' ? read() != '\n' : next != '\n' && next != END_OF_INPUT) {
       throw BatchRefusal.invalid(
-          "a field must end with the delimiter or the line. Quote the field, and double its quotes");
+          "a field must end with the delimiter or the line. Quote the field, and double its"
+              + " quotes");
     }
     return true;
   }
@@ -100,7 +101,7 @@ final class CsvBatchReader {
   /** Reads a field, and returns the character after it. */
   private int readUnquoted(int first) {
     int next = first;
-    while (next != format.delimiter() && next != '\n' && next != '\r' && next != END) {
+    while (next != format.delimiter() && next != '\n' && next != '\r' && next != END_OF_INPUT) {
       field.append((char) next);
       next = read();
     }
@@ -111,7 +112,7 @@ final class CsvBatchReader {
   private int readQuoted() {
     while (true) {
       int next = read();
-      if (next == END) {
+      if (next == END_OF_INPUT) {
         throw BatchRefusal.invalid("a quote is not closed");
       }
       if (next == '"') {
@@ -129,7 +130,7 @@ final class CsvBatchReader {
       position = 0;
       limit = Math.max(0, body.read(buffer, 0, buffer.length));
       if (limit == 0) {
-        return END;
+        return END_OF_INPUT;
       }
     }
     char next = buffer[position++];

@@ -65,16 +65,16 @@ final class StrictScalars {
         case DECIMAL -> toDecimal(text, (DecimalType) type);
         case BINARY -> Base64.getEncoder().encodeToString(Base64.getDecoder().decode(text));
         case DATE -> toDate(text, type);
-        case TIMESTAMP -> HIVE_TIMESTAMP.format(toTime(text, type, false));
-        case TIMESTAMPLOCALTZ -> HIVE_TIMESTAMP.format(toTime(text, type, true)) + " UTC";
-        default -> throw unsupported(type);
+        case TIMESTAMP -> HIVE_TIMESTAMP.format(parseTime(text, type, false));
+        case TIMESTAMPLOCALTZ -> HIVE_TIMESTAMP.format(parseTime(text, type, true)) + " UTC";
+        default -> throw unsupportedTypeError(type);
       };
     } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
       throw invalidValueError(text, type);
     }
   }
 
-  static BatchRefusal unsupported(DataType type) {
+  static BatchRefusal unsupportedTypeError(DataType type) {
     return BatchRefusal.invalid(
         "values of the type " + type.hiveName() + " cannot be posted here. Use INSERT");
   }
@@ -195,7 +195,7 @@ final class StrictScalars {
    * Parses a timestamp or an epoch number. Returns the time in UTC if {@code inUtc} is true, and
    * otherwise in the zone of TIMESTAMP columns.
    */
-  private LocalDateTime toTime(String text, DataType type, boolean inUtc) {
+  private LocalDateTime parseTime(String text, DataType type, boolean inUtc) {
     ZoneId targetZone = inUtc ? ZoneOffset.UTC : zone;
     Matcher parts = TIMESTAMP.matcher(text);
     LocalDateTime time;

@@ -60,7 +60,7 @@ final class StrictValues {
     this.ignoresUnknownFields = ignoresUnknownFields;
   }
 
-  static boolean isText(DataType type) {
+  static boolean isStringType(DataType type) {
     return type.kind() == TypeKind.STRING
         || type.kind() == TypeKind.VARCHAR
         || type.kind() == TypeKind.CHAR;
@@ -79,7 +79,7 @@ final class StrictValues {
       if (in.nextToken() == null || !in.currentToken().isStructStart()) {
         throw wrongJsonTypeError(type);
       }
-      copy(in, type, level);
+      validateAndCopy(in, type, level);
       if (in.nextToken() != null) {
         throw wrongJsonTypeError(type);
       }
@@ -88,7 +88,7 @@ final class StrictValues {
 
   private String convert(String text, DataType type, int level) {
     if (level > 0 && type.kind() == TypeKind.TIMESTAMPLOCALTZ) {
-      throw StrictScalars.unsupported(type);
+      throw StrictScalars.unsupportedTypeError(type);
     }
     String converted = scalarValidator.convert(text, type);
     if (level == PARTITION_VALUE_LEVEL) {
@@ -100,16 +100,16 @@ final class StrictValues {
   }
 
   /** Copies the value at the parser's current token, and stops at the value's last token. */
-  void copy(JsonParser in, DataType type, int level) throws IOException {
+  void validateAndCopy(JsonParser in, DataType type, int level) throws IOException {
     JsonToken token = in.currentToken();
     if (token == JsonToken.VALUE_NULL) {
       out.writeNull();
-    } else if (type.children().isEmpty() && (token.isScalarValue() || isText(type))) {
+    } else if (type.children().isEmpty() && (token.isScalarValue() || isStringType(type))) {
       copyText(token.isScalarValue() ? in.getText() : toJsonText(in), type, level);
     } else if (type instanceof DataType.ArrayType array && token == JsonToken.START_ARRAY) {
       out.writeStartArray();
       while (in.nextToken() != JsonToken.END_ARRAY) {
-        copy(in, array.element(), level + 1);
+        validateAndCopy(in, array.element(), level + 1);
       }
       out.writeEndArray();
     } else if (type instanceof DataType.MapType map && token == JsonToken.START_OBJECT) {
@@ -129,7 +129,7 @@ final class StrictValues {
           default -> type.children().isEmpty() ? "a single value" : "";
         };
     return expected.isEmpty()
-        ? StrictScalars.unsupported(type)
+        ? StrictScalars.unsupportedTypeError(type)
         : BatchRefusal.invalid("the type " + type.hiveName() + " needs " + expected);
   }
 
@@ -161,7 +161,7 @@ final class StrictValues {
       }
       out.writeFieldName(key);
       in.nextToken();
-      copy(in, type.value(), level);
+      validateAndCopy(in, type.value(), level);
     }
     out.writeEndObject();
   }
@@ -186,7 +186,7 @@ final class StrictValues {
       }
       given.set(index);
       out.writeFieldName(type.fields().get(index).name());
-      copy(in, type.fields().get(index).type(), level);
+      validateAndCopy(in, type.fields().get(index).type(), level);
     }
     out.writeEndObject();
   }

@@ -1,7 +1,7 @@
 package io.nyala.server.ingest.rows;
 
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.storage.text.check.StorableText;
+import io.nyala.storage.text.check.TextStorabilityCheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * delimiter. Accepts all strings for tables in other formats.
  */
 final class TextTableRules {
-  private final @Nullable StorableText storable;
+  private final @Nullable TextStorabilityCheck storable;
 
   TextTableRules(TableSnapshot table) {
     this.storable =
         table.isIceberg() || table.isRemote()
             ? null
-            : new StorableText(table.storage().withTableParameters(table.parameters()));
+            : new TextStorabilityCheck(table.storage().withTableParameters(table.parameters()));
   }
 
   /**
@@ -25,7 +25,7 @@ final class TextTableRules {
    *     1 for each enclosing array or struct, plus 2 for each enclosing map
    */
   void check(String text, int level) {
-    String problem = storable == null ? null : storable.problem(text, level);
+    String problem = storable == null ? null : storable.whyNotStorable(text, level);
     if (problem != null) {
       throw BatchRefusal.invalid(BatchRefusal.quote(text) + " " + problem);
     }

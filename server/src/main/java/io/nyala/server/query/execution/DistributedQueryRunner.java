@@ -78,8 +78,9 @@ public final class DistributedQueryRunner implements QueryRunner {
       ExecutionListener listener,
       CancellationToken cancellation,
       Consumer<QueryExecution> onSubmit) {
-    RedactedProgress progressRedaction = RedactedProgress.of(plan, options.hiddenNodes());
-    Set<Integer> nodesWithoutRowCount = RowCountRedaction.of(plan, options.hiddenNodes());
+    ProgressRedaction progressRedaction = ProgressRedaction.of(plan, options.hiddenNodes());
+    Set<Integer> nodesWithoutRowCount =
+        RowCountRedaction.findNodesToRedact(plan, options.hiddenNodes());
     QueryExecution execution =
         coordinator.execute(
             plan,
@@ -87,20 +88,21 @@ public final class DistributedQueryRunner implements QueryRunner {
             new QueryOptions(
                 options.memoryLimitBytes(),
                 options.batchRows(),
-                options.compiledExpressions(),
-                options.forcedSpill(),
+                options.mayCompileExpressions(),
+                options.forcesSpill(),
                 options.maxExecutors()));
-    RunProfile runProfile = new RunProfile(execution, options.hiddenNodes(), nodesWithoutRowCount);
+    RunMeasurementCollector runProfile =
+        new RunMeasurementCollector(execution, options.hiddenNodes(), nodesWithoutRowCount);
     ProfileSource source =
         options.profiledPlan().map(runProfile::sourceFor).orElse(ProfileSource.NONE);
     QueryProfile profile;
-    reportWaitForSlot(execution, listener);
+    reportWaitForQuerySlot(execution, listener);
     try (CancellationToken.Registration registration =
             cancellation.onCancel(() -> execution.cancel(cancellationReason(cancellation)));
         ResultStream results = execution.results()) {
-      results.setRowDiscarder(consumer::retract);
+      results.setRowDiscarder(consumer::prepareForRerun);
       onSubmit.accept(execution);
-      listener.running(source);
+      listener.onRunStarted(source);
       deliverResults(
           execution,
           results,
@@ -108,9 +110,9 @@ public final class DistributedQueryRunner implements QueryRunner {
           listener,
           progressRedaction);
     } catch (NyalaException e) {
-      throw RedactedErrors.redact(options.hiddenNodes(), plan.constants().queryId(), e);
+      throw RedactedErrors.redactFileError(options.hiddenNodes(), plan.constants().queryId(), e);
     } finally {
-      awaitRelease(execution);
+      awaitResourceRelease(execution);
       profile = runProfile.finish().counters();
       profile.events().forEach(listener::log);
       listener.profile(profile);
@@ -119,7 +121,7 @@ public final class DistributedQueryRunner implements QueryRunner {
     return createReport(profile, nodesWithoutRowCount, source);
   }
 
-  private static void reportWaitForSlot(QueryExecution execution, ExecutionListener listener) {
+  private static void reportWaitForQuerySlot(QueryExecution execution, ExecutionListener listener) {
     if (execution.state() != QueryState.QUEUED || listener.workload().isEmpty()) {
       return;
     }
@@ -142,7 +144,7 @@ public final class DistributedQueryRunner implements QueryRunner {
       ResultStream results,
       Consumer<VectorBatch> consumer,
       ExecutionListener listener,
-      RedactedProgress progressRedaction) {
+      ProgressRedaction progressRedaction) {
     while (!results.isFinished()) {
       VectorBatch batch = results.poll();
       if (batch != null) {
@@ -175,7 +177,7 @@ public final class DistributedQueryRunner implements QueryRunner {
    * counters for the query's profile when it frees the resources. The wait has a timeout, in case
    * an executor has died.
    */
-  private static void awaitRelease(QueryExecution execution) {
+  private static void awaitResourceRelease(QueryExecution execution) {
     try {
       execution.whenReleased().get(RELEASE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException e) {
@@ -206,7 +208,7 @@ public final class DistributedQueryRunner implements QueryRunner {
             + "; CPU: "
             + TimeUnit.NANOSECONDS.toMillis(profile.sumOverOperators(Counter.CPU_NANOS))
             + " ms";
-    Map<Integer, NodeMetrics> metricsByNode = OperatorMetrics.byNode(profile);
+    Map<Integer, NodeMetrics> metricsByNode = OperatorMetrics.metricsByPlanNode(profile);
     nodesWithoutRowCount.forEach(
         node -> metricsByNode.computeIfPresent(node, (id, metrics) -> metrics.withoutRowCount()));
     return new RunReport(summary, metricsByNode, source);

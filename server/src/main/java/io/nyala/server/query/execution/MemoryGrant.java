@@ -58,7 +58,7 @@ final class MemoryGrant {
   }
 
   private static PoolLimit perQueryLimitOf(ResourcePool pool) {
-    return pool.has(QUERY_MEMORY) ? QUERY_MEMORY : MEMORY;
+    return pool.hasLimit(QUERY_MEMORY) ? QUERY_MEMORY : MEMORY;
   }
 
   /** Returns a grant that is reduced to the estimated need of the run. */
@@ -66,12 +66,12 @@ final class MemoryGrant {
     return new MemoryGrant(
         pool,
         maxBytes,
-        estimates.grantFor(key, size, maxBytes),
+        estimates.memoryGrantFor(key, size, maxBytes),
         new EstimateSource(estimates, key, size));
   }
 
   /** Returns the memory that the pool must set aside; 0 if the pool has no limit on memory. */
-  long poolBytes() {
+  long bytesToSetAsideInPool() {
     return estimateSource == null ? 0 : grantedBytes;
   }
 
@@ -115,7 +115,7 @@ final class MemoryGrant {
    * low, the next run of the statement is granted the maximum. The error does not show the
    * estimate, because the estimate depends on row counts, which access policies may hide.
    */
-  NyalaException recordFailure(NyalaException failure) {
+  NyalaException handleFailure(NyalaException failure) {
     if (failure.code() != ErrorCode.MEMORY_LIMIT) {
       return failure;
     }

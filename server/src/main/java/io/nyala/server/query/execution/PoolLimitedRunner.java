@@ -80,7 +80,7 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
     boolean isWrite = nodes.stream().anyMatch(PlanNode.TableWrite.class::isInstance);
     workload.confirmKind(isWrite ? StatementKind.WRITE : StatementKind.QUERY);
     DistributedPlan planInPool =
-        new DistributedPlan(plan.constants().withPool(workload.share()), plan.fragments());
+        new DistributedPlan(plan.constants().withPool(workload.poolShare()), plan.fragments());
     if (workload.pool().limits().isEmpty()) {
       return runner.run(planInPool, splits, options, consumer, listener, cancellation);
     }
@@ -89,7 +89,7 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
     // list of its files, and EXPLAIN ANALYZE discards its rows.
     boolean returnsRows = !isWrite && consumer != ResultConsumer.DISCARDING;
     return run.admitAndRun(
-        returnsRows ? run.checks.limitRows(consumer) : consumer, listener, cancellation);
+        returnsRows ? run.checks.withRowLimit(consumer) : consumer, listener, cancellation);
   }
 
   /** Selects the pool for work that the server does on behalf of a user, such as merging files. */
@@ -140,12 +140,12 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
         return runWithMemoryGrant(maximum, consumer, listener, cancellation);
       }
       MemoryGrant grant =
-          pool.has(PoolLimit.MEMORY)
+          pool.hasLimit(PoolLimit.MEMORY)
               ? maximum.reducedToEstimate(estimates, statementKey(), runSize(fileBytes))
               : maximum;
       PoolQueueWait wait = new PoolQueueWait(queues, workload, listener::log, cancellation);
       try (PoolQueues.Ticket ticket =
-          wait.awaitAdmission(grant.poolBytes(), listener.mayWaitForPool())) {
+          wait.awaitAdmission(grant.bytesToSetAsideInPool(), listener.mayWaitForPool())) {
         return runWithMemoryGrant(grant, consumer, listener, cancellation);
       }
     }
@@ -201,7 +201,7 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
         report =
             runner.run(plan, splits, granted, consumer, listener, cancellation, started::complete);
       } catch (NyalaException e) {
-        throw grant.recordFailure(e);
+        throw grant.handleFailure(e);
       }
       grant.recordSuccess(started.join().profile());
       if (checks.hasScanOrSpillLimit()) {

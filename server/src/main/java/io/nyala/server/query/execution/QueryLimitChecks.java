@@ -91,7 +91,7 @@ final class QueryLimitChecks {
    * have anything to check.
    */
   boolean hasScanOrSpillLimit() {
-    return pool.has(BYTES_SCANNED) || pool.has(SPILL);
+    return pool.hasLimit(BYTES_SCANNED) || pool.hasLimit(SPILL);
   }
 
   /**
@@ -130,8 +130,8 @@ final class QueryLimitChecks {
    * Returns a consumer that passes rows on to the client. The consumer fails the query as soon as a
    * batch would exceed the pool's limit on returned rows.
    */
-  ResultConsumer limitRows(ResultConsumer client) {
-    if (!pool.has(ROWS_RETURNED)) {
+  ResultConsumer withRowLimit(ResultConsumer client) {
+    if (!pool.hasLimit(ROWS_RETURNED)) {
       return client;
     }
     return new ResultConsumer() {
@@ -146,9 +146,9 @@ final class QueryLimitChecks {
       }
 
       @Override
-      public boolean retract() {
+      public boolean prepareForRerun() {
         rows = 0; // the query produces all its rows again
-        return client.retract();
+        return client.prepareForRerun();
       }
     };
   }
@@ -162,14 +162,15 @@ final class QueryLimitChecks {
               .formatted(
                   action == REFUSE ? "refused" : "cancelled",
                   cause,
-                  pool.describe(limit, action),
+                  pool.describeThreshold(limit, action),
                   advice));
     }
   }
 
   private void warnAbove(PoolLimit limit, long amount, String finding) {
     if (amount > pool.threshold(limit, WARN)) {
-      statementWorkload.warn("The query " + finding + " than " + pool.describe(limit, WARN) + ".");
+      statementWorkload.warn(
+          "The query " + finding + " than " + pool.describeThreshold(limit, WARN) + ".");
     }
   }
 }

@@ -41,9 +41,9 @@ public interface QueryRunner {
    * The options of a run, taken from the session's settings, and the plan nodes that are hidden
    * from the user.
    *
-   * @param compiledExpressions whether filters and projections may be compiled instead of
+   * @param mayCompileExpressions whether filters and projections may be compiled instead of
    *     interpreted
-   * @param forcedSpill whether operators spill to disk even if they have enough memory
+   * @param forcesSpill whether operators spill to disk even if they have enough memory
    * @param memoryLimitBytes memory that the query may use on each executor, 0 for the executor's
    *     own limit
    * @param maxExecutors maximum number of executors that the query may use; 0 for all
@@ -54,8 +54,8 @@ public interface QueryRunner {
    */
   record RunOptions(
       int batchRows,
-      boolean compiledExpressions,
-      boolean forcedSpill,
+      boolean mayCompileExpressions,
+      boolean forcesSpill,
       long memoryLimitBytes,
       int maxExecutors,
       Set<Integer> hiddenNodes,
@@ -63,15 +63,15 @@ public interface QueryRunner {
     /** Creates the options of a run whose profile document has no plan. */
     public RunOptions(
         int batchRows,
-        boolean compiledExpressions,
-        boolean forcedSpill,
+        boolean mayCompileExpressions,
+        boolean forcesSpill,
         long memoryLimitBytes,
         int maxExecutors,
         Set<Integer> hiddenNodes) {
       this(
           batchRows,
-          compiledExpressions,
-          forcedSpill,
+          mayCompileExpressions,
+          forcesSpill,
           memoryLimitBytes,
           maxExecutors,
           hiddenNodes,
@@ -85,8 +85,8 @@ public interface QueryRunner {
     public RunOptions withHiddenNodes(Set<Integer> nodes) {
       return new RunOptions(
           batchRows,
-          compiledExpressions,
-          forcedSpill,
+          mayCompileExpressions,
+          forcesSpill,
           memoryLimitBytes,
           maxExecutors,
           nodes,
@@ -96,8 +96,8 @@ public interface QueryRunner {
     RunOptions withMemoryLimit(long bytes) {
       return new RunOptions(
           batchRows,
-          compiledExpressions,
-          forcedSpill,
+          mayCompileExpressions,
+          forcesSpill,
           bytes,
           maxExecutors,
           hiddenNodes,
@@ -107,8 +107,8 @@ public interface QueryRunner {
     public RunOptions withProfiledPlan(ProfiledPlan plan) {
       return new RunOptions(
           batchRows,
-          compiledExpressions,
-          forcedSpill,
+          mayCompileExpressions,
+          forcesSpill,
           memoryLimitBytes,
           maxExecutors,
           hiddenNodes,

@@ -64,7 +64,7 @@ public final class RedactedErrors {
    * the table's owner, server or properties would name the table. The user must not learn that
    * name, because the table may be read only by a subquery of a policy.
    */
-  public static NyalaException redactRemoteDefinition(String queryId, NyalaException failure) {
+  public static NyalaException redactRemoteTableError(String queryId, NyalaException failure) {
     if (failure.code() != ErrorCode.ACCESS_DENIED && failure.code() != ErrorCode.DDL_FAILED) {
       return failure;
     }
@@ -82,7 +82,7 @@ public final class RedactedErrors {
    *
    * @param hiddenNodes ids of the plan nodes that access policies hide from the user
    */
-  public static NyalaException redact(
+  public static NyalaException redactFileError(
       Set<Integer> hiddenNodes, String queryId, NyalaException failure) {
     if (hiddenNodes.isEmpty() || !FILE_ERROR_CODES.contains(failure.code())) {
       return failure;

@@ -31,7 +31,7 @@ import java.util.Set;
  */
 final class RowCountRedaction {
   /** How the output of a node depends on rows that a policy hides. */
-  private enum Exposure {
+  private enum HiddenRowExposure {
     /** The node reads no table that has a row filter or mask. */
     NOTHING_HIDDEN,
     /**
@@ -42,7 +42,7 @@ final class RowCountRedaction {
     /** The number of returned rows depends on hidden rows. */
     COUNT_REVEALS_HIDDEN;
 
-    Exposure max(Exposure other) {
+    HiddenRowExposure max(HiddenRowExposure other) {
       return compareTo(other) < 0 ? other : this;
     }
   }
@@ -56,7 +56,7 @@ final class RowCountRedaction {
   private final Set<Integer> fragmentsThatMayStopEarly = new HashSet<>();
 
   /** The exposure of each fragment's output, by fragment id. */
-  private final Map<Integer, Exposure> exposureByFragment = new HashMap<>();
+  private final Map<Integer, HiddenRowExposure> exposureByFragment = new HashMap<>();
 
   private RowCountRedaction(Set<Integer> hiddenNodes) {
     this.hiddenNodes = hiddenNodes;
@@ -68,7 +68,7 @@ final class RowCountRedaction {
    * @param hiddenNodeIds ids of the nodes that implement a row filter or mask
    * @return ids of the nodes whose row counts must not be shown
    */
-  static Set<Integer> of(DistributedPlan plan, Set<Integer> hiddenNodeIds) {
+  static Set<Integer> findNodesToRedact(DistributedPlan plan, Set<Integer> hiddenNodeIds) {
     if (hiddenNodeIds.isEmpty()) {
       return Set.of();
     }
@@ -111,23 +111,24 @@ final class RowCountRedaction {
    * Returns the exposure of a node's output, and records each node in its subtree whose row count
    * must be redacted.
    */
-  private Exposure visit(PlanNode node, Distribution distribution) {
+  private HiddenRowExposure visit(PlanNode node, Distribution distribution) {
     if (hiddenNodes.contains(node.id())) {
       return nodesThatMayStopEarly.contains(node.id())
-          ? Exposure.COUNT_REVEALS_HIDDEN
-          : Exposure.COUNT_IS_SAFE;
+          ? HiddenRowExposure.COUNT_REVEALS_HIDDEN
+          : HiddenRowExposure.COUNT_IS_SAFE;
     }
-    Exposure inputExposure = Exposure.NOTHING_HIDDEN;
+    HiddenRowExposure inputExposure = HiddenRowExposure.NOTHING_HIDDEN;
     for (PlanNode input : node.inputs()) {
       inputExposure = inputExposure.max(visit(input, distribution));
     }
     if (node instanceof ExchangeSource exchange) {
       for (int fragment : exchange.sourceFragmentIds()) {
         inputExposure =
-            inputExposure.max(exposureByFragment.getOrDefault(fragment, Exposure.COUNT_IS_SAFE));
+            inputExposure.max(
+                exposureByFragment.getOrDefault(fragment, HiddenRowExposure.COUNT_IS_SAFE));
       }
     }
-    if (inputExposure == Exposure.NOTHING_HIDDEN) {
+    if (inputExposure == HiddenRowExposure.NOTHING_HIDDEN) {
       return inputExposure;
     }
     boolean limitsRows = node instanceof TopN || node instanceof Limit;
@@ -138,10 +139,10 @@ final class RowCountRedaction {
     boolean hasDeterministicCount = limitsRows || node instanceof Join || isFinalAggregate(node);
     if (nodesThatMayStopEarly.contains(node.id())
         || isPartialStep
-        || (inputExposure == Exposure.COUNT_REVEALS_HIDDEN && !hasDeterministicCount)) {
+        || (inputExposure == HiddenRowExposure.COUNT_REVEALS_HIDDEN && !hasDeterministicCount)) {
       redactedNodes.add(node.id());
-      return Exposure.COUNT_REVEALS_HIDDEN;
+      return HiddenRowExposure.COUNT_REVEALS_HIDDEN;
     }
-    return Exposure.COUNT_IS_SAFE;
+    return HiddenRowExposure.COUNT_IS_SAFE;
   }
 }

@@ -11,7 +11,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.acid.TransactionalFiles;
+import io.nyala.storage.acid.TransactionalFileFinder;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.List;
 import java.util.function.Predicate;
@@ -43,7 +43,7 @@ final class FillInputs {
         context.authorizedTable(AccessAction.SELECT, context.resolve(input.table()));
     context.requirePartitionNameAccess(table);
     if (table.isView() || table.isIceberg() || !table.isPartitioned()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.NOT_SUPPORTED,
           "AFTER cannot wait for "
               + input.table().table()
@@ -82,12 +82,12 @@ final class FillInputs {
       return matching.stream()
           .anyMatch(
               partition ->
-                  TransactionalFiles.hasCommittedWrite(
-                      storage.hdfs().as(snapshot.hdfsUser(name)),
+                  TransactionalFileFinder.hasCommittedWrite(
+                      storage.hdfs().asUser(snapshot.hdfsUser(name)),
                       partition.location(),
                       snapshot.visibleWrites(table)));
     } finally {
-      snapshot.end();
+      snapshot.endReadTransaction();
     }
   }
 }

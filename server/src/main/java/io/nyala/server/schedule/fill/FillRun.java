@@ -28,7 +28,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * clause). No period is therefore filled before an earlier period.
  */
 final class FillRun implements CompiledStatement {
-  private static final ResultSchema SCHEMA = TextRows.schema("period", "state", "waiting_for");
+  private static final ResultSchema SCHEMA =
+      TextRows.stringSchema("period", "state", "waiting_for");
 
   private final StatementScope scope;
   private final StatementSession session;
@@ -44,11 +45,11 @@ final class FillRun implements CompiledStatement {
   /**
    * The table and the range of periods to fill.
    *
-   * @param mark the name of the write mark that lists the periods that are done
+   * @param markName the name of the write mark that lists the periods that are done
    * @param last the number of the last period, inclusive; less than {@code first} if no period of
    *     the range has ended yet
    */
-  record Target(TableName table, String mark, long first, long last) {}
+  record Target(TableName table, String markName, long first, long last) {}
 
   FillRun(
       StatementScope scope,
@@ -80,7 +81,7 @@ final class FillRun implements CompiledStatement {
   @Override
   public long run(ResultConsumer consumer, CancellationToken cancellation) {
     List<String[]> results = new ArrayList<>();
-    DonePeriods done = readDonePeriods(cancellation);
+    FilledPeriods done = readDonePeriods(cancellation);
     requireWithinPeriodLimit(done);
     long period = nextPeriodToFill(done, target.first());
     while (period <= target.last()) {
@@ -90,7 +91,7 @@ final class FillRun implements CompiledStatement {
         results.add(new String[] {name, "WAITING", missingInput.get()});
         break;
       }
-      if (fill(period, done, cancellation)) {
+      if (tryFillPeriod(period, done, cancellation)) {
         results.add(new String[] {name, "FILLED", ""});
         period++;
       }
@@ -101,17 +102,19 @@ final class FillRun implements CompiledStatement {
         .run(consumer, cancellation);
   }
 
-  private DonePeriods readDonePeriods(CancellationToken cancellation) {
+  private FilledPeriods readDonePeriods(CancellationToken cancellation) {
     cancellation.check();
-    return new DonePeriods(
+    return new FilledPeriods(
         Optional.ofNullable(
-            writes.marks(session, queryId(), target.table(), cancellation).get(target.mark())));
+            writes
+                .readMarks(session, queryId(), target.table(), cancellation)
+                .get(target.markName())));
   }
 
-  private long nextPeriodToFill(DonePeriods done, long from) {
+  private long nextPeriodToFill(FilledPeriods done, long from) {
     long period = from - 1;
     do {
-      period = template.fill().again() ? period + 1 : done.nextMissing(period + 1);
+      period = template.fill().again() ? period + 1 : done.nextUnfilledPeriod(period + 1);
     } while (!template.periods().exists(period));
     return period;
   }
@@ -120,7 +123,7 @@ final class FillRun implements CompiledStatement {
    * Refuses to fill too many periods, because a start date (FROM) that lies very far back is
    * probably a typing error.
    */
-  private void requireWithinPeriodLimit(DonePeriods done) {
+  private void requireWithinPeriodLimit(FilledPeriods done) {
     SessionSetting setting = SessionSetting.MAX_DYNAMIC_PARTITIONS;
     int limit = session.settings().intValue(setting);
     long count = 0;
@@ -145,7 +148,7 @@ final class FillRun implements CompiledStatement {
   }
 
   /** Fills one period. Returns false if another statement has changed the mark first. */
-  private boolean fill(long period, DonePeriods done, CancellationToken cancellation) {
+  private boolean tryFillPeriod(long period, FilledPeriods done, CancellationToken cancellation) {
     String name = template.periods().format(period);
     scope.listener().log("Filling period " + name);
     // Each INSERT needs its own cancellation token, because a token ignores all cancellations once
@@ -154,7 +157,8 @@ final class FillRun implements CompiledStatement {
     CancellationToken.Registration registration =
         cancellation.onCancel(() -> insertCancellation.cancel(cancellation.reason().orElseThrow()));
     try {
-      WriteMarks marks = WriteMarks.set(target.mark(), done.storedText(), done.textWith(period));
+      WriteMarks marks =
+          WriteMarks.set(target.markName(), done.storedText(), done.textWithPeriodAdded(period));
       CompiledStatement insert = insertCancellation.runInterruptibly(() -> compile(period, marks));
       privilegeCheck.set(insert.privilegeCheck());
       long unusedRows = insert.run(ResultConsumer.DISCARDING, insertCancellation);

@@ -61,7 +61,7 @@ public final class FillStatement {
     StatementContext context = scope.context();
     SessionSettings settings = context.session().settings();
     if (settings.get("hivevar:period").isPresent()) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "The session has a variable named period, which has replaced ${period} in FILL"
               + " PARTITIONS. Remove the variable with RESET hivevar:period");
     }
@@ -69,7 +69,7 @@ public final class FillStatement {
     long first = periods.parse(fill.first());
     long last = fill.last().map(periods::parse).orElse(Long.MAX_VALUE);
     if (last < first) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "The period in the TO clause is earlier than the period in the FROM clause. Swap them");
     }
     ParseSettings parsing = settings.parseSettings();
@@ -100,6 +100,6 @@ public final class FillStatement {
             context.qualify(insert.target()),
             mark,
             first,
-            Math.min(last, periods.lastEnded(clock.instant()))));
+            Math.min(last, periods.lastEndedPeriod(clock.instant()))));
   }
 }

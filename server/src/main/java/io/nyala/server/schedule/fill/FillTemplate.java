@@ -62,7 +62,7 @@ record FillTemplate(FillPartitions fill, Periods periods, Function<String, State
    * therefore does not cause filled periods to be filled again.
    */
   String markName() {
-    Insert insert = insert(periods.containing(REFERENCE_TIME));
+    Insert insert = insert(periods.periodContaining(REFERENCE_TIME));
     return "fill/"
         + fill.unit()
         + insert.branch().map(branch -> "/" + branch).orElse("")
@@ -85,7 +85,7 @@ record FillTemplate(FillPartitions fill, Periods periods, Function<String, State
                 REFERENCE_TIME.plusDays(1),
                 REFERENCE_TIME.plusMonths(1),
                 REFERENCE_TIME.plusYears(1))
-            .map(periods::containing)
+            .map(periods::periodContaining)
             .distinct()
             .toList();
     List<Insert> inserts = samples.stream().map(this::insert).toList();
@@ -119,7 +119,7 @@ record FillTemplate(FillPartitions fill, Periods periods, Function<String, State
   }
 
   private static NyalaException unsuitableInsertError() {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         "FILL PARTITIONS needs one INSERT OVERWRITE TABLE that writes a different partition of the"
             + " same table for each period. Write for example PARTITION (day = '${period}'),"
             + " with a partition column whose type holds that value");

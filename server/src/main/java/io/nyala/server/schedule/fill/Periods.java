@@ -50,7 +50,7 @@ record Periods(PeriodUnit unit, ZoneId zone) {
    * Returns the period that contains a local time. For a time before 1970, the result is correct
    * only if the time is the exact start of a period, because the calculation rounds toward zero.
    */
-  long containing(LocalDateTime time) {
+  long periodContaining(LocalDateTime time) {
     return chronoUnit().between(ORIGIN, time);
   }
 
@@ -59,8 +59,8 @@ record Periods(PeriodUnit unit, ZoneId zone) {
   }
 
   /** Returns the latest period that has ended. */
-  long lastEnded(Instant now) {
-    return containing(LocalDateTime.ofInstant(now, zone)) - 1;
+  long lastEndedPeriod(Instant now) {
+    return periodContaining(LocalDateTime.ofInstant(now, zone)) - 1;
   }
 
   /**
@@ -83,7 +83,7 @@ record Periods(PeriodUnit unit, ZoneId zone) {
           case MONTH -> "-01 00:00";
         };
     try {
-      long period = containing(LocalDateTime.parse((text + rest).replace(' ', 'T')));
+      long period = periodContaining(LocalDateTime.parse((text + rest).replace(' ', 'T')));
       if (format(period).equals(text)) {
         return period;
       }
@@ -94,7 +94,7 @@ record Periods(PeriodUnit unit, ZoneId zone) {
   }
 
   private NyalaException invalidPeriodError(String text) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         "'%s' is not a valid %s. Write it as '%s'"
             .formatted(text, unit.name().toLowerCase(Locale.ROOT), defaultFormat()));
   }
@@ -137,7 +137,7 @@ record Periods(PeriodUnit unit, ZoneId zone) {
   }
 
   private static NyalaException invalidReferenceError() {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         "A reference to the period is not valid. Write ${period}, ${period-1} or"
             + " ${period+1:yyyyMMdd}. A format consists of yyyy, MM, dd, HH and separators");
   }

@@ -53,7 +53,7 @@ final class ConnectionBindings {
   }
 
   /** Returns the sessions that have been without a connection since before the given time. */
-  synchronized List<SharedSession> disconnectedBefore(long nanos) {
+  synchronized List<SharedSession> sessionsDisconnectedBefore(long nanos) {
     return disconnectedAtNanos.entrySet().stream()
         .filter(entry -> entry.getValue() - nanos < 0)
         .map(Map.Entry::getKey)

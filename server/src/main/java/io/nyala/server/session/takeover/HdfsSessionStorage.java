@@ -24,29 +24,29 @@ public final class HdfsSessionStorage implements SessionStorage {
 
   @Override
   public Optional<ByteBuffer> exportTable(TableName table) {
-    return tables.export(table);
+    return tables.exportMetadata(table);
   }
 
   @Override
   public void restoreTable(TableName table, ByteBuffer exported) {
-    tables.restore(table, exported);
+    tables.restoreMetadata(table, exported);
     catalog.metastore().invalidate(table);
   }
 
   @Override
   public void forgetTable(TableName table) {
-    tables.forget(table);
+    tables.removeKeepingFiles(table);
     catalog.metastore().invalidate(table);
   }
 
   @Override
   public Optional<String> directoryName(TableName table) {
-    return tables.directoryName(table);
+    return tables.generatedDirectoryName(table);
   }
 
   @Override
-  public void catchUp(List<TableName> temporaryTables) {
-    catalog.catchUp();
+  public void refreshMetadata(List<TableName> temporaryTables) {
+    catalog.catchUpWithChanges();
     temporaryTables.forEach(catalog::invalidate);
   }
 
@@ -66,7 +66,7 @@ public final class HdfsSessionStorage implements SessionStorage {
   }
 
   @Override
-  public List<String> markers() {
-    return tables.sessionMarkers().names();
+  public List<String> markerNames() {
+    return tables.sessionMarkers().listMarkerNames();
   }
 }

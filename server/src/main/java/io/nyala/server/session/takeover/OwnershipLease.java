@@ -29,9 +29,9 @@ final class OwnershipLease {
   private static final Logger LOG = LoggerFactory.getLogger(OwnershipLease.class);
 
   /** The ZooKeeper directory that holds each coordinator's inbox of release requests. */
-  static final String INBOXES = "session-requests";
+  static final String INBOX_DIRECTORY = "session-requests";
 
-  /** The value of {@link #validPeriod} while the lease has run out. */
+  /** The value of {@link #currentLeasePeriod} while the lease has run out. */
   static final long NO_PERIOD = -1;
 
   private static final long REPLY_CHECK_MILLIS = 10;
@@ -54,7 +54,7 @@ final class OwnershipLease {
     }
 
     String recordName(String owner) {
-      return INBOXES + "/" + owner + "/" + sessionKey + "." + epoch;
+      return INBOX_DIRECTORY + "/" + owner + "/" + sessionKey + "." + epoch;
     }
   }
 
@@ -100,7 +100,7 @@ final class OwnershipLease {
    * coordinator seeing the request. The caller must therefore check the ownership of each session
    * in ZooKeeper once per period.
    */
-  long validPeriod() {
+  long currentLeasePeriod() {
     Renewal last = lastRenewal;
     return nanoTime.getAsLong() - last.startedAtNanos() < leaseNanos ? last.period() : NO_PERIOD;
   }
@@ -110,8 +110,8 @@ final class OwnershipLease {
   }
 
   /** Waits until the lease is valid, or ZooKeeper has been unreachable for the given time. */
-  void awaitContact(Duration maxOutage) {
-    while (validPeriod() == NO_PERIOD && timeSinceRenewal().compareTo(maxOutage) < 0) {
+  void awaitZooKeeperContact(Duration maxOutage) {
+    while (currentLeasePeriod() == NO_PERIOD && timeSinceRenewal().compareTo(maxOutage) < 0) {
       pauseBeforeNextCheck();
     }
   }
@@ -125,7 +125,7 @@ final class OwnershipLease {
    * Returns the current period, after renewing the lease if it has run out. Returns {@link
    * #NO_PERIOD} without waiting if ZooKeeper is known to be unreachable.
    */
-  long awaitPeriod() {
+  long renewIfExpiredAndGetPeriod() {
     // Tries twice, because the first renewal may take longer than the lease, for example after a
     // ZooKeeper leader election.
     for (int attempt = 0; attempt < 2 && needsRenewal(); attempt++) {
@@ -135,11 +135,11 @@ final class OwnershipLease {
         }
       }
     }
-    return validPeriod();
+    return currentLeasePeriod();
   }
 
   private boolean needsRenewal() {
-    return validPeriod() == NO_PERIOD && !hasLostContact;
+    return currentLeasePeriod() == NO_PERIOD && !hasLostContact;
   }
 
   /** Reads the inbox, passes each release request to {@code onRequest}, then extends the lease. */
@@ -147,12 +147,12 @@ final class OwnershipLease {
     long start = nanoTime.getAsLong();
     try {
       if (!isListedAsLive) {
-        store.announce();
+        store.announceAsLive();
       }
-      for (String name : store.list(INBOXES + "/" + store.instanceId())) {
+      for (String name : store.list(INBOX_DIRECTORY + "/" + store.instanceId())) {
         onRequest.accept(ReleaseRequest.parse(name));
       }
-      boolean hasGap = validPeriod() == NO_PERIOD;
+      boolean hasGap = currentLeasePeriod() == NO_PERIOD;
       if (hasGap && isListedAsLive) {
         // The ZooKeeper session may have expired. Announce this coordinator again, because other
         // coordinators do not wait for the lease of a coordinator that is not listed as live.

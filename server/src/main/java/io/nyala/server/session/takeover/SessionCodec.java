@@ -61,7 +61,7 @@ final class SessionCodec {
       writeString(out, record.owner());
       out.writeInt(record.epoch());
       out.writeLong(record.contents().stateId());
-      writeAll(out, record.contents().changingOperations(), SessionCodec::writeUuid);
+      writeAll(out, record.contents().recentOperationIds(), SessionCodec::writeUuid);
       writeBytes(out, record.contents().state());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

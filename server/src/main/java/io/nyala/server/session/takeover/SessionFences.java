@@ -57,8 +57,8 @@ final class SessionFences {
   /**
    * Returns the name of the marker file that protects a temporary table's directory from cleanup.
    */
-  static String keepMarker(String sessionKey, String directoryName) {
-    return sessionKey + SessionMarkers.KEEPS + directoryName;
+  static String keepMarkerName(String sessionKey, String directoryName) {
+    return sessionKey + SessionMarkers.KEEPS_DIRECTORY_INFIX + directoryName;
   }
 
   static String sessionKeyOf(String marker) {

@@ -21,11 +21,11 @@ record SessionRecord(HandleId id, UserIdentity user, String owner, int epoch, Co
    * One version of a session's state.
    *
    * @param stateId a random number that identifies this version
-   * @param changingOperations the ids of the most recent operations that have changed the state
+   * @param recentOperationIds the ids of the most recent operations that have changed the state
    * @param state the encoded {@link SessionState}; empty if it was too large
    */
   @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
-  record Contents(long stateId, List<UUID> changingOperations, byte[] state) {
+  record Contents(long stateId, List<UUID> recentOperationIds, byte[] state) {
     boolean isTooLarge() {
       return state.length == 0;
     }

@@ -109,7 +109,7 @@ record SessionState(
     }
     changedKeys(old.preparedStatements, preparedStatements).forEach(definitions::removePrepared);
     for (String name : changedKeys(preparedStatements, old.preparedStatements)) {
-      definitions.prepare(name, preparedStatements.get(name));
+      definitions.addPrepared(name, preparedStatements.get(name));
     }
   }
 

@@ -33,7 +33,7 @@ public interface SessionStorage {
    * Refreshes the cached metadata, including that of the given tables, so that later statements see
    * what other coordinators have committed.
    */
-  void catchUp(List<TableName> temporaryTables);
+  void refreshMetadata(List<TableName> temporaryTables);
 
   void createMarker(String name);
 
@@ -42,5 +42,5 @@ public interface SessionStorage {
   void deleteMarker(String name);
 
   /** Returns the names of all marker files, for all sessions. */
-  List<String> markers();
+  List<String> markerNames();
 }

@@ -51,7 +51,7 @@ public final class SessionTakeover implements AutoCloseable {
   private final TakeoverLogin login;
   private final LongSupplier nanoTime;
   private final MessageCipher handleCipher;
-  private final AbandonedSessions abandonedSessions;
+  private final AbandonedSessionSweeper abandonedSessions;
   private final ConnectionBindings connectionBindings = new ConnectionBindings();
   private final Map<String, SharedSession> sessionsByKey = new ConcurrentHashMap<>();
   private final Set<SharedSession> sessionsNeedingMaintenance = ConcurrentHashMap.newKeySet();
@@ -74,7 +74,7 @@ public final class SessionTakeover implements AutoCloseable {
    *
    * @param nanoTime a monotonic clock
    */
-  public record TakeoverParts(
+  public record TakeoverServices(
       SharedStore store,
       SessionStorage storage,
       SessionRegistry sessions,
@@ -83,7 +83,7 @@ public final class SessionTakeover implements AutoCloseable {
       TakeoverLogin login,
       LongSupplier nanoTime) {}
 
-  private SessionTakeover(TakeoverConfig config, TakeoverParts parts) {
+  private SessionTakeover(TakeoverConfig config, TakeoverServices parts) {
     this.registry = parts.sessions();
     this.login = parts.login();
     this.nanoTime = parts.nanoTime();
@@ -94,27 +94,31 @@ public final class SessionTakeover implements AutoCloseable {
             parts.store(),
             parts.storage(),
             new SessionFences(parts.storage()),
-            new OwnershipLease(parts.store(), config.lease(), nanoTime, this::onReleaseRequest),
+            new OwnershipLease(
+                parts.store(), config.leaseDuration(), nanoTime, this::onReleaseRequest),
             parts.operations().takeovers(),
             parts.planner(),
             new StateBudget(config.budgetBytes()));
-    this.abandonedSessions = new AbandonedSessions(context, sessionsByKey::containsKey, nanoTime);
+    this.abandonedSessions =
+        new AbandonedSessionSweeper(context, sessionsByKey::containsKey, nanoTime);
   }
 
   /** Lists this coordinator as live in ZooKeeper, and starts the background work. */
-  public static SessionTakeover start(TakeoverConfig config, TakeoverParts parts) {
+  public static SessionTakeover start(TakeoverConfig config, TakeoverServices parts) {
     SessionTakeover takeover = new SessionTakeover(config, parts);
-    Duration interval = config.lease().dividedBy(RENEWALS_PER_LEASE);
+    Duration interval = config.leaseDuration().dividedBy(RENEWALS_PER_LEASE);
     takeover.context.lease().renew();
     schedulePeriodically(takeover.leaseThread, interval, takeover.context.lease()::renew);
-    schedulePeriodically(takeover.backgroundThreads, interval, takeover::maintain);
+    schedulePeriodically(takeover.backgroundThreads, interval, takeover::runMaintenance);
     // Search for abandoned sessions about ten times within the time for which their records are
     // retained, so that a record is removed soon after it expires.
     long sweepSeconds =
         Math.max(
             MIN_SWEEP_SECONDS, Math.min(MAX_SWEEP_SECONDS, config.retention().toSeconds() / 10));
     schedulePeriodically(
-        takeover.backgroundThreads, Duration.ofSeconds(sweepSeconds), takeover::sweep);
+        takeover.backgroundThreads,
+        Duration.ofSeconds(sweepSeconds),
+        takeover::sweepAbandonedSessions);
     return takeover;
   }
 
@@ -150,12 +154,12 @@ public final class SessionTakeover implements AutoCloseable {
    */
   public void share(Session session) {
     if (!context.config().isEnabled()
-        || context.lease().awaitPeriod() == OwnershipLease.NO_PERIOD) {
+        || context.lease().renewIfExpiredAndGetPeriod() == OwnershipLease.NO_PERIOD) {
       return;
     }
     SharedSession shared = newLocalCopy(session);
-    shared.create();
-    session.share(shared);
+    shared.createRecord();
+    session.enableSharing(shared);
     sessionsByKey.put(session.id().sessionKey(), shared);
   }
 
@@ -200,7 +204,7 @@ public final class SessionTakeover implements AutoCloseable {
   public void awaitShortOutage(UUID guid) {
     SharedSession shared = sessionsByKey.get(HandleId.sessionKeyOf(guid));
     if (context.config().isEnabled() && (shared == null || shared.needsOwnership())) {
-      context.lease().awaitContact(context.config().outageWait());
+      context.lease().awaitZooKeeperContact(context.config().outageWait());
     }
   }
 
@@ -217,7 +221,7 @@ public final class SessionTakeover implements AutoCloseable {
       }
       Session session = shared.session();
       try {
-        if (shared.claim(() -> authorizeTakeover(session, caller))) {
+        if (shared.ensureOwnership(() -> authorizeTakeover(session, caller))) {
           return Optional.of(session);
         }
       } catch (RuntimeException e) {
@@ -261,7 +265,7 @@ public final class SessionTakeover implements AutoCloseable {
       return sessionsByKey.computeIfAbsent(
           sessionKey, key -> registry.adopt(record.id(), record.user(), this::newLocalCopy));
     } catch (NyalaException overLimit) {
-      throw TakeoverErrors.refused(overLimit);
+      throw TakeoverErrors.sessionLimitReached(overLimit);
     }
   }
 
@@ -270,11 +274,11 @@ public final class SessionTakeover implements AutoCloseable {
       throw TakeoverErrors.tryAgain("it is being drained");
     }
     UserIdentity user = login.logIn(session.id(), session.identity(), caller);
-    session.renewIdentity(former -> user.withRoles(former.activeRoles()));
+    session.renewIdentity(former -> user.withActiveRoles(former.activeRoles()));
   }
 
   /** Records the connection (of the binary Thrift transport) over which a session was last used. */
-  public void bind(Session session, long connectionId) {
+  public void bindToConnection(Session session, long connectionId) {
     session
         .sharing()
         .ifPresent(shared -> connectionBindings.bind((SharedSession) shared, connectionId));
@@ -320,13 +324,13 @@ public final class SessionTakeover implements AutoCloseable {
           session.id());
       return shared.needsOwnership();
     }
-    maintain(shared);
+    runMaintenance(shared);
     return true;
   }
 
   /** Hands over every session that can be taken over, and returns how many sessions remain here. */
   public int handOverAll() {
-    return (int) registry.all().stream().filter(session -> !handOver(session)).count();
+    return (int) registry.openSessions().stream().filter(session -> !handOver(session)).count();
   }
 
   /**
@@ -364,20 +368,20 @@ public final class SessionTakeover implements AutoCloseable {
   }
 
   /** Closes sessions whose client has not reconnected, and runs the sessions' deferred work. */
-  void maintain() {
+  void runMaintenance() {
     long limit = nanoTime.getAsLong() - context.config().reconnectTimeout().toNanos();
-    for (SharedSession shared : connectionBindings.disconnectedBefore(limit)) {
+    for (SharedSession shared : connectionBindings.sessionsDisconnectedBefore(limit)) {
       if (!shared.needsOwnership()) {
         runAndLogFailure(() -> closeSession(shared.session()));
       }
     }
-    List.copyOf(sessionsNeedingMaintenance).forEach(this::maintain);
+    List.copyOf(sessionsNeedingMaintenance).forEach(this::runMaintenance);
   }
 
-  private void maintain(SharedSession shared) {
+  private void runMaintenance(SharedSession shared) {
     sessionsNeedingMaintenance.remove(shared);
     boolean[] isDone = {false};
-    runAndLogFailure(() -> isDone[0] = shared.maintain());
+    runAndLogFailure(() -> isDone[0] = shared.runMaintenance());
     removeIfDiscarded(shared);
     if (!isDone[0]) {
       sessionsNeedingMaintenance.add(shared);
@@ -393,7 +397,7 @@ public final class SessionTakeover implements AutoCloseable {
     registry.close(shared.session());
     connectionBindings.unbind(shared);
     if (sessionsByKey.remove(sessionKey, shared) && shared.hasDeletedRecord()) {
-      context.operations().sessionEnded(sessionKey);
+      context.operations().notifySessionEnded(sessionKey);
     }
   }
 
@@ -401,7 +405,7 @@ public final class SessionTakeover implements AutoCloseable {
    * Removes the ZooKeeper records and HDFS marker files of abandoned sessions. A background thread
    * also calls this method periodically.
    */
-  public void sweep() {
+  public void sweepAbandonedSessions() {
     abandonedSessions.sweep();
   }
 
@@ -411,7 +415,7 @@ public final class SessionTakeover implements AutoCloseable {
    */
   @Override
   public void close() {
-    maintain();
+    runMaintenance();
     leaseThread.shutdownNow();
     backgroundThreads.shutdownNow();
   }

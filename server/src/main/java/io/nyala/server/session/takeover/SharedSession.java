@@ -47,8 +47,8 @@ final class SharedSession implements SessionSharing {
   /**
    * The maximum duration of a ZooKeeper outage after which an owner may still begin to serve a
    * session without ZooKeeper. Must be shorter than {@link
-   * AbandonedSessions#FORMER_OWNER_RETENTION}, because the marker that tells a former owner of a
-   * takeover is deleted after that time.
+   * AbandonedSessionSweeper#FORMER_OWNER_RETENTION}, because the marker that tells a former owner
+   * of a takeover is deleted after that time.
    */
   private static final Duration MAX_OUTAGE_TO_GO_OFFLINE = Duration.ofHours(12);
 
@@ -110,8 +110,8 @@ final class SharedSession implements SessionSharing {
   private int recordVersion = -1;
 
   /**
-   * @param onNeedsMaintenance is called when this object has deferred work for {@link #maintain};
-   *     must not block
+   * @param onNeedsMaintenance is called when this object has deferred work for {@link
+   *     #runMaintenance}; must not block
    */
   SharedSession(
       Session session,
@@ -148,7 +148,7 @@ final class SharedSession implements SessionSharing {
 
   @Override
   public boolean hasStoredChangesOf(UUID operationId) {
-    return storedSession.contents().changingOperations().contains(operationId);
+    return storedSession.contents().recentOperationIds().contains(operationId);
   }
 
   /**
@@ -156,8 +156,8 @@ final class SharedSession implements SessionSharing {
    * reserved for the state. Closing the session normally frees that space, but a session that
    * failed to open is never closed.
    */
-  synchronized void create() {
-    long period = context.lease().awaitPeriod();
+  synchronized void createRecord() {
+    long period = context.lease().renewIfExpiredAndGetPeriod();
     epoch = 0;
     storedSession.capture(List.of());
     try {
@@ -180,7 +180,7 @@ final class SharedSession implements SessionSharing {
   boolean canServeLocally() {
     // Read the lease first. A renewal records release requests before it extends the lease, so the
     // check below sees every request that this renewal has found.
-    long period = context.lease().validPeriod();
+    long period = context.lease().currentLeasePeriod();
     return ownership == OwnershipState.OFFLINE_OWNER
         || (period != OwnershipLease.NO_PERIOD
             && period == verifiedLeasePeriod
@@ -197,7 +197,7 @@ final class SharedSession implements SessionSharing {
    * @param beforeTakeover is run before the session is taken from another owner; throws to refuse
    * @return false if the session has ended, or this copy was discarded
    */
-  synchronized boolean claim(Runnable beforeTakeover) {
+  synchronized boolean ensureOwnership(Runnable beforeTakeover) {
     if (ownership == OwnershipState.DISCARDED || ownership == OwnershipState.DELETE_PENDING) {
       return false;
     }
@@ -224,7 +224,7 @@ final class SharedSession implements SessionSharing {
     int fencedEpoch = -1;
     boolean isAdmitted = false;
     for (int attempt = 0; attempt < MAX_OWNERSHIP_ATTEMPTS; attempt++) {
-      long period = context.lease().awaitPeriod();
+      long period = context.lease().renewIfExpiredAndGetPeriod();
       if (period == OwnershipLease.NO_PERIOD) {
         throw new StoreUnavailableException("The lease cannot be renewed in ZooKeeper", null);
       }
@@ -244,7 +244,7 @@ final class SharedSession implements SessionSharing {
         isAdmitted = true;
       }
       if (record.contents().isTooLarge() && !hasSameStateAs(record)) {
-        throw TakeoverErrors.tooLarge();
+        throw TakeoverErrors.stateTooLarge();
       }
       if (hasOtherOwner(record) && record.epoch() != fencedEpoch) {
         fenceOwner(record);
@@ -254,7 +254,7 @@ final class SharedSession implements SessionSharing {
         return true;
       }
     }
-    throw TakeoverErrors.moved();
+    throw TakeoverErrors.sessionMovingElsewhere();
   }
 
   private boolean isOwnedByThisCopy(SessionRecord record) {
@@ -289,7 +289,7 @@ final class SharedSession implements SessionSharing {
           "it cannot reach HDFS to lock out the coordinator that owned the session");
     }
     if (!mayTake) {
-      throw TakeoverErrors.outOfDate();
+      throw TakeoverErrors.stateOutOfDate();
     }
   }
 
@@ -310,7 +310,7 @@ final class SharedSession implements SessionSharing {
     if (!isOwnedByThisCopy(record)) {
       wasTakenOver = true;
       session.callSequence().continueFromOtherCoordinator();
-      storedSession.catchUp();
+      storedSession.refreshMetadata();
       LOG.info(
           "session {} of {} was taken over from {}",
           session.id(),
@@ -353,7 +353,7 @@ final class SharedSession implements SessionSharing {
         .read(recordName())
         .filter(found -> isOwnedByThisCopy(SessionCodec.decode(found.content())))
         .isEmpty()) {
-      throw TakeoverErrors.moved();
+      throw TakeoverErrors.sessionMovingElsewhere();
     }
   }
 
@@ -400,7 +400,7 @@ final class SharedSession implements SessionSharing {
     // the session back after a gap in its lease: the process may have been paused, and the client
     // may have continued elsewhere.
     if (ownership == OwnershipState.NOT_OWNER
-        && (context.lease().awaitPeriod() != verifiedLeasePeriod
+        && (context.lease().renewIfExpiredAndGetPeriod() != verifiedLeasePeriod
             || !becomeOwner(() -> {})
             || hasLostChanges)) {
       return false;
@@ -477,7 +477,7 @@ final class SharedSession implements SessionSharing {
   @GuardedBy("this")
   private void stopServingAndCloseOperations() {
     stopServing();
-    context.operations().closeAfterMove(session);
+    context.operations().closeOperationsOfMovedSession(session);
   }
 
   @GuardedBy("this")
@@ -508,8 +508,8 @@ final class SharedSession implements SessionSharing {
    *
    * @return true if no deferred work remains; false if the method must be called again
    */
-  synchronized boolean maintain() {
-    if (ownership == OwnershipState.NOT_OWNER && session.runningOperations() == 0) {
+  synchronized boolean runMaintenance() {
+    if (ownership == OwnershipState.NOT_OWNER && session.runningOperationCount() == 0) {
       discardLocalCopy();
     }
     if ((ownership == OwnershipState.OFFLINE_OWNER || ownership == OwnershipState.DELETE_PENDING)
@@ -566,10 +566,10 @@ final class SharedSession implements SessionSharing {
   }
 
   @Override
-  public synchronized void end() {
+  public synchronized void endSharing() {
     switch (ownership) {
       case DISCARDED, DELETE_PENDING -> {}
-      case NOT_OWNER -> throw TakeoverErrors.moved();
+      case NOT_OWNER -> throw TakeoverErrors.sessionMovingElsewhere();
       case OFFLINE_OWNER -> ownership = OwnershipState.DELETE_PENDING;
       case OWNER -> deleteRecord();
     }
@@ -588,7 +588,7 @@ final class SharedSession implements SessionSharing {
       return;
     }
     stopServingAndCloseOperations();
-    throw TakeoverErrors.moved();
+    throw TakeoverErrors.sessionMovingElsewhere();
   }
 
   @GuardedBy("this")

@@ -83,7 +83,7 @@ final class StoredSession {
       encoded = new byte[0];
     }
     List<UUID> operations = new ArrayList<>(changingOperations);
-    operations.addAll(contents.changingOperations());
+    operations.addAll(contents.recentOperationIds());
     contents =
         new Contents(
             ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE),
@@ -99,7 +99,7 @@ final class StoredSession {
       restored.applyTo(session, context.storage(), context.planner());
     } catch (NyalaException e) {
       invalidate();
-      throw TakeoverErrors.notRestored(e);
+      throw TakeoverErrors.stateNotRestored(e);
     }
     // The state is already in ZooKeeper, so the restore succeeds even if the budget is exhausted.
     boolean unused = tryReserveBudget(stored.state().length);
@@ -115,8 +115,8 @@ final class StoredSession {
   }
 
   /** Makes the next statements see the files that other coordinators have written. */
-  void catchUp() {
-    context.storage().catchUp(state.generatedTableNames());
+  void refreshMetadata() {
+    context.storage().refreshMetadata(state.generatedTableNames());
   }
 
   /**
@@ -136,7 +136,8 @@ final class StoredSession {
     Set<String> markers = new HashSet<>();
     tables.generatedTableNames().stream()
         .flatMap(table -> context.storage().directoryName(table).stream())
-        .forEach(name -> markers.add(SessionFences.keepMarker(session.id().sessionKey(), name)));
+        .forEach(
+            name -> markers.add(SessionFences.keepMarkerName(session.id().sessionKey(), name)));
     return markers;
   }
 

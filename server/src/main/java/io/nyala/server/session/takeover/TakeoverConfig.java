@@ -15,8 +15,8 @@ import java.util.List;
  * @param retention how long a session without a coordinator waits for its client
  * @param budgetBytes the space in ZooKeeper that one coordinator may use for sessions whose
  *     compressed state exceeds 4 KB
- * @param lease how long a coordinator serves its sessions after its last contact with ZooKeeper.
- *     All coordinators must have the same lease, so it is not configurable
+ * @param leaseDuration how long a coordinator serves its sessions after its last contact with
+ *     ZooKeeper. All coordinators must have the same lease, so it is not configurable
  * @param outageWait how long an HTTP call that needs a takeover waits for ZooKeeper, counted from
  *     the loss of contact
  */
@@ -25,7 +25,7 @@ public record TakeoverConfig(
     Duration reconnectTimeout,
     Duration retention,
     long budgetBytes,
-    Duration lease,
+    Duration leaseDuration,
     Duration outageWait) {
   /**
    * The lease duration. Must not be longer than the shortest value of {@code

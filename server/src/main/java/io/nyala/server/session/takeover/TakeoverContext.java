@@ -1,7 +1,7 @@
 package io.nyala.server.session.takeover;
 
 import io.nyala.planner.Planner;
-import io.nyala.server.operation.OperationTakeovers;
+import io.nyala.server.operation.TakeoverDispatcher;
 import io.nyala.server.takeover.SharedStore;
 
 /**
@@ -17,6 +17,6 @@ record TakeoverContext(
     SessionStorage storage,
     SessionFences fences,
     OwnershipLease lease,
-    OperationTakeovers operations,
+    TakeoverDispatcher operations,
     Planner planner,
     StateBudget budget) {}

@@ -23,7 +23,7 @@ final class TakeoverErrors {
   private TakeoverErrors() {}
 
   /** Returns the error for a takeover that exceeds a session limit, with the cause's error code. */
-  static NyalaException refused(NyalaException cause) {
+  static NyalaException sessionLimitReached(NyalaException cause) {
     return new NyalaException(
         cause.code(),
         "This coordinator cannot take over the session. "
@@ -46,7 +46,7 @@ final class TakeoverErrors {
   }
 
   /** Returns the error for a session that another coordinator is taking over. */
-  static NyalaException moved() {
+  static NyalaException sessionMovingElsewhere() {
     return tryAgain("another coordinator is taking the session over");
   }
 
@@ -54,14 +54,14 @@ final class TakeoverErrors {
    * Returns the error for a session whose stored state may lack changes made during a ZooKeeper
    * outage.
    */
-  static NyalaException outOfDate() {
+  static NyalaException stateOutOfDate() {
     return takeoverFailedError(
         "the session's coordinator continued to serve the session while it could not reach"
             + " ZooKeeper, so the stored state"
             + " may be out of date");
   }
 
-  static NyalaException tooLarge() {
+  static NyalaException stateTooLarge() {
     return takeoverFailedError(
         "its settings, prepared statements and temporary tables were too large to be stored (see "
             + TakeoverConfig.BUDGET_BYTES.name()
@@ -72,7 +72,7 @@ final class TakeoverErrors {
     return takeoverFailedError("a newer version of Nyala has stored the session");
   }
 
-  static NyalaException notRestored(NyalaException cause) {
+  static NyalaException stateNotRestored(NyalaException cause) {
     return new NyalaException(
         ErrorCode.TAKEOVER_FAILED,
         "This coordinator cannot take over the session, because it refuses a part of the session's"

@@ -24,10 +24,11 @@ public record TakeoverLogin(IdentityResolver identities, LoginAudit audit) {
     try {
       user = identities.withCurrentGroups(identities.impersonate(caller, former.user()));
     } catch (NyalaException e) {
-      audit.recordRefused(caller.clientAddress(), String.valueOf(e.getMessage()));
+      audit.recordRefusedLogin(caller.clientAddress(), String.valueOf(e.getMessage()));
       throw e;
     }
-    audit.recordAccepted(user, sessionId.toString());
-    return (former.loggedInByToken() ? user.asTokenLogin() : user).withRoles(former.activeRoles());
+    audit.recordAcceptedLogin(user, sessionId.toString());
+    return (former.loggedInByToken() ? user.asTokenLogin() : user)
+        .withActiveRoles(former.activeRoles());
   }
 }

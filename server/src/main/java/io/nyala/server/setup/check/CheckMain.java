@@ -74,7 +74,7 @@ public final class CheckMain {
           .ifPresentOrElse(
               process -> checkProcess(checklist, process, clock),
               () -> out.println("All other steps are skipped, because they need nyala-site.xml."));
-      return checklist.summarize() ? 0 : 1;
+      return checklist.printSummary() ? 0 : 1;
     }
   }
 

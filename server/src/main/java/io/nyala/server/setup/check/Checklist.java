@@ -55,7 +55,7 @@ final class Checklist implements AutoCloseable {
     }
 
     /** Skips the calling step unless this step succeeded. */
-    void require() {
+    void requireSuccess() {
       T unused = value();
     }
   }
@@ -69,20 +69,20 @@ final class Checklist implements AutoCloseable {
   }
 
   /** Checks the value that a step has produced, and returns the finding. */
-  interface Judgement<T> {
+  interface ValueCheck<T> {
     Finding of(T value) throws Exception;
   }
 
   /** Runs a step that produces only a finding. */
   Step<Finding> check(String name, Remedies remedies, Callable<Finding> action) {
-    return open(name, remedies, action, finding -> finding);
+    return runStep(name, remedies, action, finding -> finding);
   }
 
   /**
    * Runs a step that produces a value for later steps. If the value is {@link AutoCloseable},
    * {@link #close} closes it.
    */
-  <T> Step<T> open(String name, Remedies remedies, Callable<T> action, Judgement<T> judgement) {
+  <T> Step<T> runStep(String name, Remedies remedies, Callable<T> action, ValueCheck<T> judgement) {
     FutureTask<Map.Entry<T, Finding>> task =
         new FutureTask<>(
             () -> {
@@ -105,7 +105,7 @@ final class Checklist implements AutoCloseable {
         return new Step<>(Optional.empty(), failedStep);
       }
       String message = describe(e.getCause());
-      print(name, Finding.failure(message, remedies.forError(message)));
+      print(name, Finding.failure(message, remedies.adviceForError(message)));
     } catch (TimeoutException e) {
       task.cancel(true);
       String message = "The step did not end within " + timeout.toSeconds() + " s (--timeout).";
@@ -153,7 +153,7 @@ final class Checklist implements AutoCloseable {
   }
 
   /** Prints the number of steps with each verdict, and returns whether no step failed. */
-  boolean summarize() {
+  boolean printSummary() {
     out.printf(
         "%nPassed: %d, warnings: %d, failed: %d, skipped: %d%n",
         Collections.frequency(verdicts, Verdict.OK),

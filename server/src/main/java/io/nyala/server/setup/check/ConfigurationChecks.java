@@ -1,6 +1,6 @@
 package io.nyala.server.setup.check;
 
-import io.nyala.server.launcher.StartRules;
+import io.nyala.server.launcher.LauncherChecks;
 import io.nyala.server.setup.ProcessKind;
 import io.nyala.server.setup.check.Checklist.Step;
 import io.nyala.spi.config.ConfigKey;
@@ -28,7 +28,7 @@ final class ConfigurationChecks {
   static Step<CheckedProcess> checkSiteFile(
       Checklist checklist, Path directory, Optional<ProcessKind> kind, Duration timeout) {
     Path file = directory.resolve("nyala-site.xml");
-    return checklist.open(
+    return checklist.runStep(
         "nyala-site.xml",
         Remedies.of("Correct " + file + ", or write a new directory with nyala init."),
         () -> {
@@ -37,16 +37,16 @@ final class ConfigurationChecks {
           }
           SiteConfiguration site = SiteFile.read(file);
           return new CheckedProcess(
-              kind.orElseGet(() -> ProcessKind.of(site)), directory, site, timeout);
+              kind.orElseGet(() -> ProcessKind.guessFrom(site)), directory, site, timeout);
         },
         ConfigurationChecks::checkKeys);
   }
 
   private static Finding checkKeys(CheckedProcess process) {
     String command = process.kind().command();
-    process.site().requireKnownAndValidKeys(StartRules.acceptedKeys(command));
+    process.site().requireKnownAndValidKeys(LauncherChecks.acceptedKeys(command));
     List<String> missing =
-        StartRules.usedKeys(command).stream()
+        LauncherChecks.usedKeys(command).stream()
             .filter(key -> key.defaultText().isEmpty() && !process.site().isSet(key))
             .map(ConfigKey::name)
             .filter(name -> !name.contains(ConfigKey.INSTANCE_PLACEHOLDER))
@@ -62,7 +62,7 @@ final class ConfigurationChecks {
 
   /** Loads Hadoop's and Hive's site files, and checks that they describe a Kerberized cluster. */
   static Step<Configuration> checkHadoopFiles(Checklist checklist, CheckedProcess process) {
-    return checklist.open(
+    return checklist.runStep(
         "Hadoop files",
         Remedies.of("Copy the cluster's site files to " + process.directory() + "."),
         () -> loadHadoopFiles(process),

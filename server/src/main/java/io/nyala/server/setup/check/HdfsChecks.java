@@ -33,7 +33,7 @@ import org.apache.hadoop.security.UserGroupInformation;
  * the HDFS user to which the principals of all coordinators and executors are mapped.
  */
 final class HdfsChecks {
-  private static final int DEFAULT_PORT = 8020;
+  private static final int DEFAULT_NAMENODE_PORT = 8020;
   private static final String MAPPING_REMEDY =
       "Map the principals of all coordinators and executors to one user, with"
           + " hadoop.security.auth_to_local in core-site.xml here and on the NameNodes.";
@@ -69,11 +69,11 @@ final class HdfsChecks {
     Step<Finding> nameNodes =
         checklist.check("NameNodes", Remedies.of("Correct hdfs-site.xml."), this::checkNameNodes);
     Step<HdfsAccess> hdfs =
-        checklist.open(
+        checklist.runStep(
             "HDFS login",
             LOGIN_REMEDIES,
             () -> {
-              nameNodes.require();
+              nameNodes.requireSuccess();
               var unused =
                   HadoopLogin.logIn(
                       hadoopFilesStep.value(),
@@ -114,8 +114,10 @@ final class HdfsChecks {
     String service = uri.getAuthority();
     Collection<String> nodes = site.getTrimmedStringCollection("dfs.ha.namenodes." + service);
     if (nodes.isEmpty()) {
-      return ServerProbe.judge(
-          List.of(service), DEFAULT_PORT, "fs.defaultFS or dfs.ha.namenodes.<nameservice>");
+      return ServerProbe.checkReachable(
+          List.of(service),
+          DEFAULT_NAMENODE_PORT,
+          "fs.defaultFS or dfs.ha.namenodes.<nameservice>");
     }
     List<String> addressKeys =
         nodes.stream().map(node -> "dfs.namenode.rpc-address." + service + "." + node).toList();
@@ -130,9 +132,9 @@ final class HdfsChecks {
               + String.join(", ", missingKeys),
           "Copy these keys from the cluster's hdfs-site.xml.");
     }
-    return ServerProbe.judge(
+    return ServerProbe.checkReachable(
         addressKeys.stream().map(site::getTrimmed).toList(),
-        DEFAULT_PORT,
+        DEFAULT_NAMENODE_PORT,
         "dfs.namenode.rpc-address");
   }
 
@@ -194,11 +196,12 @@ final class HdfsChecks {
       Path needed = commits.toString().startsWith(home + "/") ? home : commits;
       return Finding.failure(
           "The user %s cannot write to %s: %s"
-              .formatted(serviceUser(), needed, HdfsAccess.firstLine(e)),
+              .formatted(serviceUser(), needed, HdfsAccess.firstLineOfMessage(e)),
           "As the HDFS superuser, run: "
-              + ShellWords.command("hdfs", "dfs", "-mkdir", "-p", needed.toString())
+              + ShellWords.toShellCommand("hdfs", "dfs", "-mkdir", "-p", needed.toString())
               + " && "
-              + ShellWords.command("hdfs", "dfs", "-chown", serviceUser(), needed.toString()));
+              + ShellWords.toShellCommand(
+                  "hdfs", "dfs", "-chown", serviceUser(), needed.toString()));
     }
   }
 

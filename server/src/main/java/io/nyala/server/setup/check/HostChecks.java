@@ -65,7 +65,7 @@ final class HostChecks {
         "ports",
         Remedies.of("Correct nyala.bind.host and the port numbers."),
         () -> {
-          names.require();
+          names.requireSuccess();
           return checkPorts();
         });
   }
@@ -87,7 +87,7 @@ final class HostChecks {
             "%s cannot be used, because %s is not a directory that %s can write to."
                 .formatted(directory, existing, user),
             "As root, run: "
-                + ShellWords.command(
+                + ShellWords.toShellCommand(
                     "install", "-d", "-m", "700", "-o", user, directory.toString()));
       }
     }

@@ -65,11 +65,11 @@ final class KerberosChecks {
         checkKeytab("keytab", SecurityKeys.KERBEROS_PRINCIPAL, SecurityKeys.KERBEROS_KEYTAB);
     Instant beforeLogin = clock.instant();
     Step<KerberosLogin> login =
-        checklist.open(
+        checklist.runStep(
             "ticket",
             LOGIN_REMEDIES,
             () -> {
-              keytab.require();
+              keytab.requireSuccess();
               return logIn(SecurityKeys.KERBEROS_PRINCIPAL, SecurityKeys.KERBEROS_KEYTAB);
             },
             KerberosChecks::describeLogin);
@@ -90,7 +90,7 @@ final class KerberosChecks {
         "HTTP ticket",
         LOGIN_REMEDIES,
         () -> {
-          keytab.require();
+          keytab.requireSuccess();
           try (KerberosLogin login = logIn(SecurityKeys.HTTP_PRINCIPAL, SecurityKeys.HTTP_KEYTAB)) {
             return describeLogin(login);
           } catch (NyalaException e) {
@@ -106,7 +106,8 @@ final class KerberosChecks {
   }
 
   private KerberosLogin logIn(ConfigKey<String> principalKey, ConfigKey<String> keytabKey) {
-    return KerberosLogin.initiator(process.site().get(principalKey), process.path(keytabKey));
+    return KerberosLogin.logInAsInitiator(
+        process.site().get(principalKey), process.path(keytabKey));
   }
 
   private static Finding describeLogin(KerberosLogin login) {
@@ -138,7 +139,7 @@ final class KerberosChecks {
       return Finding.failure(
           "The keytab " + file + " has no key for " + principal + ".",
           "Compare the principal, including upper and lower case, with the output of: "
-              + ShellWords.command("klist", "-kte", file.toString()));
+              + ShellWords.toShellCommand("klist", "-kte", file.toString()));
     }
     if (Stream.of(keys).noneMatch(key -> AES_TYPES.contains(key.getKeyType()))) {
       return Finding.warning(
@@ -147,7 +148,7 @@ final class KerberosChecks {
     if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
       return Finding.warning(
           "Every user of this host can read the keytab " + file + ".",
-          "Run: " + ShellWords.command("chmod", "400", file.toString()));
+          "Run: " + ShellWords.toShellCommand("chmod", "400", file.toString()));
     }
     return Finding.ok("The keytab " + file + " has an AES key for " + principal + ".");
   }

@@ -1,6 +1,6 @@
 package io.nyala.server.setup.check;
 
-import io.nyala.server.launcher.StartRules;
+import io.nyala.server.launcher.LauncherChecks;
 import io.nyala.server.setup.ShellWords;
 import io.nyala.server.setup.check.Checklist.Step;
 import io.nyala.spi.config.SiteConfiguration;
@@ -49,20 +49,20 @@ final class MetastoreChecks {
 
   void run(Step<HdfsAccess> hdfs) {
     Step<MetastoreAddress> address =
-        checklist.open(
+        checklist.runStep(
             "metastore servers",
             Remedies.of("Copy the hive.metastore keys from the cluster's hive-site.xml."),
             () -> MetastoreAddress.from(hadoopFilesStep.value()),
             value ->
-                ServerProbe.judge(
+                ServerProbe.checkReachable(
                     value.servers().stream().map(Object::toString).toList(), 0, URIS_KEY));
     Step<CoordinatorStorage> storage =
-        checklist.open(
+        checklist.runStep(
             "metastore login",
             LOGIN_REMEDIES,
             () -> {
-              address.require();
-              hdfs.require();
+              address.requireSuccess();
+              hdfs.requireSuccess();
               return openStorage();
             },
             value -> {
@@ -73,7 +73,7 @@ final class MetastoreChecks {
         "notifications",
         LOGIN_REMEDIES,
         () -> {
-          storage.require();
+          storage.requireSuccess();
           return checkNotificationLog(address.value());
         });
     checklist.check(
@@ -109,7 +109,7 @@ final class MetastoreChecks {
 
   private Finding checkWarehousePermissions(CoordinatorStorage storage) throws IOException {
     String user = HdfsChecks.serviceUser();
-    List<String> exposed = StartRules.exposedDirectories(process.site(), storage, user);
+    List<String> exposed = LauncherChecks.exposedDirectories(process.site(), storage, user);
     for (String key :
         List.of("hive.metastore.warehouse.dir", "hive.metastore.warehouse.external.dir")) {
       String location = hadoopFilesStep.value().getTrimmed(key, "");
@@ -123,9 +123,10 @@ final class MetastoreChecks {
         String entries = "user:" + user + ":rwx,default:user:" + user + ":rwx";
         return Finding.warning(
             "The user %s lacks permission to read or write %s: %s"
-                .formatted(user, location, HdfsAccess.firstLine(e)),
+                .formatted(user, location, HdfsAccess.firstLineOfMessage(e)),
             "As the HDFS superuser, run: "
-                + ShellWords.command("hdfs", "dfs", "-setfacl", "-R", "-m", entries, location));
+                + ShellWords.toShellCommand(
+                    "hdfs", "dfs", "-setfacl", "-R", "-m", entries, location));
       } catch (java.io.FileNotFoundException e) {
         return Finding.warning(
             "The directory " + location + " does not exist.",

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
  * in that text.
  *
  * @param fallback the advice if no phrase matches, and after a timeout
- * @param byPhrase the advice for each phrase; the first match applies
+ * @param adviceByPhrase the advice for each phrase; the first match applies
  */
-record Remedies(String fallback, List<Map.Entry<String, String>> byPhrase) {
+record Remedies(String fallback, List<Map.Entry<String, String>> adviceByPhrase) {
   static Remedies of(String fallback) {
     return new Remedies(fallback, List.of());
   }
@@ -23,11 +23,12 @@ record Remedies(String fallback, List<Map.Entry<String, String>> byPhrase) {
    */
   Remedies when(String phrase, String advice) {
     return new Remedies(
-        fallback, Stream.concat(byPhrase.stream(), Stream.of(Map.entry(phrase, advice))).toList());
+        fallback,
+        Stream.concat(adviceByPhrase.stream(), Stream.of(Map.entry(phrase, advice))).toList());
   }
 
-  String forError(String message) {
-    return byPhrase.stream()
+  String adviceForError(String message) {
+    return adviceByPhrase.stream()
         .filter(entry -> message.contains(entry.getKey()))
         .map(Map.Entry::getValue)
         .findFirst()

@@ -20,7 +20,7 @@ final class ServerProbe {
    * @param setting the configuration key that lists the servers; the advice to the operator names
    *     this key
    */
-  static Finding judge(List<String> servers, int defaultPort, String setting) {
+  static Finding checkReachable(List<String> servers, int defaultPort, String setting) {
     if (servers.isEmpty()) {
       return Finding.failure("No server is configured.", "Set " + setting + ".");
     }

@@ -5,7 +5,7 @@ import io.nyala.security.KeyFile;
 import io.nyala.security.SecurityKeys;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.server.http.HttpKeys;
-import io.nyala.server.launcher.StartRules;
+import io.nyala.server.launcher.LauncherChecks;
 import io.nyala.server.schedule.ScheduleConfig;
 import io.nyala.server.setup.ProcessKind;
 import io.nyala.server.workload.control.PoolFile;
@@ -29,14 +29,14 @@ final class SettingChecks {
     checklist.check(
         "settings",
         Remedies.of("Correct the setting in nyala-site.xml; nyala config <key> explains it."),
-        () -> judge(process));
+        () -> checkSettings(process));
   }
 
   /**
    * Parses the settings with the same code that the process uses at its start. That code throws if
    * a setting is wrong.
    */
-  static Finding judge(CheckedProcess process) {
+  static Finding checkSettings(CheckedProcess process) {
     SiteConfiguration site = process.site();
     if (process.kind() == ProcessKind.EXECUTOR) {
       var unused = EngineConfig.from(site);
@@ -45,7 +45,7 @@ final class SettingChecks {
       var unused = PrincipalMapping.parse(site.get(SecurityKeys.AUTH_TO_LOCAL), realm);
     }
     if (process.isCoordinator()) {
-      StartRules.requireValidClientPorts(site);
+      LauncherChecks.requireValidClientPorts(site);
       var unusedSchedules = ScheduleConfig.from(site);
       if (!site.get(HttpKeys.METRICS_TOKEN_FILE).isEmpty()) {
         var unusedToken =

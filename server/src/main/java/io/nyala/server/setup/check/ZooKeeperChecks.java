@@ -13,7 +13,7 @@ import io.nyala.engine.task.TaskProtocol;
 import io.nyala.security.KeyFingerprint;
 import io.nyala.security.SecurityKeys;
 import io.nyala.security.kerberos.KerberosLogin;
-import io.nyala.server.launcher.StartRules;
+import io.nyala.server.launcher.LauncherChecks;
 import io.nyala.server.setup.SetupArguments;
 import io.nyala.server.setup.check.Checklist.Step;
 import io.nyala.transport.rpc.RpcOptions;
@@ -50,7 +50,7 @@ final class ZooKeeperChecks {
 
   void run() {
     Step<String> fingerprint =
-        checklist.open(
+        checklist.runStep(
             "decision key",
             Remedies.of("Copy the cluster's decision key to this path, with mode 600."),
             () ->
@@ -68,13 +68,13 @@ final class ZooKeeperChecks {
         checklist.check(
             "ZooKeeper servers",
             Remedies.of("Correct nyala.zookeeper.quorum."),
-            () -> ServerProbe.judge(servers, DEFAULT_PORT, ZooKeeperConfig.QUORUM.name()));
+            () -> ServerProbe.checkReachable(servers, DEFAULT_PORT, ZooKeeperConfig.QUORUM.name()));
     Step<ZooKeeperConnection> connection =
-        checklist.open(
+        checklist.runStep(
             "ZooKeeper login",
             Remedies.of(LOGIN_REMEDY),
             () -> {
-              reachable.require();
+              reachable.requireSuccess();
               return ZooKeeperConnection.connectWithKerberos(
                   config,
                   loginStep.value().principal(),
@@ -91,14 +91,14 @@ final class ZooKeeperChecks {
             Remedies.of("Check nyala.zookeeper.root and the lists of principals."),
             () ->
                 new ZooKeeperPermissions(connection.value())
-                    .whyRegistrationFails(process.isCoordinator())
-                    .map(reason -> Finding.failure(reason, ZooKeeperPermissions.REMEDY))
+                    .findRegistrationProblem(process.isCoordinator())
+                    .map(reason -> Finding.failure(reason, ZooKeeperPermissions.ACCESS_ADVICE))
                     .orElse(Finding.ok("The process may register below " + config.root() + ".")));
     checklist.check(
         "running cluster",
         Remedies.of(MISMATCH_REMEDY),
         () -> {
-          permissions.require();
+          permissions.requireSuccess();
           return compareWithCluster(connection.value(), fingerprint.value());
         });
   }
@@ -138,9 +138,9 @@ final class ZooKeeperChecks {
       if (!process.isCoordinator()) {
         return compareWithCoordinators(self, coordinators.coordinators());
       }
-      StartRules.clusterComparison(process.site(), loginStep.value().principal(), self)
-          .compare(coordinators.coordinators(), executors.registered());
-      return compareWithExecutors(self, executors.registered());
+      LauncherChecks.createClusterComparison(process.site(), loginStep.value().principal(), self)
+          .checkWithoutStoring(coordinators.coordinators(), executors.allRegisteredExecutors());
+      return compareWithExecutors(self, executors.allRegisteredExecutors());
     }
   }
 
@@ -150,7 +150,8 @@ final class ZooKeeperChecks {
         others.stream()
             .map(
                 other ->
-                    self.conflictWith(other.info(), "this executor", "coordinator " + other.name()))
+                    self.incompatibilityWith(
+                        other.info(), "this executor", "coordinator " + other.name()))
             .flatMap(Optional::stream)
             .toList();
     return conflicts.isEmpty()
@@ -169,12 +170,14 @@ final class ZooKeeperChecks {
           "Start the executors. They need the same nyala.zookeeper.root.");
     }
     List<String> conflicts =
-        executors.stream().flatMap(executor -> executor.conflictWith(self).stream()).toList();
+        executors.stream()
+            .flatMap(executor -> executor.incompatibilityWith(self).stream())
+            .toList();
     if (!conflicts.isEmpty()) {
       return describeConflicts(conflicts, executors.size());
     }
     Finding connections =
-        ServerProbe.judge(
+        ServerProbe.checkReachable(
             executors.stream()
                 .map(executor -> executor.node().address())
                 .map(address -> address.host() + ":" + address.port())

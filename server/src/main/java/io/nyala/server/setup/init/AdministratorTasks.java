@@ -1,6 +1,6 @@
 package io.nyala.server.setup.init;
 
-import static io.nyala.server.setup.ShellWords.command;
+import static io.nyala.server.setup.ShellWords.toShellCommand;
 
 import io.nyala.security.SecurityKeys;
 import io.nyala.server.setup.ProcessKind;
@@ -25,7 +25,8 @@ final class AdministratorTasks {
    */
   private static final String RANGER_JQ_FILTER =
       "reduce (\"policy.download\", \"tag.download\", \"policy.grantrevoke\") as $k (.;"
-          + " .configs[$k + \".auth.users\"] |= ((. // \"\" | split(\",\")) + [$u] | unique | join(\",\")))";
+          + " .configs[$k + \".auth.users\"] |= ((. // \"\" | split(\",\")) + [$u] | unique |"
+          + " join(\",\")))";
 
   private final InstallPlan plan;
   private final ServiceUserMapping serviceUser;
@@ -37,7 +38,7 @@ final class AdministratorTasks {
     this.serviceUser = serviceUser;
   }
 
-  static String describe(InstallPlan plan, ServiceUserMapping serviceUser) {
+  static String instructionsFor(InstallPlan plan, ServiceUserMapping serviceUser) {
     AdministratorTasks tasks = new AdministratorTasks(plan, serviceUser);
     tasks.addKerberosTasks();
     tasks.addHdfsTasks();
@@ -65,9 +66,11 @@ final class AdministratorTasks {
   private void addKerberosTasks() {
     appendHeading("For the administrator of the KDC (MIT Kerberos)");
     appendExplanation(
-        "If a principal exists, addprinc fails and ktadd does not run, because a new key would invalidate the\n"
-            + "existing keytabs. Hadoop often uses HTTP/<host> already. Copy or share such a keytab, for example with\n"
-            + command(
+        "If a principal exists, addprinc fails and ktadd does not run, because a new key would"
+            + " invalidate the\n"
+            + "existing keytabs. Hadoop often uses HTTP/<host> already. Copy or share such a"
+            + " keytab, for example with\n"
+            + toShellCommand(
                 "setfacl",
                 "-m",
                 "u:" + plan.layout().osUser() + ":r",
@@ -81,15 +84,16 @@ final class AdministratorTasks {
         Set<String> commands =
             commandsByHost.computeIfAbsent(host, unused -> new LinkedHashSet<>());
         String principal = identity.principalOn(host);
-        commands.add(command("mkdir", "-p", Objects.toString(identity.keytab().getParent(), "/")));
+        commands.add(
+            toShellCommand("mkdir", "-p", Objects.toString(identity.keytab().getParent(), "/")));
         if (exportedPrincipals.add(principal)) {
           commands.add(
               String.join(
                   " &&\n      ",
-                  command("kadmin", "addprinc", "-randkey", principal),
-                  command("kadmin", "ktadd", "-k", keytab, principal),
-                  command("chown", plan.layout().osUser(), keytab),
-                  command("chmod", "400", keytab)));
+                  toShellCommand("kadmin", "addprinc", "-randkey", principal),
+                  toShellCommand("kadmin", "ktadd", "-k", keytab, principal),
+                  toShellCommand("chown", plan.layout().osUser(), keytab),
+                  toShellCommand("chmod", "400", keytab)));
         } else {
           commands.add(
               "# Copy the keytab of " + principal + " from " + identity.hosts().get(0) + ".");
@@ -117,12 +121,12 @@ final class AdministratorTasks {
     boolean homeHasWarehouse =
         warehouses.stream().anyMatch(path -> (path + "/").contains(home + "/"));
     String privateDirectory = homeHasWarehouse ? home + "/.nyala" : home;
-    appendCodeLine(command("hdfs", "dfs", "-mkdir", "-p", privateDirectory));
-    appendCodeLine(command("hdfs", "dfs", "-chown", user, privateDirectory));
-    appendCodeLine(command("hdfs", "dfs", "-chmod", "700", privateDirectory));
+    appendCodeLine(toShellCommand("hdfs", "dfs", "-mkdir", "-p", privateDirectory));
+    appendCodeLine(toShellCommand("hdfs", "dfs", "-chown", user, privateDirectory));
+    appendCodeLine(toShellCommand("hdfs", "dfs", "-chmod", "700", privateDirectory));
     String entries = "user:" + user + ":rwx,default:user:" + user + ":rwx";
     for (String directory : warehouses) {
-      appendCodeLine(command("hdfs", "dfs", "-setfacl", "-R", "-m", entries, directory));
+      appendCodeLine(toShellCommand("hdfs", "dfs", "-setfacl", "-R", "-m", entries, directory));
     }
     if (!serviceUser.missingRules().isEmpty()) {
       appendExplanation(
@@ -133,7 +137,8 @@ final class AdministratorTasks {
       serviceUser.missingRules().forEach(this::appendCodeLine);
       if (plan.policies().host().isEmpty()) {
         appendExplanation(
-            "Keep these rules out of the core-site.xml of the Ranger Admin. Ranger would otherwise give\n"
+            "Keep these rules out of the core-site.xml of the Ranger Admin. Ranger would"
+                + " otherwise give\n"
                 + "executors the rights of coordinators.");
       }
     }
@@ -144,9 +149,12 @@ final class AdministratorTasks {
 
   private void addProxyUserTasks(String user) {
     appendExplanation(
-        "hive-site.xml sets hive.server2.enable.doAs, so Nyala accesses HDFS as the end user. Add these keys\n"
-            + "to core-site.xml of the NameNodes, with the groups of your users in place of GROUPS. Nyala tries\n"
-            + "to impersonate the user 'nobody' when it starts (nyala.storage.impersonation.probe).");
+        "hive-site.xml sets hive.server2.enable.doAs, so Nyala accesses HDFS as the end user. Add"
+            + " these keys\n"
+            + "to core-site.xml of the NameNodes, with the groups of your users in place of"
+            + " GROUPS. Nyala tries\n"
+            + "to impersonate the user 'nobody' when it starts"
+            + " (nyala.storage.impersonation.probe).");
     Set<String> hosts = new LinkedHashSet<>(plan.coordinators().hosts());
     hosts.addAll(plan.executors().hosts());
     String prefix = "hadoop.proxyuser." + user;
@@ -161,31 +169,36 @@ final class AdministratorTasks {
     appendHeading("For the administrator of ZooKeeper");
     appendExplanation(
         "This step is needed only if Nyala may not create its node. If the servers set\n"
-            + "kerberos.removeHostFromPrincipal or kerberos.removeRealmFromPrincipal, shorten the names likewise.");
+            + "kerberos.removeHostFromPrincipal or kerberos.removeRealmFromPrincipal, shorten the"
+            + " names likewise.");
     String acl =
         plan.memberPrincipals().stream()
             .map(principal -> "sasl:" + principal + ":cdrwa")
             .collect(Collectors.joining(","));
     appendCodeLine(
-        command("zkCli.sh", "-server", plan.zooKeeper(), "create", plan.zooKeeperRoot(), "", acl));
+        toShellCommand(
+            "zkCli.sh", "-server", plan.zooKeeper(), "create", plan.zooKeeperRoot(), "", acl));
   }
 
   private void addRangerTasks() {
     appendHeading("For the administrator of Ranger");
     if (plan.policies().url().startsWith("http:")) {
       appendExplanation(
-          "Coordinators refuse to download policies from another host without TLS. Enable HTTPS in Ranger and\n"
-              + "run nyala init again, or accept the risk and add this key to coordinator/nyala-site.xml:");
+          "Coordinators refuse to download policies from another host without TLS. Enable HTTPS"
+              + " in Ranger and\n"
+              + "run nyala init again, or accept the risk and add this key to"
+              + " coordinator/nyala-site.xml:");
       appendCodeLine(SiteXml.property(SecurityKeys.POLICY_ADMIN_CLEARTEXT.name(), "any"));
     }
     appendExplanation(
-        "With a Kerberos ticket of a Ranger administrator, let the coordinators download policies and run GRANT:");
+        "With a Kerberos ticket of a Ranger administrator, let the coordinators download policies"
+            + " and run GRANT:");
     String url =
         plan.policies().url() + "/service/public/v2/api/service/name/" + plan.policies().service();
-    String curl = command("curl", "-fsS", "--negotiate", "-u", ":", url);
+    String curl = toShellCommand("curl", "-fsS", "--negotiate", "-u", ":", url);
     String user = ServicePrincipal.parse(plan.coordinators().principal()).primary();
     appendCodeLine(curl + " |");
-    appendCodeLine("  " + command("jq", "--arg", "u", user, RANGER_JQ_FILTER) + " |");
+    appendCodeLine("  " + toShellCommand("jq", "--arg", "u", user, RANGER_JQ_FILTER) + " |");
     appendCodeLine(
         "  " + curl + " -X PUT -H 'Content-Type: application/json' -H 'X-XSRF-HEADER: true' -d @-");
   }
@@ -193,21 +206,23 @@ final class AdministratorTasks {
   private void addHostTasks() {
     appendHeading("On the hosts, in this order");
     String user = plan.layout().osUser();
-    for (ProcessKind kind : plan.processes()) {
+    for (ProcessKind kind : plan.installedProcessKinds()) {
       String directory = plan.directoryOf(kind).toString();
       String work = plan.layout().workDirectory().resolve(kind.command()).toString();
       appendExplanation(
           "Copy the directory '%s' with its permissions to %s on %s. There, as root:"
               .formatted(kind.command(), directory, String.join(", ", plan.hostsOf(kind))));
-      appendCodeLine(command("chown", "-R", user, directory));
-      appendCodeLine(command("install", "-d", "-m", "700", "-o", user, work));
+      appendCodeLine(toShellCommand("chown", "-R", user, directory));
+      appendCodeLine(toShellCommand("install", "-d", "-m", "700", "-o", user, work));
       text.append("Then, as the user ").append(user).append(":\n");
-      appendCodeLine(command("bin/nyala", "check", "--conf", directory));
-      appendCodeLine(command("bin/nyala", kind.command(), "--conf", directory));
+      appendCodeLine(toShellCommand("bin/nyala", "check", "--conf", directory));
+      appendCodeLine(toShellCommand("bin/nyala", kind.command(), "--conf", directory));
     }
     appendExplanation(
-        "With the Debian or RPM package, the command is 'nyala', and root starts each process with\n"
-            + "'systemctl enable --now nyala-<process>'. Its units read /etc/nyala/<process> as the user nyala.");
+        "With the Debian or RPM package, the command is 'nyala', and root starts each process"
+            + " with\n"
+            + "'systemctl enable --now nyala-<process>'. Its units read /etc/nyala/<process> as"
+            + " the user nyala.");
   }
 
   /** Adds the instructions for testing the new installation with a query. */
@@ -221,7 +236,7 @@ final class AdministratorTasks {
             + ", which holds no secret. In the directory of"
             + " that file, run:");
     appendCodeLine(
-        command(
+        toShellCommand(
             "kinit",
             plan.policies().administrators().get(0)
                 + "@"
@@ -229,10 +244,11 @@ final class AdministratorTasks {
     String url =
         "jdbc:hive2://%s:%s/default;principal=%s;ssl=true;sslTrustStore=trust.p12;trustStorePassword=unused"
             .formatted(host, plan.layout().port(InitOption.THRIFT_PORT), principal);
-    appendCodeLine(command("beeline", "-u", url, "-e", "SHOW DATABASES; SELECT current_user()"));
+    appendCodeLine(
+        toShellCommand("beeline", "-u", url, "-e", "SHOW DATABASES; SELECT current_user()"));
     appendExplanation(
         "With a copy of " + InstallKeys.CLIENT_CERTIFICATE + ", get a link to the web interface:");
     String webUrl = "https://" + host + ":" + plan.layout().port(InitOption.HTTP_PORT);
-    appendCodeLine(command("nyala", "web", "--url", webUrl, "--ca-file", "trust.pem"));
+    appendCodeLine(toShellCommand("nyala", "web", "--url", webUrl, "--ca-file", "trust.pem"));
   }
 }

@@ -24,9 +24,9 @@ import org.apache.hadoop.conf.Configuration;
  * @param krb5File the file from which {@code krb5} was read
  */
 record ClusterFiles(Map<String, Map<String, String>> properties, String krb5, Path krb5File) {
-  static final String CORE = "core-site.xml";
-  static final String HDFS = "hdfs-site.xml";
-  static final String HIVE = "hive-site.xml";
+  static final String CORE_SITE = "core-site.xml";
+  static final String HDFS_SITE = "hdfs-site.xml";
+  static final String HIVE_SITE = "hive-site.xml";
   static final Path SYSTEM_KRB5 = Path.of("/etc/krb5.conf");
 
   private static final Pattern DEFAULT_REALM =
@@ -50,7 +50,7 @@ record ClusterFiles(Map<String, Map<String, String>> properties, String krb5, Pa
             .map(Path::of)
             .toList();
     Map<String, Map<String, String>> properties = new LinkedHashMap<>();
-    for (String name : List.of(CORE, HDFS, HIVE)) {
+    for (String name : List.of(CORE_SITE, HDFS_SITE, HIVE_SITE)) {
       Path file =
           find(directories, name)
               .orElseThrow(
@@ -67,12 +67,12 @@ record ClusterFiles(Map<String, Map<String, String>> properties, String krb5, Pa
       throw new IllegalArgumentException(krb5 + " does not exist or cannot be read (--krb5)");
     }
     ClusterFiles files = new ClusterFiles(properties, readKrb5(krb5), krb5);
-    if (!files.value("hadoop.security.authentication").equalsIgnoreCase("kerberos")) {
+    if (!files.firstSetValue("hadoop.security.authentication").equalsIgnoreCase("kerberos")) {
       throw new IllegalArgumentException(
           "Nyala needs a Kerberized cluster, but hadoop.security.authentication in core-site.xml"
               + " is not 'kerberos'");
     }
-    if (files.value("hive.metastore.uris", "metastore.thrift.uris").isEmpty()) {
+    if (files.firstSetValue("hive.metastore.uris", "metastore.thrift.uris").isEmpty()) {
       throw new IllegalArgumentException(
           "Nyala needs a metastore, but hive-site.xml does not set hive.metastore.uris");
     }
@@ -104,9 +104,9 @@ record ClusterFiles(Map<String, Map<String, String>> properties, String krb5, Pa
       site.forEach(entry -> values.put(entry.getKey(), entry.getValue()));
     } catch (RuntimeException e) {
       throw new IllegalArgumentException(
-          file + " is not a valid site file: " + HdfsAccess.firstLine(e), e);
+          file + " is not a valid site file: " + HdfsAccess.firstLineOfMessage(e), e);
     }
-    if (file.endsWith(HIVE)) {
+    if (file.endsWith(HIVE_SITE)) {
       values.keySet().removeIf(key -> HIVE_SECRET.matcher(key).find());
     }
     return values;
@@ -117,7 +117,7 @@ record ClusterFiles(Map<String, Map<String, String>> properties, String krb5, Pa
    * if none is set. As in Hadoop, a later file overrides an earlier file, and a variable such as
    * <code>${fs.defaultFS}</code> is replaced by its value.
    */
-  String value(String... keys) {
+  String firstSetValue(String... keys) {
     Configuration merged = new Configuration(false);
     properties.values().forEach(file -> file.forEach(merged::set));
     return Stream.of(keys)
@@ -132,15 +132,15 @@ record ClusterFiles(Map<String, Map<String, String>> properties, String krb5, Pa
     Matcher realm = DEFAULT_REALM.matcher(krb5);
     return realm.find()
         ? realm.group(1)
-        : value("dfs.namenode.kerberos.principal").replaceFirst("^[^@]*@?", "");
+        : firstSetValue("dfs.namenode.kerberos.principal").replaceFirst("^[^@]*@?", "");
   }
 
   /** Returns the ZooKeeper servers that Hadoop or Hive uses, or an empty string. */
   String zooKeeperQuorum() {
-    String hadoopQuorum = value("ha.zookeeper.quorum", "hadoop.zk.address");
-    String port = value("hive.zookeeper.client.port");
+    String hadoopQuorum = firstSetValue("ha.zookeeper.quorum", "hadoop.zk.address");
+    String port = firstSetValue("hive.zookeeper.client.port");
     return SetupArguments.splitList(
-            hadoopQuorum.isEmpty() ? value("hive.zookeeper.quorum") : hadoopQuorum)
+            hadoopQuorum.isEmpty() ? firstSetValue("hive.zookeeper.quorum") : hadoopQuorum)
         .stream()
         .map(
             server ->
@@ -150,16 +150,16 @@ record ClusterFiles(Map<String, Map<String, String>> properties, String krb5, Pa
 
   /** Returns the directories of Hive's managed and external tables, as paths or URIs. */
   List<String> warehouseDirectories() {
-    String managed = value("hive.metastore.warehouse.dir");
+    String managed = firstSetValue("hive.metastore.warehouse.dir");
     return Stream.of(
             managed.isEmpty() ? "/user/hive/warehouse" : managed,
-            value("hive.metastore.warehouse.external.dir"))
+            firstSetValue("hive.metastore.warehouse.external.dir"))
         .filter(directory -> !directory.isEmpty())
         .toList();
   }
 
   /** Returns whether Hive accesses HDFS as the end user. If so, Nyala does the same. */
   boolean isImpersonating() {
-    return Boolean.parseBoolean(value(HdfsAccess.IMPERSONATION_KEY));
+    return Boolean.parseBoolean(firstSetValue(HdfsAccess.IMPERSONATION_KEY));
   }
 }

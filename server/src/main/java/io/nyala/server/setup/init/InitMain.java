@@ -101,8 +101,8 @@ public final class InitMain {
       InstallPlan plan, OutputDirectory output, boolean mayReplace)
       throws IOException, InterruptedException {
     ServiceUserMapping serviceUser = ServiceUserMapping.of(plan);
-    String tasks = AdministratorTasks.describe(plan, serviceUser);
-    Map<Path, String> files = new ProcessFiles(plan, serviceUser).all();
+    String tasks = AdministratorTasks.instructionsFor(plan, serviceUser);
+    Map<Path, String> files = new ProcessFiles(plan, serviceUser).textsByPath();
     files.put(TASKS_FILE, tasks);
     List<Path> changed = output.changedFiles(files);
     if (!changed.isEmpty() && !mayReplace) {
@@ -110,7 +110,7 @@ public final class InitMain {
           "Nothing was written, because these files in %s have different content: %s. Use --force to replace them, or choose another directory with --out."
               .formatted(output.root(), changed));
     }
-    new InstallKeys(plan, output).createMissing();
+    new InstallKeys(plan, output).createMissingKeys();
     for (Map.Entry<Path, String> file : files.entrySet()) {
       output.write(file.getKey(), file.getValue());
     }

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 final class InstallKeys {
   static final String DECISION_KEY = "keys/decision.key";
   static final String KEY_STORE = "keys/server.p12";
-  static final String PASSWORD = "keys/server.password";
+  static final String KEY_STORE_PASSWORD_FILE = "keys/server.password";
 
   /** The coordinator's trust store, which holds the certificate of the policy admin. */
   static final String TRUST_STORE = "policy-admin-trust.p12";
@@ -38,7 +38,7 @@ final class InstallKeys {
   static final String CLIENT_CERTIFICATE = "client/trust.pem";
 
   private static final int PEM_LINE_LENGTH = 64;
-  private static final String CERTIFICATE_DAYS = "730";
+  private static final String CERTIFICATE_VALIDITY_DAYS = "730";
 
   private final InstallPlan plan;
   private final OutputDirectory output;
@@ -49,7 +49,7 @@ final class InstallKeys {
     this.output = output;
   }
 
-  void createMissing() throws IOException, InterruptedException {
+  void createMissingKeys() throws IOException, InterruptedException {
     createDecisionKey();
     boolean hadClientTrustStore = output.contains(Path.of(CLIENT_TRUST_STORE));
     createKeyStore(ProcessKind.COORDINATOR, Path.of(CLIENT_TRUST_STORE));
@@ -130,7 +130,7 @@ final class InstallKeys {
   private void createKeyStore(ProcessKind kind, Path trustStore)
       throws IOException, InterruptedException {
     Path store = Path.of(kind.command(), KEY_STORE);
-    Path password = Path.of(kind.command(), PASSWORD);
+    Path password = Path.of(kind.command(), KEY_STORE_PASSWORD_FILE);
     if (reportIfAlreadyExists(store)) {
       output
           .out()
@@ -171,7 +171,8 @@ final class InstallKeys {
           List.of("-genkeypair", "-alias", "nyala", "-keyalg", "EC", "-groupname", "secp256r1"));
       command.addAll(List.of("-dname", "CN=Nyala " + kind.command(), "-ext", "san=" + names));
       command.addAll(
-          List.of("-startdate", "-1d", "-validity", CERTIFICATE_DAYS, "-storetype", "PKCS12"));
+          List.of(
+              "-startdate", "-1d", "-validity", CERTIFICATE_VALIDITY_DAYS, "-storetype", "PKCS12"));
       command.addAll(
           List.of("-keystore", generated.toString(), "-storepass:file", passwordFile.toString()));
       Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();

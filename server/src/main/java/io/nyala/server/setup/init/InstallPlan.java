@@ -111,7 +111,7 @@ record InstallPlan(
 
     String httpPrincipal = answers.get(InitOption.HTTP_PRINCIPAL, "HTTP/_HOST@" + realm);
     String hadoopKeytab =
-        cluster.value(
+        cluster.firstSetValue(
             "dfs.web.authentication.kerberos.keytab", "hadoop.http.authentication.kerberos.keytab");
     ServiceIdentity http =
         new ServiceIdentity(
@@ -186,7 +186,7 @@ record InstallPlan(
   }
 
   /** Returns the kinds of process that are installed, in the order in which they are started. */
-  List<ProcessKind> processes() {
+  List<ProcessKind> installedProcessKinds() {
     return Stream.of(ProcessKind.POLICY_ADMIN, ProcessKind.EXECUTOR, ProcessKind.COORDINATOR)
         .filter(kind -> !hostsOf(kind).isEmpty())
         .toList();

@@ -27,9 +27,9 @@ final class ProcessFiles {
   }
 
   /** Returns the text of each file, by its path below the output directory. */
-  Map<Path, String> all() {
+  Map<Path, String> textsByPath() {
     Map<Path, String> files = new TreeMap<>();
-    for (ProcessKind kind : plan.processes()) {
+    for (ProcessKind kind : plan.installedProcessKinds()) {
       Path directory = Path.of(kind.command());
       files.put(directory.resolve("nyala-site.xml"), nyalaSiteXml(kind));
       plan.cluster()
@@ -46,10 +46,10 @@ final class ProcessFiles {
   private String clusterSiteXml(String name, Map<String, String> clusterValues) {
     Map<String, String> values = new TreeMap<>(clusterValues);
     String header = "nyala init copied these keys from the cluster's " + name + ".";
-    if (name.equals(ClusterFiles.CORE) && !serviceUser.missingRules().isEmpty()) {
+    if (name.equals(ClusterFiles.CORE_SITE) && !serviceUser.missingRules().isEmpty()) {
       values.put(ServiceUserMapping.RULES_KEY, serviceUser.allRules(plan.cluster()));
       header += " It added rules for Nyala's principals to " + ServiceUserMapping.RULES_KEY + ".";
-    } else if (name.equals(ClusterFiles.HIVE)) {
+    } else if (name.equals(ClusterFiles.HIVE_SITE)) {
       header += " It left out passwords and the keys of the metastore's database.";
     }
     SiteXml site = new SiteXml(header + " Keep this file up to date when the cluster changes.");
@@ -82,7 +82,9 @@ final class ProcessFiles {
         .add(HttpKeys.PORT, plan.layout().port(InitOption.HTTP_PORT))
         .add(HttpKeys.ADMINISTRATORS, String.join(",", plan.policies().administrators()))
         .add(TlsConfigKeys.KEY_STORE, directory.resolve(InstallKeys.KEY_STORE))
-        .add(TlsConfigKeys.KEY_STORE_PASSWORD_FILE, directory.resolve(InstallKeys.PASSWORD))
+        .add(
+            TlsConfigKeys.KEY_STORE_PASSWORD_FILE,
+            directory.resolve(InstallKeys.KEY_STORE_PASSWORD_FILE))
         .add(SecurityKeys.POLICY_ADMIN_URL, plan.policies().url());
     if (plan.policies().host().isPresent()) {
       site.add(SecurityKeys.POLICY_ADMIN_TRUST_STORE, directory.resolve(InstallKeys.TRUST_STORE));
@@ -104,7 +106,9 @@ final class ProcessFiles {
             PolicyAdminKeys.COORDINATOR_PRINCIPALS,
             String.join(",", plan.coordinators().principals()))
         .add(PolicyAdminKeys.TLS_KEY_STORE, directory.resolve(InstallKeys.KEY_STORE))
-        .add(PolicyAdminKeys.TLS_KEY_STORE_PASSWORD_FILE, directory.resolve(InstallKeys.PASSWORD));
+        .add(
+            PolicyAdminKeys.TLS_KEY_STORE_PASSWORD_FILE,
+            directory.resolve(InstallKeys.KEY_STORE_PASSWORD_FILE));
   }
 
   private void addClusterMemberKeys(

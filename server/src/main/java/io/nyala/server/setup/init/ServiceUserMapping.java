@@ -64,7 +64,7 @@ record ServiceUserMapping(String user, List<String> missingRules) {
   }
 
   private static String existingRules(ClusterFiles cluster) {
-    String rules = cluster.value(RULES_KEY);
+    String rules = cluster.firstSetValue(RULES_KEY);
     return rules.isEmpty() ? "DEFAULT" : rules;
   }
 

@@ -42,7 +42,7 @@ final class ChangeErrors {
    * Returns the error for a statement whose coordinator failed during changes that cannot be
    * verified afterwards.
    */
-  static NyalaException untraceable() {
+  static NyalaException changesNotVerifiable() {
     return unknownOutcome(
         "its coordinator failed while making changes that cannot be verified afterwards");
   }
@@ -51,7 +51,7 @@ final class ChangeErrors {
    * Returns the error for a statement that ran during a ZooKeeper outage and then lost its
    * coordinator. The statement's changes were not recorded, so its outcome is unknown.
    */
-  static NyalaException unrecorded() {
+  static NyalaException changesNotRecorded() {
     return unknownOutcome("its coordinator failed after running it without ZooKeeper");
   }
 

@@ -4,7 +4,7 @@ import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.server.takeover.SharedStore;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.metastore.AbandonedLocks;
+import io.nyala.storage.metastore.AbandonedLockSweeper;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -110,7 +110,7 @@ public final class ChangeHousekeeping implements AutoCloseable {
               }
             },
             0,
-            AbandonedLocks.SWEEP_INTERVAL_SECONDS,
+            AbandonedLockSweeper.SWEEP_INTERVAL_SECONDS,
             TimeUnit.SECONDS);
   }
 
@@ -154,7 +154,7 @@ public final class ChangeHousekeeping implements AutoCloseable {
     missingRoundsByOwner = missing;
     try {
       Set<String> live = store.liveCoordinators();
-      changeRecords.scheduleUnsharedCleanUp(
+      changeRecords.scheduleCleanUpOfUnsharedSessions(
           attempt ->
               !live.contains(attempt.owner())
                   && !attempt.owner().equals(store.instanceId())

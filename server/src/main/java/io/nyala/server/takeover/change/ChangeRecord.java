@@ -53,7 +53,7 @@ record ChangeRecord(
   record Progress(List<ChangeStep> steps, boolean mayHaveSentChanges, long rows) {
     static final Progress NONE = new Progress(List.of(), false, 0);
 
-    boolean has(ChangeStep.Kind kind) {
+    boolean hasStepOfKind(ChangeStep.Kind kind) {
       return steps.stream().anyMatch(step -> step.kind() == kind);
     }
   }

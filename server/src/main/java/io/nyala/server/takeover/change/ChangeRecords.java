@@ -120,12 +120,12 @@ final class ChangeRecords {
     Map<Session, Long> lastArrivals = new HashMap<>();
     trackedStatements
         .values()
-        .forEach(c -> lastArrivals.merge(c.session(), c.arrival(), Math::max));
+        .forEach(c -> lastArrivals.merge(c.session(), c.arrivalOrder(), Math::max));
     List<UUID> deletable = new ArrayList<>();
     trackedStatements.forEach(
         (guid, change) -> {
           if (canStopTracking(
-              change, change.arrival() < lastArrivals.getOrDefault(change.session(), 0L))) {
+              change, change.arrivalOrder() < lastArrivals.getOrDefault(change.session(), 0L))) {
             if (hasRecordToDelete(change)) {
               deletable.add(guid);
             } else {
@@ -153,12 +153,12 @@ final class ChangeRecords {
     }
     change.releaseClosedOperation();
     boolean isClosed = change.openOperation().isEmpty();
-    boolean hasEnded = change.run().flatMap(ChangeRun::outcome).isPresent();
+    boolean hasEnded = change.latestRun().flatMap(ChangeRun::outcome).isPresent();
     return change.session().canBeTakenOver()
         ? isClosed
             && ((hasLaterStatement && hasEnded)
                 || change.session().isClosed()
-                || change.run().isEmpty())
+                || change.latestRun().isEmpty())
         : isClosed || hasEnded;
   }
 
@@ -168,7 +168,7 @@ final class ChangeRecords {
    * called.
    */
   private static boolean hasRecordToDelete(TrackedChange change) {
-    return change.run().filter(ChangeRun::isStored).isPresent()
+    return change.latestRun().filter(ChangeRun::isStored).isPresent()
         && !(change.session().canBeTakenOver() && change.session().isClosed());
   }
 
@@ -177,7 +177,7 @@ final class ChangeRecords {
     if (change == null || !hasRecordToDelete(change)) {
       return;
     }
-    ChangeRun run = change.run().orElseThrow();
+    ChangeRun run = change.latestRun().orElseThrow();
     run.outcome().ifPresent(outcome -> rememberOutcome(guid, outcome));
     if (needsCleanUp(run.record())) {
       scheduleStopAndDelete(change.session(), guid);
@@ -209,7 +209,10 @@ final class ChangeRecords {
   private static boolean needsCleanUp(ChangeRecord record) {
     return record
         .outcome()
-        .map(end -> end.failure().isPresent() && record.progress().has(Kind.PROVISIONAL_TABLE))
+        .map(
+            end ->
+                end.failure().isPresent()
+                    && record.progress().hasStepOfKind(Kind.PROVISIONAL_TABLE))
         .orElse(true);
   }
 
@@ -235,7 +238,7 @@ final class ChangeRecords {
           && needsCleanUp(taken.get())
           && interruptedChangeResolver.endAttempt(taken.get()) == Effect.NOT_APPLIED) {
         ChangeRun run = new ChangeRun(owned, taken.get(), true, takeoverTimeLimits);
-        run.recordCleanUpSteps();
+        run.enableRecordingOfEachStep();
         interruptedChangeResolver.dropProvisionalTableIfEmpty(run);
       }
       owned.delete();
@@ -254,7 +257,7 @@ final class ChangeRecords {
    * Schedules the cleanup of statements whose coordinator is gone and whose session cannot be taken
    * over. Blocks.
    */
-  void scheduleUnsharedCleanUp(Predicate<ChangeRecord.Attempt> isAbandoned) {
+  void scheduleCleanUpOfUnsharedSessions(Predicate<ChangeRecord.Attempt> isAbandoned) {
     String directory = ROOT + "/" + UNSHARED;
     for (String operation : store.list(directory)) {
       String name = directory + "/" + operation;

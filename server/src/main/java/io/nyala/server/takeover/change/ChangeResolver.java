@@ -51,7 +51,9 @@ final class ChangeResolver {
     Progress progress = record.progress();
     // Look up the effect of an Iceberg commit only after the cleanup below. Finding out whether
     // that commit took effect may need the table's lock, which the attempt may still hold.
-    boolean isApplied = !progress.has(Kind.ICEBERG_METADATA) && resolve(progress) == Effect.APPLIED;
+    boolean isApplied =
+        !progress.hasStepOfKind(Kind.ICEBERG_METADATA)
+            && determineEffect(progress) == Effect.APPLIED;
     if (!isApplied && progress.mayHaveSentChanges() && record.outcome().isEmpty()) {
       pause(takeoverTimeLimits.inFlightCallWait());
     }
@@ -65,8 +67,8 @@ final class ChangeResolver {
             e.getMessage());
       }
     }
-    Effect effect = isApplied ? Effect.APPLIED : resolve(progress);
-    storage.catalog().catchUp();
+    Effect effect = isApplied ? Effect.APPLIED : determineEffect(progress);
+    storage.catalog().catchUpWithChanges();
     return effect;
   }
 
@@ -76,15 +78,15 @@ final class ChangeResolver {
    *
    * @throws NyalaException OUTCOME_UNKNOWN if the metastore or HDFS do not answer
    */
-  Effect resolve(Progress progress) {
+  Effect determineEffect(Progress progress) {
     Effect effect =
         withRetries(
             () ->
-                progress.has(Kind.PROVISIONAL_TABLE)
+                progress.hasStepOfKind(Kind.PROVISIONAL_TABLE)
                     ? resolveCreateTableAs(progress.steps())
                     : resolveInOrder(progress.steps()));
     if (effect == Effect.APPLIED) {
-      storage.catalog().catchUp();
+      storage.catalog().catchUpWithChanges();
     }
     return effect;
   }
@@ -92,7 +94,7 @@ final class ChangeResolver {
   private Effect resolveInOrder(List<ChangeStep> steps) {
     Effect effect = Effect.NOT_APPLIED;
     for (ChangeStep step : steps) {
-      Effect stepEffect = interruptedChanges.resolve(step);
+      Effect stepEffect = interruptedChanges.determineEffect(step);
       if (stepEffect == Effect.APPLIED || step.kind() == Kind.UNTRACEABLE) {
         return stepEffect;
       }
@@ -111,7 +113,7 @@ final class ChangeResolver {
       if (step.kind() == Kind.PROVISIONAL_TABLE && TemporaryMetastore.isTemporary(step.object())) {
         return Effect.NOT_APPLIED; // the temporary table was never added to the stored session
       } else if (step.kind().isCommit() && effect != Effect.APPLIED) {
-        effect = interruptedChanges.resolve(step);
+        effect = interruptedChanges.determineEffect(step);
       } else if (step.kind() == Kind.TABLE_DROPPED) {
         effect = Effect.NOT_APPLIED;
       }
@@ -140,7 +142,7 @@ final class ChangeResolver {
 
   private void dropAndRecordSteps(ChangeRun gate, Predicate<ChangeStep> isInUse) {
     boolean unused =
-        gate.guard(
+        gate.runAsCurrentGate(
             () -> {
               dropCreatedTables(gate.record().progress(), isInUse);
               return true;
@@ -154,7 +156,7 @@ final class ChangeResolver {
         provisionalTableStep = step;
       } else if (step.kind() == Kind.TABLE_CREATED
           && provisionalTableStep != null
-          && withRetries(() -> interruptedChanges.resolve(step)) == Effect.APPLIED) {
+          && withRetries(() -> interruptedChanges.determineEffect(step)) == Effect.APPLIED) {
         if (isInUse.test(provisionalTableStep)) {
           LOG.warn(
               "The table {} of an unfinished CREATE TABLE AS is not dropped, because it contains"

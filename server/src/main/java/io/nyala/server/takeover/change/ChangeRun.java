@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Records the progress of one attempt to run a statement, so that another coordinator can take the
  * statement over (continue it) after a failure. A step is one change in the metastore or HDFS. This
- * object acts as a gate: the attempt must call {@link #pass} before each step. The gate writes the
- * step to the statement's ZooKeeper record before the change is sent, and writes the outcome before
- * the client can see it. The gate stops an attempt that another coordinator has taken over.
- * Thread-safe; blocks on ZooKeeper.
+ * object acts as a gate: the attempt must call {@link #recordAndAuthorize} before each step. The
+ * gate writes the step to the statement's ZooKeeper record before the change is sent, and writes
+ * the outcome before the client can see it. The gate stops an attempt that another coordinator has
+ * taken over. Thread-safe; blocks on ZooKeeper.
  *
  * <pre>
  * record created ──▶ step stored ──▶ change sent ──▶ outcome stored ──▶ client is told
@@ -78,12 +78,12 @@ final class ChangeRun extends ChangeGate {
     return isShared && ownedRecord.isTakenOver();
   }
 
-  synchronized RecoveryMode mode() {
+  synchronized RecoveryMode recoveryModeOrDefault() {
     return recoveryMode == null ? RecoveryMode.UNTRACEABLE : recoveryMode;
   }
 
   @Override
-  public synchronized void expectStatement(Object statement) {
+  public synchronized void setRunningStatement(Object statement) {
     // Ignore EXECUTE: this method is called again with the prepared statement. In all other cases
     // the
     // first call sets the mode, because PREPARE compiles an inner statement that it does not run.
@@ -98,7 +98,7 @@ final class ChangeRun extends ChangeGate {
   }
 
   @Override
-  public synchronized void pass(ChangeStep step) {
+  public synchronized void recordAndAuthorize(ChangeStep step) {
     Progress before = record.progress();
     Progress after = new Progress(withStep(before.steps(), step), true, expectedRows);
     isStored |= step.kind() == ChangeStep.Kind.PROVISIONAL_TABLE;
@@ -123,10 +123,10 @@ final class ChangeRun extends ChangeGate {
 
   private List<ChangeStep> withStep(List<ChangeStep> steps, ChangeStep step) {
     ChangeStep added =
-        mode() == RecoveryMode.UNTRACEABLE || steps.size() >= MAX_STEPS
+        recoveryModeOrDefault() == RecoveryMode.UNTRACEABLE || steps.size() >= MAX_STEPS
             ? ChangeStep.UNTRACEABLE
             : step;
-    if (mode() == RecoveryMode.REPEATABLE
+    if (recoveryModeOrDefault() == RecoveryMode.REPEATABLE
         || added.equals(ChangeStep.REPEATABLE)
         || steps.contains(added)) {
       return steps;
@@ -163,12 +163,12 @@ final class ChangeRun extends ChangeGate {
    * Switches to the recovery mode in which each step is recorded individually. Call this method
    * before cleaning up after an earlier attempt.
    */
-  synchronized void recordCleanUpSteps() {
+  synchronized void enableRecordingOfEachStep() {
     recoveryMode = RecoveryMode.ONE_STEP;
   }
 
   /** Stores the outcome, unless the attempt already has an outcome. Never throws. */
-  synchronized void end(Outcome outcome) {
+  synchronized void storeOutcome(Outcome outcome) {
     if (record.outcome().isPresent()) {
       return;
     }

@@ -86,7 +86,7 @@ public final class ChangeTakeover implements OperationTakeover {
     this.changeRecords =
         new ChangeRecords(
             store,
-            storage.interruptedChanges().notes(),
+            storage.interruptedChanges().outcomeNoteFiles(),
             interruptedChangeResolver,
             takeoverTimeLimits);
   }
@@ -103,7 +103,7 @@ public final class ChangeTakeover implements OperationTakeover {
   }
 
   @Override
-  public Optional<Operation> start(Session session, StatementRequest request) {
+  public Optional<Operation> startIfHandled(Session session, StatementRequest request) {
     boolean mayBeRetry = mayHaveReachedFormerOwner(session, request);
     if (!request.mayHaveSideEffects(session)) {
       return Optional.empty();
@@ -150,21 +150,21 @@ public final class ChangeTakeover implements OperationTakeover {
     return session
         .handleSigner()
         .orElseThrow()
-        .idOf(new UUID(session.id().guid().getMostSignificantBits(), key));
+        .signedHandleOf(new UUID(session.id().guid().getMostSignificantBits(), key));
   }
 
   private Operation start(Call call, boolean mayBeRetry) {
     StatementRequest request = call.request().orElseThrow();
     Optional<Outcome> known =
         call.change()
-            .run()
+            .latestRun()
             .flatMap(ChangeRun::outcome)
             .or(() -> changeRecords.outcomeOfDeletedRecord(call.id().guid()));
     if (known.isPresent()) {
-      return endedOperation(call, known.get());
+      return restoreEndedOperation(call, known.get());
     }
     OwnedRecord owned = changeRecords.recordOf(call.session(), call.id().guid());
-    boolean mayHaveRecord = mayBeRetry || call.change().run().isPresent();
+    boolean mayHaveRecord = mayBeRetry || call.change().latestRun().isPresent();
     if (!mayHaveRecord) {
       try {
         return startFirstAttempt(call, owned, request);
@@ -179,7 +179,7 @@ public final class ChangeTakeover implements OperationTakeover {
       return continueStatement(call, owned, taken.get());
     }
     if (!owned.preventUnrecordedRun(0)) {
-      return endedOperation(call, Outcome.failure(ChangeErrors.unrecorded()));
+      return restoreEndedOperation(call, Outcome.failure(ChangeErrors.changesNotRecorded()));
     }
     ChangeRecord record = newRecord(1, call.session(), request);
     return owned.create(record)
@@ -263,7 +263,7 @@ public final class ChangeTakeover implements OperationTakeover {
                 interruptedChangeResolver,
                 () -> compiler.compile(statementSession, queryId, text, listener),
                 () -> session.storeChanges(call.id().guid()));
-    return operations.startAs(
+    return operations.startWithHandle(
         call.id(),
         session,
         request,
@@ -272,7 +272,7 @@ public final class ChangeTakeover implements OperationTakeover {
           storeRecord.accept(operation);
           operation.setTakeoverData(CHANGE_TAKEOVER_DATA);
           operation.setFailureInterceptor(failure -> storeFailure(run, failure));
-          change.setRun(run);
+          change.setLatestRun(run);
           change.setOperation(operation);
         });
   }
@@ -282,7 +282,7 @@ public final class ChangeTakeover implements OperationTakeover {
     // TRY_ANOTHER_COORDINATOR is not stored as the outcome, because the client then sends the same
     // request again and expects it to run.
     if (failure.code() != ErrorCode.TRY_ANOTHER_COORDINATOR) {
-      run.end(Outcome.failure(failure));
+      run.storeOutcome(Outcome.failure(failure));
     }
     return run.isTakenOver() ? ChangeErrors.takenOver() : failure;
   }
@@ -314,7 +314,7 @@ public final class ChangeTakeover implements OperationTakeover {
   private Operation takeOver(Call call) {
     boolean wasClosedHere =
         !call.session().wasTakenOver()
-            || call.change().run().flatMap(ChangeRun::outcome).isPresent()
+            || call.change().latestRun().flatMap(ChangeRun::outcome).isPresent()
             || changeRecords.outcomeOfDeletedRecord(call.id().guid()).isPresent();
     if (!wasClosedHere) {
       OwnedRecord owned = changeRecords.recordOf(call.session(), call.id().guid());
@@ -323,7 +323,7 @@ public final class ChangeTakeover implements OperationTakeover {
         return continueStatement(call, owned, taken.get());
       }
       if (!owned.preventUnrecordedRun(0)) {
-        return endedOperation(call, Outcome.failure(ChangeErrors.unrecorded()));
+        return restoreEndedOperation(call, Outcome.failure(ChangeErrors.changesNotRecorded()));
       }
     }
     throw new NyalaException(ErrorCode.INVALID_HANDLE, "Invalid OperationHandle: " + call.id());
@@ -335,32 +335,32 @@ public final class ChangeTakeover implements OperationTakeover {
    */
   private Operation continueStatement(Call call, OwnedRecord owned, ChangeRecord taken) {
     ChangeRun run = new ChangeRun(owned, taken, true, takeoverTimeLimits);
-    run.recordCleanUpSteps();
-    call.change().setRun(run);
+    run.enableRecordingOfEachStep();
+    call.change().setLatestRun(run);
     if (taken.outcome().isEmpty()) {
       Effect effect = interruptedChangeResolver.endAttempt(taken);
       LOG.info("Took over query {}; its effect is {}", taken.attempt().queryIds(), effect);
       if (effect == Effect.APPLIED || call.session().hasStoredChangesOf(call.id().guid())) {
-        run.end(Outcome.success(taken.progress().rows()));
+        run.storeOutcome(Outcome.success(taken.progress().rows()));
       } else if (effect == Effect.UNKNOWN) {
-        run.end(Outcome.failure(ChangeErrors.untraceable()));
+        run.storeOutcome(Outcome.failure(ChangeErrors.changesNotVerifiable()));
       } else {
         interruptedChangeResolver.dropProvisionalTable(run);
         try {
-          StatementRequest request = requestToRunAgain(call, taken);
+          StatementRequest request = requestForRerun(call, taken);
           return startAttempt(
               call,
               new ChangeRun(owned, run.record().forNewRun(), true, takeoverTimeLimits),
               request);
         } catch (StoredRequests.NotRepeatableException e) {
-          run.end(Outcome.failure(e.error()));
+          run.storeOutcome(Outcome.failure(e.error()));
         }
       }
     }
-    return endedOperation(call, run.outcome().orElseThrow(ChangeErrors::takenOver));
+    return restoreEndedOperation(call, run.outcome().orElseThrow(ChangeErrors::takenOver));
   }
 
-  private static StatementRequest requestToRunAgain(Call call, ChangeRecord taken)
+  private static StatementRequest requestForRerun(Call call, ChangeRecord taken)
       throws StoredRequests.NotRepeatableException {
     if (call.isCancel()) {
       throw new StoredRequests.NotRepeatableException(
@@ -372,9 +372,9 @@ public final class ChangeTakeover implements OperationTakeover {
   }
 
   /** Creates an operation that has already ended with the given outcome. */
-  private Operation endedOperation(Call call, Outcome outcome) {
+  private Operation restoreEndedOperation(Call call, Outcome outcome) {
     Operation operation =
-        operations.restoreEnded(
+        operations.restoreEndedStatement(
             call.id(),
             call.session(),
             call.request().map(StatementRequest::text).orElse(""),

@@ -64,7 +64,7 @@ final class GatedStatement implements CompiledStatement {
 
   private Optional<CompiledStatement> compile(Supplier<CompiledStatement> compiler) {
     try {
-      return Optional.of(gate.guard(compiler));
+      return Optional.of(gate.runAsCurrentGate(compiler));
     } catch (NyalaException e) {
       if (hasStepsOfEarlierAttempt && hasTakenEffect(e)) {
         return Optional.empty();
@@ -90,24 +90,24 @@ final class GatedStatement implements CompiledStatement {
       long rows =
           statement.isEmpty()
               ? gate.record().progress().rows()
-              : runOrResolve(consumer, cancellation);
+              : runAndResolveFailure(consumer, cancellation);
       cancellation.preventCancellation();
       storeSessionChanges.run();
-      gate.end(new Outcome(rows, schema().isPresent(), Optional.empty()));
+      gate.storeOutcome(new Outcome(rows, schema().isPresent(), Optional.empty()));
       return rows;
     } finally {
       trackedChange.unmarkBusy();
     }
   }
 
-  private long runOrResolve(ResultConsumer consumer, CancellationToken cancellation) {
-    if (gate.mode() == RecoveryMode.UNTRACEABLE) {
-      gate.pass(ChangeStep.UNTRACEABLE);
+  private long runAndResolveFailure(ResultConsumer consumer, CancellationToken cancellation) {
+    if (gate.recoveryModeOrDefault() == RecoveryMode.UNTRACEABLE) {
+      gate.recordAndAuthorize(ChangeStep.UNTRACEABLE);
     }
     try {
-      return gate.guard(() -> statement.orElseThrow().run(consumer, cancellation));
+      return gate.runAsCurrentGate(() -> statement.orElseThrow().run(consumer, cancellation));
     } catch (NyalaException e) {
-      if (cancellation.isCancelled() || !isInDoubt(e) || !hasTakenEffect(e)) {
+      if (cancellation.isCancelled() || !isEffectInDoubt(e) || !hasTakenEffect(e)) {
         throw e;
       }
       LOG.info(
@@ -123,13 +123,13 @@ final class GatedStatement implements CompiledStatement {
    * metastore has refused has certainly not taken effect. The effect is in doubt if an external
    * service has failed, if a commit has begun, or if an earlier attempt has sent a change.
    */
-  private boolean isInDoubt(NyalaException failure) {
+  private boolean isEffectInDoubt(NyalaException failure) {
     Progress progress = gate.record().progress();
     if (hasStepsOfEarlierAttempt || hasCommit(progress)) {
       return true;
     }
     return failure.code().kind() == ErrorKind.EXTERNAL
-        && !progress.has(Kind.PROVISIONAL_TABLE)
+        && !progress.hasStepOfKind(Kind.PROVISIONAL_TABLE)
         && progress.steps().stream().anyMatch(step -> step.kind() != Kind.UNTRACEABLE);
   }
 
@@ -145,11 +145,11 @@ final class GatedStatement implements CompiledStatement {
    */
   private boolean hasTakenEffect(NyalaException failure) {
     Progress progress = gate.record().progress();
-    Effect effect = interruptedChangeResolver.resolve(progress);
+    Effect effect = interruptedChangeResolver.determineEffect(progress);
     if (effect == Effect.NOT_APPLIED) {
       interruptedChangeResolver.dropProvisionalTable(gate);
     }
-    if (hasCommit(progress) && !progress.has(Kind.UNTRACEABLE)) {
+    if (hasCommit(progress) && !progress.hasStepOfKind(Kind.UNTRACEABLE)) {
       if (effect == Effect.UNKNOWN) {
         throw ChangeErrors.unknownOutcome("no record of its commit is left");
       }

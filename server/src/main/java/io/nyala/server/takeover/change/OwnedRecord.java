@@ -83,7 +83,7 @@ final class OwnedRecord {
         taken =
             taken
                 .with(ChangeRecord.Progress.NONE)
-                .with(ChangeRecord.Outcome.failure(ChangeErrors.unrecorded()));
+                .with(ChangeRecord.Outcome.failure(ChangeErrors.changesNotRecorded()));
       }
       if (store.replace(name, stored.get().version(), taken.encode())) {
         version = stored.get().version() + 1;
@@ -97,15 +97,17 @@ final class OwnedRecord {
    * late, because the attempt already runs without the record.
    */
   boolean preventUnrecordedRun(int attempt) {
-    return tryToDecide(attempt, TAKEN_DECISION);
+    return tryWriteDecision(attempt, TAKEN_DECISION);
   }
 
   /**
    * Writes the attempt's decision file unless it exists. Returns whether the file holds {@code
    * decision}.
    */
-  private boolean tryToDecide(int attempt, String decision) {
-    return decisionFiles.settle(name.replace('/', '-') + "." + attempt, decision).equals(decision);
+  private boolean tryWriteDecision(int attempt, String decision) {
+    return decisionFiles
+        .storeIfAbsent(name.replace('/', '-') + "." + attempt, decision)
+        .equals(decision);
   }
 
   /**
@@ -162,7 +164,7 @@ final class OwnedRecord {
    * taken the attempt over.
    */
   boolean continueWithoutRecord(Attempt attempt) {
-    state = tryToDecide(attempt.number(), UNRECORDED) ? State.UNRECORDED : State.TAKEN_OVER;
+    state = tryWriteDecision(attempt.number(), UNRECORDED) ? State.UNRECORDED : State.TAKEN_OVER;
     if (state == State.UNRECORDED) {
       LOG.warn(
           "ZooKeeper does not answer; query {} continues, but cannot be taken over",

@@ -33,18 +33,18 @@ final class TrackedChange {
     return session;
   }
 
-  long arrival() {
+  long arrivalOrder() {
     return arrivalNumber;
   }
 
   /**
    * Returns this coordinator's latest attempt to run the statement; empty if no attempt has begun.
    */
-  Optional<ChangeRun> run() {
+  Optional<ChangeRun> latestRun() {
     return Optional.ofNullable(latestAttempt);
   }
 
-  void setRun(ChangeRun attempt) {
+  void setLatestRun(ChangeRun attempt) {
     latestAttempt = attempt;
   }
 

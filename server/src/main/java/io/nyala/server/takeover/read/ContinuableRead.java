@@ -78,14 +78,14 @@ public final class ContinuableRead implements OperationAttachment {
     this.operation = operation;
     this.sharedResultStore = sharedResultStore;
     this.randomness = randomness;
-    operation.session().continuableReadOpened();
+    operation.session().recordContinuableQueryOpened();
   }
 
   /**
    * Marks the read as taken over, and defers its execution. {@code start} runs when the client
    * first asks for the read's state, columns or rows.
    */
-  void startLater(Consumer<FetchPosition> start) {
+  void deferStart(Consumer<FetchPosition> start) {
     needsPosition = true;
     mayHaveOtherFiles = true;
     deferredStart.set(start);
@@ -153,7 +153,7 @@ public final class ContinuableRead implements OperationAttachment {
   }
 
   /** Returns the position of a client that has just received the schema of the result. */
-  public FetchPosition positionAfterColumns(FetchPosition before, ResultSchema schema) {
+  public FetchPosition positionAfterSchemaSent(FetchPosition before, ResultSchema schema) {
     requireSameColumns(before, digestOf(schema));
     return new FetchPosition(before.rows(), digestOf(schema), before.fileId(), before.isEnd());
   }
@@ -187,7 +187,7 @@ public final class ContinuableRead implements OperationAttachment {
     }
     synchronized (fetchLock) {
       Optional<ResultSpool> known = operation.resultSpool();
-      known.ifPresent(ResultSpool::reportPositions);
+      known.ifPresent(ResultSpool::enablePositionTracking);
       if (position.isPresent() && known.isPresent() && operation.state().isFetchable()) {
         seekToClientPosition(position.get(), known.get());
       }
@@ -265,7 +265,7 @@ public final class ContinuableRead implements OperationAttachment {
   @Override
   public synchronized void close(boolean isFinal) {
     if (!closed) {
-      operation.session().continuableReadClosed();
+      operation.session().recordContinuableQueryClosed();
     }
     closed = true;
     if (!isFinal) {
@@ -274,7 +274,7 @@ public final class ContinuableRead implements OperationAttachment {
     if (writer != null) {
       writer.close(isFinal);
     } else if (isFinal && mayHaveOtherFiles) {
-      sharedResultStore.deleteOperation(operation.id());
+      sharedResultStore.deleteOperationFiles(operation.id());
     }
   }
 }

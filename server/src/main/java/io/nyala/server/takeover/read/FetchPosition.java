@@ -26,7 +26,7 @@ public record FetchPosition(RowPosition rows, long schemaDigest, long fileId, bo
   private static final byte FORMAT_VERSION = 1;
 
   /** The length of an encoded position, before Base64 is applied. */
-  private static final int BYTES = 2 + 5 * Long.BYTES;
+  private static final int ENCODED_BYTES = 2 + 5 * Long.BYTES;
 
   /**
    * Returns the position as text that needs no quotes in a cookie. {@link #START} is encoded as the
@@ -37,7 +37,7 @@ public record FetchPosition(RowPosition rows, long schemaDigest, long fileId, bo
       return "";
     }
     ByteBuffer bytes =
-        ByteBuffer.allocate(BYTES)
+        ByteBuffer.allocate(ENCODED_BYTES)
             .put(FORMAT_VERSION)
             .put((byte) (isEnd ? 1 : 0))
             .putLong(rows.rows())
@@ -59,7 +59,7 @@ public record FetchPosition(RowPosition rows, long schemaDigest, long fileId, bo
     }
     try {
       ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
-      if (bytes.remaining() != BYTES || bytes.get() != FORMAT_VERSION) {
+      if (bytes.remaining() != ENCODED_BYTES || bytes.get() != FORMAT_VERSION) {
         throw new IllegalArgumentException(
             "The encoded position has an unexpected length or format version");
       }

@@ -76,40 +76,41 @@ public final class PositionCookie {
    * Returns whether the client sends Thrift sequence numbers. A client that sends none gets no
    * cookie.
    */
-  public boolean isUsable() {
+  public boolean clientNumbersCalls() {
     return callNumber > 0;
   }
 
   /** Returns the client's position in a result, if the cookie has it and is provably current. */
   public Optional<FetchPosition> get(UUID operation) {
     boolean isCurrent =
-        callNumber == callNumberInCookie + 1 && sessionKey.equals(sessionOf(operation));
-    return Optional.ofNullable(isUsable() && isCurrent ? positions.get(keyOf(operation)) : null)
+        callNumber == callNumberInCookie + 1 && sessionKey.equals(sessionKeyOf(operation));
+    return Optional.ofNullable(
+            clientNumbersCalls() && isCurrent ? positions.get(operationKeyOf(operation)) : null)
         .map(FetchPosition::decode);
   }
 
   public void put(UUID operation, FetchPosition position) {
-    if (!sessionKey.equals(sessionOf(operation))) {
+    if (!sessionKey.equals(sessionKeyOf(operation))) {
       positions.clear();
-      sessionKey = sessionOf(operation);
+      sessionKey = sessionKeyOf(operation);
     }
     remove(operation);
-    positions.put(keyOf(operation), position.encode());
+    positions.put(operationKeyOf(operation), position.encode());
     if (positions.size() > MAX_ENTRIES) {
       positions.remove(positions.keySet().iterator().next());
     }
   }
 
   public void remove(UUID operation) {
-    positions.remove(keyOf(operation));
+    positions.remove(operationKeyOf(operation));
   }
 
   /** Returns the first half of an operation's id, which identifies the operation's session. */
-  private static String sessionOf(UUID operation) {
+  private static String sessionKeyOf(UUID operation) {
     return HexFormat.of().toHexDigits(operation.getMostSignificantBits());
   }
 
-  private static String keyOf(UUID operation) {
+  private static String operationKeyOf(UUID operation) {
     return HexFormat.of().toHexDigits(operation.getLeastSignificantBits());
   }
 
@@ -118,7 +119,7 @@ public final class PositionCookie {
    * Optional means that the response needs no cookie.
    */
   public Optional<String> responseValue() {
-    if (positions.isEmpty() || !isUsable()) {
+    if (positions.isEmpty() || !clientNumbersCalls()) {
       return wasReceived ? Optional.of("") : Optional.empty();
     }
     StringBuilder value = new StringBuilder(sessionKey).append('~').append(callNumber);

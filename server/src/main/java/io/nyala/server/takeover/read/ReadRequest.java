@@ -42,7 +42,7 @@ public record ReadRequest(
    * @param text the statement after the substitution of variables
    * @throws io.nyala.spi.error.NyalaException if the text executes an unknown prepared statement
    */
-  public static boolean onlyReads(String text, SessionDefinitions definitions) {
+  public static boolean isReadOnly(String text, SessionDefinitions definitions) {
     return !StatementOutline.mayHaveSideEffects(replaceExecuteWithPreparedText(text, definitions));
   }
 
@@ -70,18 +70,19 @@ public record ReadRequest(
     session
         .temporaryTables()
         .generatedNames()
-        .forEach((name, generated) -> addIfNamed(used, words, name.table(), generated));
+        .forEach((name, generated) -> addIfMentioned(used, words, name.table(), generated));
     session
         .definitions()
         .macroSources()
-        .forEach((name, source) -> addIfNamed(used, words, name, source.text()));
+        .forEach((name, source) -> addIfMentioned(used, words, name, source.text()));
     for (String name : session.temporaryFunctions().names()) {
-      addIfNamed(used, words, name, session.temporaryFunctions().find(name));
+      addIfMentioned(used, words, name, session.temporaryFunctions().find(name));
     }
     return used.isEmpty() ? 0 : Digests.of(used.toString());
   }
 
-  private static void addIfNamed(Set<String> used, String words, String name, Object definition) {
+  private static void addIfMentioned(
+      Set<String> used, String words, String name, Object definition) {
     String word = name.toLowerCase(Locale.ROOT);
     for (int at = words.indexOf(word); at >= 0; at = words.indexOf(word, at + 1)) {
       if (!isWordPart(words, at - 1) && !isWordPart(words, at + word.length())) {

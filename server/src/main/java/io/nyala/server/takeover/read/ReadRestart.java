@@ -61,14 +61,14 @@ record ReadRestart(
     Session session = operation.session();
     // The second run needs a new id, because executors may still hold tasks under the original id.
     String runId = operation.queryId() + "-resumed-" + UUID.randomUUID().toString().substring(0, 8);
-    operations.begin(
+    operations.startAdopted(
         operation,
         () ->
             new SessionWithSettings(
                 new SessionInDatabase(session, request.database()),
                 request.frozenSettings(),
                 Optional.empty()),
-        remainingTime(request, startedAtMillis, position),
+        secondRunTimeout(request, startedAtMillis, position),
         (statementSession, queryId, text, listener) -> {
           CompiledStatement statement;
           if (request.metadataCall().isPresent()) {
@@ -93,7 +93,7 @@ record ReadRestart(
    * original deadline applies. Otherwise the first run may have finished in time, so the second run
    * gets the full timeout.
    */
-  private Duration remainingTime(
+  private Duration secondRunTimeout(
       ReadRequest request, long startedAtMillis, FetchPosition position) {
     long timeout = request.timeoutSeconds();
     if (timeout == 0 || position.rows().rows() > 0) {
@@ -105,7 +105,7 @@ record ReadRestart(
 
   private static void requireUnchangedDefinitions(
       ReadRequest request, StatementSession session, String text) {
-    if (!ReadRequest.onlyReads(text, session.definitions())
+    if (!ReadRequest.isReadOnly(text, session.definitions())
         || ReadRequest.definitionsDigest(session, text) != request.definitionsDigest()) {
       throw new NyalaException(
           ErrorCode.TAKEOVER_FAILED,

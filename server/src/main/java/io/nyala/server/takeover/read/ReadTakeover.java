@@ -80,7 +80,7 @@ public final class ReadTakeover implements OperationTakeover {
     final Set<UUID> handlesClosedByMove = new LinkedHashSet<>();
 
     @Nullable String lastExecutionId;
-    @Nullable UUID lastOperation;
+    @Nullable UUID lastOperationId;
 
     SessionReads(long sessionObjectId) {
       this.sessionObjectId = sessionObjectId;
@@ -114,9 +114,9 @@ public final class ReadTakeover implements OperationTakeover {
      */
     synchronized Optional<UUID> recordExecution(@Nullable String executionId, UUID operation) {
       boolean isRepeat = executionId != null && executionId.equals(lastExecutionId);
-      Optional<UUID> previous = Optional.ofNullable(isRepeat ? lastOperation : null);
+      Optional<UUID> previous = Optional.ofNullable(isRepeat ? lastOperationId : null);
       lastExecutionId = executionId;
-      lastOperation = operation;
+      lastOperationId = operation;
       return previous;
     }
   }
@@ -155,7 +155,7 @@ public final class ReadTakeover implements OperationTakeover {
     try {
       SessionSettings settings = session.settings().withOverrides(request.sessionSettings());
       String text = VariableSubstitution.apply(request.text(), settings);
-      if (!ReadRequest.onlyReads(text, session.definitions())) {
+      if (!ReadRequest.isReadOnly(text, session.definitions())) {
         return;
       }
       read =
@@ -212,14 +212,14 @@ public final class ReadTakeover implements OperationTakeover {
   /** Encodes the request into the handle, and makes the operation track the client's position. */
   private void attachRequest(Operation operation, ReadRequest request) {
     byte[] bytes = request.encode();
-    ReadRestartData data =
-        ReadRestartData.of(
+    QueryRerunData data =
+        QueryRerunData.of(
             readsOf(operation.session()).sessionObjectId,
             operation.queryId(),
             operation.startedAtMillis(),
             bytes);
     ContinuableRead read = newRead(operation);
-    if (data.form() == ReadRestartData.Form.IN_FILE && store.hasSeenOtherCoordinator()) {
+    if (data.form() == QueryRerunData.Form.IN_FILE && store.hasSeenOtherCoordinator()) {
       read.markRequestStored();
       store.writeRequest(operation.id(), bytes);
     }
@@ -233,7 +233,7 @@ public final class ReadTakeover implements OperationTakeover {
     if (takeoverData.kind() != TakeoverData.Kind.READ) {
       return Optional.empty();
     }
-    ReadRestartData data = ReadRestartData.decode(takeoverData.payload());
+    QueryRerunData data = QueryRerunData.decode(takeoverData.payload());
     SessionReads reads = readsOf(session);
     boolean wasClosedByMove = reads.clearClosedByMove(id.guid());
     // This session object started the read and no longer has it open, so the read was closed.
@@ -241,7 +241,7 @@ public final class ReadTakeover implements OperationTakeover {
       throw closedError(id);
     }
     ReadRequest request =
-        data.form() == ReadRestartData.Form.IN_FILE ? loadStoredRequest(id) : data.request();
+        data.form() == QueryRerunData.Form.IN_FILE ? loadStoredRequest(id) : data.request();
     // The handle was already taken over or closed here, so the read must not run again.
     if (!reads.markUsed(id.guid()) && !wasClosedByMove) {
       throw closedError(id);
@@ -251,14 +251,14 @@ public final class ReadTakeover implements OperationTakeover {
         data.queryId(),
         session.identity().user());
     return Optional.of(
-        operations.adopt(
+        operations.adoptStatement(
             id,
             session,
             data.queryId(),
             request.text(),
             operation -> {
               ContinuableRead read = newRead(operation);
-              read.startLater(
+              read.deferStart(
                   position ->
                       readRestart.begin(
                           operation, request, data.startedAtMillis(), position, read));
@@ -291,14 +291,14 @@ public final class ReadTakeover implements OperationTakeover {
     SessionReads reads = readsOf(session);
     boolean wasClosedByMove = reads.clearClosedByMove(id.guid());
     if (reads.markUsed(id.guid()) || wasClosedByMove) {
-      store.deleteOperation(id);
+      store.deleteOperationFiles(id);
     }
   }
 
   @Override
   public void sessionEnded(String sessionKey) {
     if (store.hasSeenOtherCoordinator()) {
-      store.deleteSession(sessionKey);
+      store.deleteSessionFiles(sessionKey);
     }
   }
 }

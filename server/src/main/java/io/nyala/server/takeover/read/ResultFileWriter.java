@@ -72,7 +72,7 @@ final class ResultFileWriter {
    * Whether a wait timed out or the write task was rejected. While this is true, fetches return
    * without waiting. It becomes false again once the file has caught up with the client.
    */
-  private boolean hasWaitTimedOut;
+  private boolean shouldSkipWaiting;
 
   /** Whether nothing more will be written, because the file is complete or writing has stopped. */
   private boolean isWritingFinished;
@@ -117,14 +117,14 @@ final class ResultFileWriter {
     }
     long deadline = System.nanoTime() + ResultStore.WRITE_WAIT.toNanos();
     try {
-      while (!isStored(rows) && !isWritingFinished && !isClosed && !hasWaitTimedOut) {
+      while (!isStored(rows) && !isWritingFinished && !isClosed && !shouldSkipWaiting) {
         TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
-        hasWaitTimedOut = deadline - System.nanoTime() <= 0;
+        shouldSkipWaiting = deadline - System.nanoTime() <= 0;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    hasWaitTimedOut &= !isStored(rows);
+    shouldSkipWaiting &= !isStored(rows);
   }
 
   private boolean isStored(long rows) {
@@ -158,7 +158,7 @@ final class ResultFileWriter {
               ? store.submitWithoutLimit(this::runWriteTask)
               : store.submit(this::runWriteTask);
       wasTaskSubmitted |= isTaskActive;
-      hasWaitTimedOut |= !isTaskActive;
+      shouldSkipWaiting |= !isTaskActive;
     }
   }
 
@@ -189,9 +189,9 @@ final class ResultFileWriter {
   /** Writes all hashes that the file lacks, then the rows. Returns false after a failure. */
   private boolean writeHashesAndRows(@Nullable Rows rows) {
     try {
-      for (RowHashLog.Range range = hashLog.takeUncopied();
+      for (RowHashLog.HashRange range = hashLog.takeHashesToCopy();
           range.hashes().length > 0;
-          range = hashLog.takeUncopied()) {
+          range = hashLog.takeHashesToCopy()) {
         ByteBuffer record = newRecord(ResultFile.HASHES, (1 + range.hashes().length) * Long.BYTES);
         record.putLong(range.firstRow()).asLongBuffer().put(range.hashes());
         append(record);
@@ -302,7 +302,7 @@ final class ResultFileWriter {
       reservedBytes = 0;
     }
     if (shouldDelete) {
-      store.deleteOperation(operationId);
+      store.deleteOperationFiles(operationId);
     }
   }
 }

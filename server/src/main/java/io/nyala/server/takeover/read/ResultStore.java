@@ -121,10 +121,10 @@ public final class ResultStore implements AutoCloseable {
   public void start(Predicate<String> sessionExists) {
     var unused =
         timer.scheduleWithFixedDelay(
-            this::lookForPeers, 0, PEER_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            this::lookForOtherCoordinators, 0, PEER_POLL_MILLIS, TimeUnit.MILLISECONDS);
     unused =
         timer.scheduleWithFixedDelay(
-            () -> submit(() -> sweep(sessionExists)),
+            () -> submit(() -> deleteFilesOfEndedSessions(sessionExists)),
             SWEEP_INTERVAL_MILLIS,
             SWEEP_INTERVAL_MILLIS,
             TimeUnit.MILLISECONDS);
@@ -134,7 +134,7 @@ public final class ResultStore implements AutoCloseable {
    * Checks whether another coordinator is live. A positive result is kept forever, because a
    * coordinator that has stopped may start again.
    */
-  void lookForPeers() {
+  void lookForOtherCoordinators() {
     if (hasSeenOtherCoordinator) {
       return;
     }
@@ -149,7 +149,7 @@ public final class ResultStore implements AutoCloseable {
   }
 
   /** Removes the files of all sessions that no longer exist. */
-  void sweep(Predicate<String> sessionExists) {
+  void deleteFilesOfEndedSessions(Predicate<String> sessionExists) {
     try {
       for (String name : files.list()) {
         if (SESSION_KEY.matcher(name).matches() && !sessionExists.test(name)) {
@@ -270,12 +270,12 @@ public final class ResultStore implements AutoCloseable {
   }
 
   /** Removes the files that any coordinator has written for an operation. Does not wait. */
-  void deleteOperation(HandleId operation) {
+  void deleteOperationFiles(HandleId operation) {
     deleteLater(directoryOf(operation));
   }
 
   /** Removes the files of all operations of a session. Does not wait. */
-  void deleteSession(String sessionKey) {
+  void deleteSessionFiles(String sessionKey) {
     deleteLater(sessionKey);
   }
 

@@ -21,8 +21,8 @@ import java.util.Optional;
  * after the client's position (the rows already received). If possible, these rows are read from
  * the file that the lost coordinator wrote. Otherwise the query runs a second time.
  *
- * @param earlierTableChange the sequence number of the session's latest table change at the time
- *     when the query first began
+ * @param tableChangeNumberAtStart the sequence number of the session's latest table change at the
+ *     time when the query first began
  * @param onStoredRowsUsed is called if no second run is needed, because the remaining rows are
  *     stored or no rows remain
  */
@@ -30,7 +30,7 @@ record ResumedStatement(
     CompiledStatement statement,
     Operation operation,
     FetchPosition position,
-    long earlierTableChange,
+    long tableChangeNumberAtStart,
     ResultStore store,
     ExecutionListener listener,
     Runnable onStoredRowsUsed)
@@ -92,7 +92,7 @@ record ResumedStatement(
   private void requireTablesUnchangedBySession() {
     List<TableName> tables =
         statement.resumeProperties().map(properties -> properties.tables().get()).orElse(List.of());
-    if (operation.session().hasChangedAfter(earlierTableChange, tables)) {
+    if (operation.session().mayHaveChangedTablesAfter(tableChangeNumberAtStart, tables)) {
       // The message names no table, because a view may hide which tables it reads.
       throw new NyalaException(
           ErrorCode.TAKEOVER_FAILED,
@@ -117,7 +117,7 @@ record ResumedStatement(
         .rowsAfter(
             position.rows(),
             Digests.of(properties.get().accessDescription().get()),
-            operation.hashSeed());
+            operation.rowHashSeed());
   }
 
   /**

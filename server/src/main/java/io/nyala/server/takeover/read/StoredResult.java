@@ -41,7 +41,7 @@ final class StoredResult {
       for (Optional<ByteBuffer> record = in.next();
           record.isPresent() && !cancellation.isCancelled();
           record = in.next()) {
-        result.add(record.get(), log);
+        result.applyRecord(record.get(), log);
       }
     } catch (IOException | NyalaException e) {
       LOG.warn("Cannot read the stored result {}: {}", file.name(), e.toString());
@@ -50,7 +50,7 @@ final class StoredResult {
     return result;
   }
 
-  private void add(ByteBuffer record, RowHashLog log) throws IOException {
+  private void applyRecord(ByteBuffer record, RowHashLog log) throws IOException {
     switch (record.get()) {
       case ResultFile.HASHES -> {
         long firstRow = record.getLong();
@@ -91,7 +91,7 @@ final class StoredResult {
     for (VectorBatch batch : batches) {
       int received = (int) Math.min(batch.size(), client.rows() - position.rows());
       position = position.after(batch, received, seed);
-      rest.add(Selection.range(batch, received, batch.size() - received));
+      rest.add(Selection.selectRange(batch, received, batch.size() - received));
     }
     return position.equals(client) ? Optional.of(rest) : Optional.empty();
   }

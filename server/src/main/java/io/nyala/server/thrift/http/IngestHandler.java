@@ -152,7 +152,7 @@ final class IngestHandler extends Handler.Abstract {
               + " parameter deduplicate");
     }
     if (request.getLength() > ingest.config().maxBytes()) {
-      throw BatchBody.tooLarge(ingest.config().maxBytes());
+      throw BatchBody.tooLargeError(ingest.config().maxBytes());
     }
     return new PostedBatch(
         identify(name, address, Optional.ofNullable(parameters.get(DO_AS_PARAMETER))),

@@ -1,6 +1,6 @@
 package io.nyala.server.thrift.http;
 
-import io.nyala.transport.wire.TransferMemory;
+import io.nyala.transport.wire.TransferMemoryLimiter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +11,7 @@ import org.eclipse.jetty.server.Request;
 final class RequestBody {
   private final Request request;
   private final int maxBytes;
-  private final TransferMemory.Transfer transfer;
+  private final TransferMemoryLimiter.Transfer transfer;
   private final CompletableFuture<ByteBuffer> result = new CompletableFuture<>();
   private byte[] bytes = new byte[0];
   private int length;
@@ -21,7 +21,7 @@ final class RequestBody {
     private static final long serialVersionUID = 1;
   }
 
-  private RequestBody(Request request, int maxBytes, TransferMemory.Transfer transfer) {
+  private RequestBody(Request request, int maxBytes, TransferMemoryLimiter.Transfer transfer) {
     this.request = request;
     this.maxBytes = maxBytes;
     this.transfer = transfer;
@@ -35,7 +35,7 @@ final class RequestBody {
    *     the count back to zero
    */
   static CompletableFuture<ByteBuffer> read(
-      Request request, int maxBytes, TransferMemory.Transfer transfer) {
+      Request request, int maxBytes, TransferMemoryLimiter.Transfer transfer) {
     RequestBody body = new RequestBody(request, maxBytes, transfer);
     body.readAvailable();
     return body.result;

@@ -11,7 +11,7 @@ import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.workload.Claimant;
 import io.nyala.spi.workload.SlotLimits;
 import io.nyala.transport.thread.FairThreadPool;
-import io.nyala.transport.wire.TransferMemory;
+import io.nyala.transport.wire.TransferMemoryLimiter;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +60,7 @@ final class ThriftHandler extends Handler.Abstract {
    * Limits the memory of the request and response bodies that are in transit, and counts it per
    * user.
    */
-  private final TransferMemory transferMemory;
+  private final TransferMemoryLimiter transferMemory;
 
   ThriftHandler(
       String servicePath,
@@ -71,7 +71,7 @@ final class ThriftHandler extends Handler.Abstract {
       ThriftEndpoint endpoint) {
     this.servicePath = servicePath;
     this.maxMessageBytes = limits.maxMessageBytes();
-    this.transferMemory = TransferMemory.sizedFromHeap(maxMessageBytes);
+    this.transferMemory = TransferMemoryLimiter.sizedFromHeap(maxMessageBytes);
     this.workers =
         new FairThreadPool(
             SlotLimits.withSpare(limits.maxThreads(), WORKERS_RESERVED_FOR_ADMINISTRATORS),
@@ -88,7 +88,7 @@ final class ThriftHandler extends Handler.Abstract {
     response.getHeaders().put("X-Content-Type-Options", "nosniff");
     Optional<String> address = addressResolver.resolve(request);
     int statusCode =
-        address.isEmpty() ? HttpStatus.BAD_REQUEST_400 : statusBeforeAuthentication(request);
+        address.isEmpty() ? HttpStatus.BAD_REQUEST_400 : checkBeforeAuthentication(request);
     if (statusCode != HttpStatus.OK_200) {
       refuse(request, response, callback, statusCode);
       return true;
@@ -113,7 +113,7 @@ final class ThriftHandler extends Handler.Abstract {
    * Checks the path, method, media type and length of a request before authentication. Returns the
    * HTTP error status, or 200 if the request passes all checks.
    */
-  private int statusBeforeAuthentication(Request request) {
+  private int checkBeforeAuthentication(Request request) {
     String requestedPath = Request.getPathInContext(request);
     if (!requestedPath.equals(servicePath) && !requestedPath.equals(servicePath + "/")) {
       return HttpStatus.NOT_FOUND_404;
@@ -121,7 +121,7 @@ final class ThriftHandler extends Handler.Abstract {
     if (!request.getMethod().equals("POST")) {
       return HttpStatus.METHOD_NOT_ALLOWED_405;
     }
-    if (!RequestAuthentication.isThrift(request)) {
+    if (!RequestAuthentication.hasThriftMediaType(request)) {
       return HttpStatus.UNSUPPORTED_MEDIA_TYPE_415;
     }
     return request.getLength() > maxMessageBytes
@@ -138,7 +138,7 @@ final class ThriftHandler extends Handler.Abstract {
     Connection connection = request.getConnectionMetaData().getConnection();
     Claimant claimant =
         endpoint.claimantOf(authenticatedName, request.getConnectionMetaData().getId());
-    TransferMemory.Transfer transfer =
+    TransferMemoryLimiter.Transfer transfer =
         transferMemory.newTransfer(claimant.user(), () -> connection.getEndPoint().close());
     Executor threads = workers.executorFor(claimant);
     Callback done = Callback.from(() -> transfer.setBytes(0), callback);
@@ -156,7 +156,7 @@ final class ThriftHandler extends Handler.Abstract {
             .thenComposeAsync(
                 body -> {
                   transfer.setBytes(0);
-                  List<String> users = doAsUsers(request);
+                  List<String> users = usersToImpersonate(request);
                   return endpoint.handleAsync(
                       authenticatedName.authority(),
                       () -> identify(authenticatedName, address, users),
@@ -215,7 +215,7 @@ final class ThriftHandler extends Handler.Abstract {
    * Returns the users whom the client wants to impersonate. Drivers and Apache Knox send the query
    * parameter {@code doAs}. As in Hive, the parameter name is case-insensitive.
    */
-  private static List<String> doAsUsers(Request request) {
+  private static List<String> usersToImpersonate(Request request) {
     Fields parameters = Request.extractQueryParameters(request);
     return parameters.stream()
         .filter(field -> field.getName().equalsIgnoreCase(DO_AS_PARAMETER))
@@ -240,7 +240,7 @@ final class ThriftHandler extends Handler.Abstract {
     response.setStatus(code);
     response.getHeaders().put(HttpHeader.CONNECTION, "close");
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain;charset=utf-8");
-    Object hint = request.getAttribute(RefusalHint.ATTRIBUTE);
+    Object hint = request.getAttribute(RefusalHint.REQUEST_ATTRIBUTE);
     String text = RefusalHint.appendTo(HttpStatus.getMessage(code), hint) + "\n";
     if (code == HttpStatus.UNAUTHORIZED_401) {
       text += authentication.loginAdvice() + "\n";

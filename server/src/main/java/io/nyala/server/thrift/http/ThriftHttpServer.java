@@ -2,7 +2,7 @@ package io.nyala.server.thrift.http;
 
 import io.nyala.security.authentication.DelegationTokens;
 import io.nyala.security.authentication.HttpScheme;
-import io.nyala.security.authentication.SessionCookie;
+import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.server.http.HealthHandler;
 import io.nyala.server.http.HttpPort;
@@ -91,10 +91,10 @@ public final class ThriftHttpServer implements AutoCloseable {
             configuration, "thrift-http", ThriftHttpKeys.PORT, ThriftHttpKeys.CLEARTEXT);
     String path = "/" + configuration.get(ThriftHttpKeys.PATH).replaceAll("^/+|/+$", "");
     long cookieAge = configuration.get(ThriftHttpKeys.COOKIE_MAX_AGE);
-    Optional<SessionCookie> cookies =
+    Optional<SessionCookieSigner> cookies =
         cookieAge == 0
             ? Optional.empty()
-            : Optional.of(new SessionCookie(Duration.ofMillis(cookieAge), Clock.systemUTC()));
+            : Optional.of(new SessionCookieSigner(Duration.ofMillis(cookieAge), Clock.systemUTC()));
     QueuedThreadPool pool =
         new QueuedThreadPool(Math.max(2 * MIN_THREADS, limits.maxThreads()), MIN_THREADS);
     pool.setName("nyala-thrift-http");
@@ -151,7 +151,7 @@ public final class ThriftHttpServer implements AutoCloseable {
   }
 
   /** Returns the handler of {@code /health}. */
-  public HealthHandler health() {
+  public HealthHandler healthHandler() {
     return HealthHandler.of(server);
   }
 

@@ -35,8 +35,8 @@ public final class ConnectRoutes {
   }
 
   public void addTo(WebRoutes routes) {
-    routes.get("/api/ui/connect", this::describePage);
-    routes.get(DRIVER_PATH, request -> download());
+    routes.addGet("/api/ui/connect", this::describePage);
+    routes.addGet(DRIVER_PATH, request -> download());
   }
 
   private FileDownload download() {

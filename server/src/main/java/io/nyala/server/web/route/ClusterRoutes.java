@@ -9,7 +9,7 @@ import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.system.ExecutorTable;
 import io.nyala.server.web.WebRequest;
 import io.nyala.server.web.WebRoutes;
-import io.nyala.server.web.route.ExecutorLoads.ExecutorLoad;
+import io.nyala.server.web.route.ExecutorLoadReader.ExecutorLoad;
 import io.nyala.server.web.route.OnDemandCache.AgedValue;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
@@ -32,8 +32,8 @@ import java.util.function.Supplier;
  * rows and tables that policies hide from them.
  */
 public final class ClusterRoutes {
-  static final Duration MAX_LOAD_AGE = Duration.ofSeconds(4);
-  static final Duration MAX_HDFS_AGE = Duration.ofSeconds(20);
+  static final Duration MAX_CACHED_LOAD_AGE = Duration.ofSeconds(4);
+  static final Duration MAX_CACHED_HDFS_STATE_AGE = Duration.ofSeconds(20);
 
   /**
    * How long a request waits for fresh figures from the executors, and from HDFS. After that time,
@@ -94,15 +94,15 @@ public final class ClusterRoutes {
   public ClusterRoutes(ClusterSources sources, MonitoringAccess access, InstantSource clock) {
     this.sources = sources;
     this.access = access;
-    ExecutorLoads loadReader = new ExecutorLoads(sources.usageOf(), clock);
+    ExecutorLoadReader loadReader = new ExecutorLoadReader(sources.usageOf(), clock);
     this.cachedLoads =
         new OnDemandCache<>(
-            "executors", () -> loadReader.read(compatibleExecutors()), MAX_LOAD_AGE, clock);
-    this.hdfs = new OnDemandCache<>("hdfs", sources.hdfs(), MAX_HDFS_AGE, clock);
+            "executors", () -> loadReader.read(compatibleExecutors()), MAX_CACHED_LOAD_AGE, clock);
+    this.hdfs = new OnDemandCache<>("hdfs", sources.hdfs(), MAX_CACHED_HDFS_STATE_AGE, clock);
   }
 
   public void addTo(WebRoutes routes) {
-    routes.get("/api/ui/cluster", this::describeCluster);
+    routes.addGet("/api/ui/cluster", this::describeCluster);
   }
 
   /**
@@ -110,7 +110,7 @@ public final class ClusterRoutes {
    */
   private List<ExecutorNode> compatibleExecutors() {
     return sources.executors().get().stream()
-        .filter(executor -> executor.conflictWith(sources.self().info()).isEmpty())
+        .filter(executor -> executor.incompatibilityWith(sources.self().info()).isEmpty())
         .map(RegisteredExecutor::node)
         .toList();
   }
@@ -165,7 +165,7 @@ public final class ClusterRoutes {
         node.rack(),
         executor.info().version(),
         stateOf(executor.info()),
-        executor.conflictWith(sources.self().info()),
+        executor.incompatibilityWith(sources.self().info()),
         Optional.ofNullable(loadsById.get(node.id())));
   }
 

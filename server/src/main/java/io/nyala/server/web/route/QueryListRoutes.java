@@ -77,9 +77,9 @@ public final class QueryListRoutes {
   }
 
   public void addTo(WebRoutes routes) {
-    routes.get("/api/ui/queries", this::search);
-    routes.get("/api/ui/query-counts", this::countByState);
-    routes.post("/api/ui/queries/{id}/cancel", this::cancel);
+    routes.addGet("/api/ui/queries", this::search);
+    routes.addGet("/api/ui/query-counts", this::countByState);
+    routes.addPost("/api/ui/queries/{id}/cancel", this::cancel);
   }
 
   private QueryListAnswer search(WebRequest request) {
@@ -87,13 +87,14 @@ public final class QueryListRoutes {
     QueryPage page =
         view.search(
             QuerySearch.latest((int) request.longParameter("limit", DEFAULT_LIMIT, 1, MAX_LIMIT))
-                .withUser(request.parameter("user").orElse("").strip())
-                .withPool(request.parameter("pool").orElse("").strip())
-                .withText(request.parameter("text").orElse("").strip())
-                .withTable(request.parameter("table").orElse("").strip())
-                .withStates(request.parameter("state").map(this::parseStates).orElse(Set.of()))
-                .from(earliestStartMillis(request))
-                .until(request.longParameter("until", Long.MAX_VALUE, 0, Long.MAX_VALUE)));
+                .withUser(request.queryParameter("user").orElse("").strip())
+                .withPool(request.queryParameter("pool").orElse("").strip())
+                .withText(request.queryParameter("text").orElse("").strip())
+                .withTable(request.queryParameter("table").orElse("").strip())
+                .withStates(request.queryParameter("state").map(this::parseStates).orElse(Set.of()))
+                .withStartFrom(earliestStartMillis(request))
+                .withStartBefore(
+                    request.longParameter("until", Long.MAX_VALUE, 0, Long.MAX_VALUE)));
     long now = clock.millis();
     return new QueryListAnswer(
         page.queries().stream().map(query -> rowOf(query, now)).toList(),

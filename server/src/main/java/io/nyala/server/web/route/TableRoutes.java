@@ -76,15 +76,15 @@ public final class TableRoutes {
   }
 
   public void addTo(WebRoutes routes) {
-    routes.get(
+    routes.addGet(
         "/api/ui/databases", request -> inspect(request, "SHOW DATABASES", tables::databases));
     // Names are in the query string, because Jetty refuses some encoded characters in a path.
-    routes.get("/api/ui/tables", this::listTables);
-    routes.get("/api/ui/table", this::describe);
-    routes.get("/api/ui/table/users", this::listUsers);
+    routes.addGet("/api/ui/tables", this::listTables);
+    routes.addGet("/api/ui/table", this::describe);
+    routes.addGet("/api/ui/table/users", this::listUsers);
     // The health check lists all files of the table. It uses POST, because another site could
     // trigger this expensive work with GET.
-    routes.post(
+    routes.addPost(
         "/api/ui/table/health",
         request ->
             statements.run(
@@ -100,12 +100,12 @@ public final class TableRoutes {
   private <T> T inspect(
       WebRequest request, String auditText, Function<StatementContext, T> reader) {
     Session session = Session.withoutClient(request.identity(), "default", clock);
-    return driver.inspect(session, "web-" + session.sessionId(), auditText, reader);
+    return driver.runWithStatementContext(session, "web-" + session.sessionId(), auditText, reader);
   }
 
   private static String requireNameParameter(WebRequest request, String parameter) {
     return request
-        .parameter(parameter)
+        .queryParameter(parameter)
         .filter(name -> name.length() <= MAX_NAME_LENGTH)
         .filter(name -> name.chars().noneMatch(c -> c == '.' || Character.isISOControl(c)))
         .map(name -> name.toLowerCase(Locale.ROOT))
@@ -122,7 +122,7 @@ public final class TableRoutes {
 
   private TableListAnswer listTables(WebRequest request) {
     String database = requireNameParameter(request, "database");
-    String text = request.parameter("text").orElse("").strip().toLowerCase(Locale.ROOT);
+    String text = request.queryParameter("text").orElse("").strip().toLowerCase(Locale.ROOT);
     List<NamedTable> matching =
         inspect(
                 request,
@@ -155,7 +155,7 @@ public final class TableRoutes {
         view.search(
             QuerySearch.latest(MAX_COUNTED_QUERIES)
                 .withTable(qualifiedName)
-                .from(clock.millis() - USAGE_PERIOD.toMillis()));
+                .withStartFrom(clock.millis() - USAGE_PERIOD.toMillis()));
     List<TableUser> users =
         page.queries().stream().collect(Collectors.groupingBy(QueryRecord::user)).values().stream()
             .map(queries -> summarize(queries, qualifiedName))

@@ -68,7 +68,8 @@ public final class WebStatements {
         Map<String, @Nullable Object> row = new LinkedHashMap<>();
         for (int i = 0; i < columns.size(); i++) {
           ResultColumn column = columns.get(i);
-          row.put(column.label(), Literals.value(slice.batch().column(i), position, column.type()));
+          row.put(
+              column.label(), Literals.readValue(slice.batch().column(i), position, column.type()));
         }
         rows.add(row);
       }

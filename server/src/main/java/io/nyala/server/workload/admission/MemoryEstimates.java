@@ -72,7 +72,7 @@ public final class MemoryEstimates {
   private final Map<StatementKey, Measurement> measurements = new LinkedHashMap<>(16, 0.75f, true);
 
   /** Returns the bytes that a run should be granted on each executor, at most {@code maxBytes}. */
-  public synchronized long grantFor(StatementKey key, RunSize size, long maxBytes) {
+  public synchronized long memoryGrantFor(StatementKey key, RunSize size, long maxBytes) {
     Measurement earlier = measurements.get(key);
     double operatorBytes = earlier == null ? size.plannedBytes() : earlier.scaledTo(size);
     int threads = Math.max(MIN_THREADS, Math.min(MAX_THREADS, size.splits()));

@@ -60,9 +60,9 @@ public final class PoolQueueWait {
    *     cancellation's reason
    */
   public PoolQueues.Ticket awaitAdmission(long memoryBytes, boolean mayWait) {
-    PoolQueues.Ticket ticket = queues.enter(pool.name(), memoryBytes);
+    PoolQueues.Ticket ticket = queues.enqueue(pool.name(), memoryBytes);
     try {
-      while (!awaitBriefly(ticket.whenPlaced())) {
+      while (!awaitBriefly(ticket.whenPositionKnown())) {
         // The query still waits to be entered in the shared queue.
         workload.releaseThreadSlot();
       }
@@ -120,7 +120,8 @@ public final class PoolQueueWait {
       throw refusalError("it has waited longer than ", QUEUE_TIME);
     }
     if (waitedMillis > pool.threshold(QUEUE_TIME, WARN)) {
-      workload.warn("The query has waited longer than " + pool.describe(QUEUE_TIME, WARN) + ".");
+      workload.warn(
+          "The query has waited longer than " + pool.describeThreshold(QUEUE_TIME, WARN) + ".");
     }
   }
 
@@ -129,7 +130,7 @@ public final class PoolQueueWait {
         ErrorCode.QUEUE_FULL,
         "The query was refused, because "
             + cause
-            + pool.describe(limit, REFUSE)
+            + pool.describeThreshold(limit, REFUSE)
             + ". Try again later, or ask an administrator to raise the limit.");
   }
 

@@ -66,7 +66,7 @@ public final class PoolQueues {
      * Returns a future that completes when the query's position in the queue is known. The query
      * then either may run or has a wait {@link #status}.
      */
-    CompletableFuture<Void> whenPlaced() {
+    CompletableFuture<Void> whenPositionKnown() {
       return placed;
     }
 
@@ -86,7 +86,8 @@ public final class PoolQueues {
       int position = Math.max(1, current.index() - state.firstWaitingIndex() + 1);
       PoolOccupancy occupancy = state.occupancy();
       return WaitStatus.of(
-          occupancy.waitReason(), estimatorOf(entry.pool()).placeAt(position, occupancy.running()));
+          occupancy.waitReason(),
+          estimatorOf(entry.pool()).estimateWaitAt(position, occupancy.running()));
     }
 
     private void admit() {
@@ -127,7 +128,7 @@ public final class PoolQueues {
    *
    * @param memoryBytes the memory to set aside for the query on each executor
    */
-  public Ticket enter(String pool, long memoryBytes) {
+  public Ticket enqueue(String pool, long memoryBytes) {
     String id = idPrefix + "." + entryCount.incrementAndGet();
     Ticket ticket = new Ticket(new QueueEntry(id, pool, memoryBytes));
     tickets.put(id, ticket);
@@ -160,7 +161,7 @@ public final class PoolQueues {
           ResourcePool pool =
               definitions
                   .find(name)
-                  .orElseGet(() -> ResourcePool.withoutLimits(PoolShare.weighted(name, 1)));
+                  .orElseGet(() -> ResourcePool.withoutLimits(PoolShare.withoutLimits(name, 1)));
           PoolLine line = new PoolLine(pool, entries);
           running.addAll(line.advance());
           lines.put(name, line);
@@ -215,7 +216,7 @@ public final class PoolQueues {
   }
 
   /** Returns how many queries of this coordinator wait in the queue of each pool. */
-  public Map<String, Integer> ownWaitingCounts() {
+  public Map<String, Integer> localWaitingCounts() {
     Map<String, Integer> counts = new HashMap<>();
     for (Ticket ticket : tickets.values()) {
       if (ticket.place.isPresent()) {

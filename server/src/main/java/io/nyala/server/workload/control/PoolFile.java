@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Copies the pool definitions from a file to the {@link PoolStore} whenever the file's content
  * changes. At startup, the file is copied only if it is newer than the stored definitions. A
  * restart therefore does not undo a later change that was made through the REST interface or in
- * another coordinator's file. One thread calls {@link #check} periodically.
+ * another coordinator's file. One thread calls {@link #applyIfChanged} periodically.
  */
 public final class PoolFile {
   public static final ConfigKey<String> PATH =
@@ -71,7 +71,7 @@ public final class PoolFile {
    * Reads the file, and stores its definitions if they have changed. Call {@link PoolStore#refresh}
    * first. If storing fails, this method throws, and the next call tries again.
    */
-  public void check() {
+  public void applyIfChanged() {
     Optional<String> found;
     try (InputStream in = Files.newInputStream(path)) {
       String text = new String(in.readNBytes(PoolDocumentReader.MAX_BYTES + 1), UTF_8);

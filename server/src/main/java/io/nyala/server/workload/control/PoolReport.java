@@ -74,7 +74,7 @@ public record PoolReport(
               json.put("running", counts.running());
               json.put("queued", counts.queued());
               json.put("countedOn", counts.scope());
-              if (isAdministrator && pool.has(PoolLimit.MEMORY)) {
+              if (isAdministrator && pool.hasLimit(PoolLimit.MEMORY)) {
                 json.put("memoryBytes", queues.occupancyOf(pool.name()).memoryBytes());
               }
               return json;

@@ -35,9 +35,9 @@ public record PoolRoutes(
   private static final String DEFINITION_PATH = "/api/v1/pools/definition";
 
   public void addTo(WebRoutes routes) {
-    routes.get("/api/v1/pools", this::listPools);
-    routes.get(DEFINITION_PATH, this::readDefinition);
-    routes.put(DEFINITION_PATH, this::replaceDefinition);
+    routes.addGet("/api/v1/pools", this::listPools);
+    routes.addGet(DEFINITION_PATH, this::readDefinition);
+    routes.addPut(DEFINITION_PATH, this::replaceDefinition);
   }
 
   private Map<String, Object> listPools(WebRequest request) {

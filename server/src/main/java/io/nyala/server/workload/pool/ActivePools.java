@@ -54,7 +54,7 @@ public final class ActivePools {
   }
 
   private ResourcePool fallbackPool(PoolDefinitions current, String user, Set<String> groups) {
-    PoolShare share = sitePools.poolOf(user, groups);
+    PoolShare share = sitePools.poolOfUser(user, groups);
     return current.find(share.name()).orElseGet(() -> ResourcePool.withoutLimits(share));
   }
 
@@ -72,7 +72,7 @@ public final class ActivePools {
         .forEach(
             (name, weight) -> {
               if (current.find(name).isEmpty()) {
-                pools.add(ResourcePool.withoutLimits(PoolShare.weighted(name, weight)));
+                pools.add(ResourcePool.withoutLimits(PoolShare.withoutLimits(name, weight)));
               }
             });
     return pools;
@@ -88,9 +88,9 @@ public final class ActivePools {
    * file assigns the user, or one of the user's groups, to the pool.
    */
   public boolean isMember(String pool, String user, Set<String> groups) {
-    return sitePools.poolOf(user, groups).name().equals(pool)
+    return sitePools.poolOfUser(user, groups).name().equals(pool)
         || definitions.rules().stream()
-            .anyMatch(rule -> rule.pool().equals(pool) && rule.coversUser(user, groups));
+            .anyMatch(rule -> rule.pool().equals(pool) && rule.appliesToUser(user, groups));
   }
 
   /** Returns the pool, user and session under which work in a pool is scheduled. */

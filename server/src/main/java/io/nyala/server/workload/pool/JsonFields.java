@@ -24,21 +24,21 @@ final class JsonFields {
     this.path = path;
     String place = path.isEmpty() ? "the document" : path;
     if (!object.isObject()) {
-      throw invalidDefinition(place + " must be a JSON object");
+      throw invalidDefinitionError(place + " must be a JSON object");
     }
     object
         .fieldNames()
         .forEachRemaining(
             name -> {
               if (!knownFields.contains(name)) {
-                throw invalidDefinition(
+                throw invalidDefinitionError(
                     "%s has the unknown field \"%s\"; the possible fields are %s"
                         .formatted(place, shorten(name), String.join(", ", knownFields)));
               }
             });
   }
 
-  static NyalaException invalidDefinition(String cause) {
+  static NyalaException invalidDefinitionError(String cause) {
     return new NyalaException(
         ErrorCode.INVALID_CONFIGURATION, "The pool definition is not valid: " + cause + ".");
   }
@@ -51,9 +51,10 @@ final class JsonFields {
   }
 
   /** Returns the error for a field whose value is missing or is not what {@code expected} says. */
-  NyalaException wrongValue(String field, String expected) {
+  NyalaException wrongValueError(String field, String expected) {
     String actual = has(field) ? shorten(object.get(field).toString()) : "missing";
-    return invalidDefinition("%s must be %s, but is %s".formatted(pathOf(field), expected, actual));
+    return invalidDefinitionError(
+        "%s must be %s, but is %s".formatted(pathOf(field), expected, actual));
   }
 
   String pathOf(String field) {
@@ -76,7 +77,7 @@ final class JsonFields {
         || !value.canConvertToLong()
         || value.longValue() < min
         || value.longValue() > max) {
-      throw wrongValue(field, "a whole number from " + min + " to " + max);
+      throw wrongValueError(field, "a whole number from " + min + " to " + max);
     }
     return value.longValue();
   }
@@ -87,7 +88,7 @@ final class JsonFields {
 
   boolean booleanOrFalse(String field) {
     if (has(field) && !object.get(field).isBoolean()) {
-      throw wrongValue(field, "true or false");
+      throw wrongValueError(field, "true or false");
     }
     return object.path(field).booleanValue();
   }
@@ -104,7 +105,7 @@ final class JsonFields {
     JsonNode list = object.get(field);
     list.forEach(element -> names.add(element.isTextual() ? element.textValue() : ""));
     if (!list.isArray() || names.isEmpty() || names.stream().anyMatch(String::isBlank)) {
-      throw wrongValue(field, "a list of one or more names");
+      throw wrongValueError(field, "a list of one or more names");
     }
     return names;
   }
@@ -117,7 +118,7 @@ final class JsonFields {
   List<JsonFields> objects(String field, int maxCount, List<String> knownFields) {
     JsonNode list = object.path(field);
     if (!list.isArray() || list.size() > maxCount) {
-      throw wrongValue(field, "a list of at most " + maxCount + " objects");
+      throw wrongValueError(field, "a list of at most " + maxCount + " objects");
     }
     List<JsonFields> objects = new ArrayList<>();
     for (int i = 0; i < list.size(); i++) {

@@ -31,20 +31,20 @@ public enum LimitUnit {
 
   private record Suffix(String text, long factor) {}
 
-  private final String syntax;
+  private final String syntaxDescription;
 
   /** The suffixes, largest factor first. */
   @SuppressWarnings("ImmutableEnumChecker") // the list is immutable
   private final List<Suffix> suffixes;
 
-  LimitUnit(String syntax, List<Suffix> suffixes) {
-    this.syntax = syntax;
+  LimitUnit(String syntaxDescription, List<Suffix> suffixes) {
+    this.syntaxDescription = syntaxDescription;
     this.suffixes = suffixes;
   }
 
   /** Describes the accepted texts, for error messages. */
-  String syntax() {
-    return syntax;
+  String syntaxDescription() {
+    return syntaxDescription;
   }
 
   /** Returns the amount in a text; empty if the text is malformed or the amount is too large. */

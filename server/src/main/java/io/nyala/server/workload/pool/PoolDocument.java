@@ -17,7 +17,7 @@ import java.util.Map;
 public record PoolDocument(
     PoolDefinitions definitions, long revision, String changedBy, long changedAtMillis) {
   /** The version of the format. */
-  static final int VERSION = 1;
+  static final int FORMAT_VERSION = 1;
 
   /** The document of a cluster in which no pools were ever defined. */
   public static final PoolDocument NONE = new PoolDocument(PoolDefinitions.EMPTY, 0, "", 0);
@@ -25,7 +25,7 @@ public record PoolDocument(
   /** Returns the document as maps and lists, ready to be written as JSON. */
   public Map<String, Object> toJson() {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("version", VERSION);
+    json.put("version", FORMAT_VERSION);
     json.put("revision", revision);
     json.put("changedBy", changedBy);
     json.put("changedAt", changedAtMillis);

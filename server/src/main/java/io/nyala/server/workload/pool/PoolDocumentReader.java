@@ -1,6 +1,6 @@
 package io.nyala.server.workload.pool;
 
-import static io.nyala.server.workload.pool.JsonFields.invalidDefinition;
+import static io.nyala.server.workload.pool.JsonFields.invalidDefinitionError;
 
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -52,7 +52,8 @@ public final class PoolDocumentReader {
    */
   public static PoolDocument read(String text) {
     if (text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
-      throw invalidDefinition("the document is larger than " + LimitUnit.BYTES.format(MAX_BYTES));
+      throw invalidDefinitionError(
+          "the document is larger than " + LimitUnit.BYTES.format(MAX_BYTES));
     }
     return readStored(text);
   }
@@ -63,14 +64,14 @@ public final class PoolDocumentReader {
    */
   public static PoolDocument readStored(String text) {
     JsonFields document = new JsonFields(parse(text), "", DOCUMENT_FIELDS);
-    if (!document.text("version").equals(String.valueOf(PoolDocument.VERSION))) {
-      throw document.wrongValue("version", String.valueOf(PoolDocument.VERSION));
+    if (!document.text("version").equals(String.valueOf(PoolDocument.FORMAT_VERSION))) {
+      throw document.wrongValueError("version", String.valueOf(PoolDocument.FORMAT_VERSION));
     }
     List<ResourcePool> pools = new ArrayList<>();
     for (JsonFields fields : document.objects("pools", MAX_POOLS, POOL_FIELDS)) {
       ResourcePool pool = readPool(fields);
       if (pools.stream().map(ResourcePool::name).anyMatch(pool.name()::equalsIgnoreCase)) {
-        throw fields.wrongValue("name", "different from the names of all other pools");
+        throw fields.wrongValueError("name", "different from the names of all other pools");
       }
       pools.add(pool);
     }
@@ -101,20 +102,20 @@ public final class PoolDocumentReader {
       // Keep only the start of Jackson's message. The rest names internal classes and parser
       // options.
       String cause = e.getOriginalMessage().split(":| \\(", 2)[0];
-      throw invalidDefinition("the JSON is malformed" + place + " (" + cause + ")");
+      throw invalidDefinitionError("the JSON is malformed" + place + " (" + cause + ")");
     }
   }
 
   private static ResourcePool readPool(JsonFields fields) {
     String name = fields.text("name");
     if (!POOL_NAME.matcher(name).matches()) {
-      throw fields.wrongValue(
+      throw fields.wrongValueError(
           "name",
           "1 to 64 letters, digits, dots, hyphens or underscores, beginning with a letter or"
               + " digit");
     }
     if (name.startsWith(PoolRequest.ROOT_PREFIX)) {
-      throw fields.wrongValue("name", "written without the prefix \"root.\"");
+      throw fields.wrongValueError("name", "written without the prefix \"root.\"");
     }
     Map<PoolLimit, Map<LimitAction, Long>> limits = new EnumMap<>(PoolLimit.class);
     if (fields.has("limits")) {
@@ -146,16 +147,16 @@ public final class PoolDocumentReader {
         LimitUnit unit = limit.unit();
         long amount =
             unit.parse(fields.text(field))
-                .orElseThrow(() -> fields.wrongValue(field, unit.syntax()));
-        if (amount < limit.minimum()) {
-          throw fields.wrongValue(field, "at least " + unit.format(limit.minimum()));
+                .orElseThrow(() -> fields.wrongValueError(field, unit.syntaxDescription()));
+        if (amount < limit.minimumThreshold()) {
+          throw fields.wrongValueError(field, "at least " + unit.format(limit.minimumThreshold()));
         }
         thresholds.put(action, amount);
       }
     }
     boolean waitsAndRefuses = thresholds.containsKey(LimitAction.WAIT) && thresholds.size() > 1;
     if (thresholds.isEmpty() || waitsAndRefuses) {
-      throw limits.wrongValue(
+      throw limits.wrongValueError(
           limit.jsonName(),
           "an object with a threshold for one of the actions " + String.join(", ", actionNames));
     }
@@ -167,15 +168,15 @@ public final class PoolDocumentReader {
     boolean hasQueue =
         pool.limits().values().stream().anyMatch(actions -> actions.containsKey(LimitAction.WAIT));
     for (PoolLimit limit : List.of(PoolLimit.QUEUED_QUERIES, PoolLimit.QUEUE_TIME)) {
-      if (pool.has(limit) && !hasQueue) {
-        throw invalidDefinition(
+      if (pool.hasLimit(limit) && !hasQueue) {
+        throw invalidDefinitionError(
             ("pool %s has the limit %s, but its queries never wait; add the limit runningQueries or memory with the action wait")
                 .formatted(pool.name(), limit.jsonName()));
       }
     }
-    if (pool.has(PoolLimit.QUERY_MEMORY)
+    if (pool.hasLimit(PoolLimit.QUERY_MEMORY)
         && pool.lowestThreshold(PoolLimit.QUERY_MEMORY) > pool.lowestThreshold(PoolLimit.MEMORY)) {
-      throw invalidDefinition(
+      throw invalidDefinitionError(
           "the limit queryMemory of pool " + pool.name() + " is greater than its limit memory");
     }
   }
@@ -183,7 +184,7 @@ public final class PoolDocumentReader {
   private static PoolRule readRule(JsonFields fields, List<ResourcePool> pools) {
     String pool = fields.text("pool");
     if (pools.stream().noneMatch(each -> each.name().equals(pool))) {
-      throw fields.wrongValue("pool", "the name of a pool in the list pools");
+      throw fields.wrongValueError("pool", "the name of a pool in the list pools");
     }
     List<StatementKind> kinds = new ArrayList<>();
     for (String name : fields.names("statements")) {
@@ -193,7 +194,7 @@ public final class PoolDocumentReader {
               .findFirst()
               .orElseThrow(
                   () ->
-                      fields.wrongValue(
+                      fields.wrongValueError(
                           "statements", "a list of \"query\", \"write\" or \"other\"")));
     }
     return new PoolRule(

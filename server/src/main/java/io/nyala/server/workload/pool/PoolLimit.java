@@ -39,15 +39,15 @@ public enum PoolLimit {
 
   private final String jsonName;
   private final LimitUnit unit;
-  private final long minimum;
+  private final long minimumThreshold;
 
   @SuppressWarnings("ImmutableEnumChecker") // the list is immutable
   private final List<LimitAction> actions;
 
-  PoolLimit(String jsonName, LimitUnit unit, long minimum, LimitAction... actions) {
+  PoolLimit(String jsonName, LimitUnit unit, long minimumThreshold, LimitAction... actions) {
     this.jsonName = jsonName;
     this.unit = unit;
-    this.minimum = minimum;
+    this.minimumThreshold = minimumThreshold;
     this.actions = List.of(actions);
   }
 
@@ -61,8 +61,8 @@ public enum PoolLimit {
   }
 
   /** Returns the lowest threshold that a definition may set. */
-  long minimum() {
-    return minimum;
+  long minimumThreshold() {
+    return minimumThreshold;
   }
 
   List<LimitAction> actions() {

@@ -27,13 +27,13 @@ public record PoolRule(
 
   boolean matches(PoolRequest request, StatementKind kind) {
     return (!onRequest || pool.equalsIgnoreCase(request.requestedPool()))
-        && coversUser(request.user(), request.groups())
+        && appliesToUser(request.user(), request.groups())
         && (applications.isEmpty()
             || applications.stream().anyMatch(request.application()::equalsIgnoreCase))
         && (statements.isEmpty() || statements.contains(kind));
   }
 
-  boolean coversUser(String user, Set<String> groupsOfUser) {
+  boolean appliesToUser(String user, Set<String> groupsOfUser) {
     return (users.isEmpty() && groups.isEmpty())
         || users.contains(user)
         || groups.stream().anyMatch(groupsOfUser::contains);

@@ -35,13 +35,13 @@ public record ResourcePool(
     return share.name();
   }
 
-  public boolean has(PoolLimit limit) {
+  public boolean hasLimit(PoolLimit limit) {
     return limits.containsKey(limit);
   }
 
   /** Returns whether the pool's queries pass through the queue that all coordinators share. */
   public boolean usesSharedQueue() {
-    return has(PoolLimit.RUNNING_QUERIES) || has(PoolLimit.MEMORY);
+    return hasLimit(PoolLimit.RUNNING_QUERIES) || hasLimit(PoolLimit.MEMORY);
   }
 
   /** Returns the amount above which an action applies, or {@link #UNLIMITED}. */
@@ -51,11 +51,11 @@ public record ResourcePool(
 
   /** Returns the lowest threshold of a limit, whatever its action, or {@link #UNLIMITED}. */
   public long lowestThreshold(PoolLimit limit) {
-    return has(limit) ? Collections.min(limits.get(limit).values()) : UNLIMITED;
+    return hasLimit(limit) ? Collections.min(limits.get(limit).values()) : UNLIMITED;
   }
 
   /** Describes a threshold for use in a message, as in "the limit runTime of pool etl (10m)". */
-  public String describe(PoolLimit limit, LimitAction action) {
+  public String describeThreshold(PoolLimit limit, LimitAction action) {
     return "the limit %s of pool %s (%s)"
         .formatted(limit.jsonName(), name(), limit.unit().format(threshold(limit, action)));
   }

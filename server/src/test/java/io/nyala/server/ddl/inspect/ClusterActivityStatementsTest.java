@@ -42,7 +42,7 @@ class ClusterActivityStatementsTest {
     AtomicLong rows = new AtomicLong();
     new ClusterActivityStatements(
             (database, table) -> List.of(lock(Optional.empty()), lock(Optional.of("customer=x"))))
-        .showLocks(context, new ShowLocks(Optional.empty(), Optional.empty(), List.of()))
+        .compileShowLocks(context, new ShowLocks(Optional.empty(), Optional.empty(), List.of()))
         .run(batch -> rows.addAndGet(batch.size()), new CancellationToken());
     return rows.get();
   }

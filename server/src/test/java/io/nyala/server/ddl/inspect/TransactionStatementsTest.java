@@ -56,15 +56,15 @@ final class TransactionStatementsTest {
 
   private void abort(String user, Long... ids) {
     statements
-        .abort(as(user), new AbortTransactions(List.of(ids)))
+        .compileAbort(as(user), new AbortTransactions(List.of(ids)))
         .run(batch -> {}, new CancellationToken());
   }
 
   @Test
   void onlyAdministratorsSeeTransactionsOfOthers() {
-    assertThat(column(statements.show(as("ann")), 0)).containsExactly("1");
-    assertThat(column(statements.show(as("eve")), 0)).isEmpty();
-    assertThat(column(statements.show(as(ADMIN)), 0)).containsExactly("1", "2");
+    assertThat(column(statements.compileShow(as("ann")), 0)).containsExactly("1");
+    assertThat(column(statements.compileShow(as("eve")), 0)).isEmpty();
+    assertThat(column(statements.compileShow(as(ADMIN)), 0)).containsExactly("1", "2");
   }
 
   @Test
@@ -97,7 +97,7 @@ final class TransactionStatementsTest {
   private CompiledStatement locks(String user) {
     return new ClusterActivityStatements(
             (database, table) -> List.of(lock("t", "ann"), lock("t", "bob"), lock("hidden", "ann")))
-        .showLocks(as(user), new ShowLocks(Optional.empty(), Optional.empty(), List.of()));
+        .compileShowLocks(as(user), new ShowLocks(Optional.empty(), Optional.empty(), List.of()));
   }
 
   @Test

@@ -73,7 +73,7 @@ final class CoordinatorPair implements AutoCloseable {
   }
 
   static Session onlySession(TestEndpoint coordinator) {
-    List<Session> sessions = coordinator.sessions.all();
+    List<Session> sessions = coordinator.sessions.openSessions();
     if (sessions.size() != 1) {
       throw new AssertionError("The coordinator has " + sessions.size() + " sessions");
     }

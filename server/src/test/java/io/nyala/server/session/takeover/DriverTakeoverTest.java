@@ -69,7 +69,7 @@ final class DriverTakeoverTest {
       throws Exception {
     AtomicBoolean hasBroken = new AtomicBoolean();
     try (KerberosLogin login =
-            KerberosLogin.initiator(
+            KerberosLogin.logInAsInitiator(
                 TestEndpoint.SERVICE + "@NYALA.TEST",
                 TestEndpoint.REALM.keytab(TestEndpoint.SERVICE));
         ThriftHttpServer first = TestHttpPort.start(pair.first, login);
@@ -150,7 +150,7 @@ final class DriverTakeoverTest {
       connectionsToBreak.set(1);
       assertThat(ask(connection, "select current_database()")).isEqualTo("sales");
       pair.skip(Duration.ofMinutes(3));
-      pair.first.takeover.maintain();
+      pair.first.takeover.runMaintenance();
       assertThat(session.isClosed()).as("the session has a new connection").isFalse();
 
       connection.abort(Runnable::run);
@@ -172,8 +172,8 @@ final class DriverTakeoverTest {
           CompletableFuture.runAsync(
               () -> {
                 try {
-                  awaitThat(() -> !pair.first.operations.all().isEmpty());
-                  ShutdownNotice.send(pair.first.operations, Duration.ZERO);
+                  awaitThat(() -> !pair.first.operations.unclosedOperations().isEmpty());
+                  ShutdownNotice.failRunningStatements(pair.first.operations, Duration.ZERO);
                 } catch (Exception e) {
                   throw new IllegalStateException(e);
                 }

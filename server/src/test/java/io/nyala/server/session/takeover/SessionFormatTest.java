@@ -64,7 +64,7 @@ class SessionFormatTest {
     assertThat(record.owner()).isEqualTo("host:10000_1f");
     assertThat(record.epoch()).isEqualTo(3);
     assertThat(record.contents().stateId()).isEqualTo(42);
-    assertThat(record.contents().changingOperations()).containsExactly(new UUID(3, 4));
+    assertThat(record.contents().recentOperationIds()).containsExactly(new UUID(3, 4));
     assertThat(SessionCodec.decodeState(record.contents().state())).isEqualTo(STATE);
   }
 

@@ -133,7 +133,7 @@ final class SessionTakeoverTest {
     } catch (RuntimeException refused) {
       assertThat(refused).hasMessageContaining("another coordinator");
     }
-    awaitThat(() -> pair.first.sessions.all().isEmpty());
+    awaitThat(() -> pair.first.sessions.openSessions().isEmpty());
     assertThat(pair.sessionRecords()).hasSize(1);
     client.run("set x=1");
     assertThat(client.run(CURRENT_DATABASE)).containsExactly("sales");
@@ -151,7 +151,7 @@ final class SessionTakeoverTest {
     assertError(client.at(pair.first).ping(), ErrorCode.TRY_ANOTHER_COORDINATOR, "ZooKeeper");
     pair.both.firstConnection.restore();
     awaitThat(() -> client.ping().getStatusCode() == TStatusCode.INVALID_HANDLE_STATUS);
-    assertThat(pair.first.sessions.all()).isEmpty();
+    assertThat(pair.first.sessions.openSessions()).isEmpty();
   }
 
   @Test
@@ -229,7 +229,7 @@ final class SessionTakeoverTest {
     nanosPerStep.set(1);
     lease.renew();
     assertThat(lease.hasLostContact()).isFalse();
-    assertThat(lease.validPeriod()).isNotEqualTo(OwnershipLease.NO_PERIOD);
+    assertThat(lease.currentLeasePeriod()).isNotEqualTo(OwnershipLease.NO_PERIOD);
   }
 
   @Test
@@ -272,7 +272,7 @@ final class SessionTakeoverTest {
     client.run("use sales");
     pair.first.takeover.refuseTakeoversWhile(() -> true);
     assertThat(pair.first.takeover.handOverAll()).isZero();
-    assertThat(pair.first.sessions.all()).isEmpty();
+    assertThat(pair.first.sessions.openSessions()).isEmpty();
 
     assertError(client.ping(), ErrorCode.TRY_ANOTHER_COORDINATOR, "drained");
     assertThat(client.at(pair.second).run(CURRENT_DATABASE)).containsExactly("sales");
@@ -285,25 +285,25 @@ final class SessionTakeoverTest {
     MovingClient moved = pair.open();
     MovingClient ofLiveOwner = MovingClient.open(pair.second, "alice", Map.of());
     pair.skip(Duration.ofHours(5));
-    pair.first.takeover.sweep();
+    pair.first.takeover.sweepAbandonedSessions();
     pair.skip(Duration.ofHours(5));
-    pair.first.takeover.sweep();
+    pair.first.takeover.sweepAbandonedSessions();
     assertThat(pair.sessionRecords()).hasSize(3);
 
     pair.both.killFirst();
-    pair.second.takeover.sweep();
+    pair.second.takeover.sweepAbandonedSessions();
     pair.skip(Duration.ofHours(3));
     assertSuccess(moved.at(pair.second).ping());
-    pair.second.takeover.sweep();
+    pair.second.takeover.sweepAbandonedSessions();
     assertThat(pair.sessionRecords()).hasSize(3);
     pair.skip(Duration.ofHours(1));
-    pair.second.takeover.sweep();
+    pair.second.takeover.sweepAbandonedSessions();
     assertError(abandoned.at(pair.second).ping(), ErrorCode.INVALID_HANDLE, "Invalid");
 
     assertSuccess(moved.close());
     assertSuccess(ofLiveOwner.close());
     pair.skip(Duration.ofDays(1));
-    pair.second.takeover.sweep();
+    pair.second.takeover.sweepAbandonedSessions();
     assertThat(pair.both.records.namesBelow("")).isEmpty();
     assertThat(pair.markers).isEmpty();
   }
@@ -325,14 +325,14 @@ final class SessionTakeoverTest {
   @Test
   void anOperationHandleLeadsToItsSessionAndCarriesItsNote() throws TException {
     List<String> events = new CopyOnWriteArrayList<>();
-    pair.second.operations.addTakeover(
+    pair.second.operations.addTakeoverHandler(
         new OperationTakeover() {
           @Override
           public Optional<Operation> takeOver(
               Session session, HandleId id, TakeoverData note, TakeoverCall call) {
             events.add(note.kind() + " " + call.method());
             return Optional.of(
-                pair.second.operations.executeAs(
+                pair.second.operations.executeWithHandle(
                     id, session, request("rows " + note.payload()[0])));
           }
 
@@ -362,7 +362,7 @@ final class SessionTakeoverTest {
    * Starts a USE on the first coordinator that waits for a latch, and keeps running after a move.
    */
   private Operation startSlowUse(String database, CountDownLatch mayEnd) {
-    pair.first.operations.addTakeover(
+    pair.first.operations.addTakeoverHandler(
         new OperationTakeover() {
           @Override
           public Optional<Operation> takeOver(

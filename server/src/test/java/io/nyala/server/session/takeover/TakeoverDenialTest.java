@@ -74,8 +74,8 @@ final class TakeoverDenialTest {
       assertInvalid(stranger.thrift.CloseOperation(new TCloseOperationReq(operation)).getStatus());
     }
     assertThat(pair.both.records.writeCount()).isEqualTo(writes);
-    assertThat(pair.second.sessions.all()).isEmpty();
-    assertThat(pair.first.operations.all()).hasSize(1);
+    assertThat(pair.second.sessions.openSessions()).isEmpty();
+    assertThat(pair.first.operations.unclosedOperations()).hasSize(1);
   }
 
   @Test
@@ -190,6 +190,6 @@ final class TakeoverDenialTest {
 
   private void assertUnreadable(MovingClient client) throws TException {
     assertThat(client.ping().getErrorMessage()).contains("the record is damaged");
-    assertThat(pair.second.sessions.all()).isEmpty();
+    assertThat(pair.second.sessions.openSessions()).isEmpty();
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.cluster.zookeeper.ZooKeeperConfig;
 import io.nyala.security.SecurityKeys;
-import io.nyala.server.launcher.StartRules;
+import io.nyala.server.launcher.LauncherChecks;
 import io.nyala.server.setup.ProcessKind;
 import io.nyala.server.setup.ShellWords;
 import io.nyala.spi.config.SiteConfiguration;
@@ -97,8 +97,8 @@ final class InitMainTest {
     assertThat(init(Optional.empty(), options)).as(printed()).isZero();
 
     for (ProcessKind kind : ProcessKind.values()) {
-      site(kind).requireKnownAndValidKeys(StartRules.acceptedKeys(kind.command()));
-      assertThat(ProcessKind.of(site(kind))).isEqualTo(kind);
+      site(kind).requireKnownAndValidKeys(LauncherChecks.acceptedKeys(kind.command()));
+      assertThat(ProcessKind.guessFrom(site(kind))).isEqualTo(kind);
     }
     SiteConfiguration coordinator = site(ProcessKind.COORDINATOR);
     assertThat(coordinator.get(ZooKeeperConfig.QUORUM)).isEqualTo("z1:2181,z2:2182");
@@ -110,7 +110,7 @@ final class InitMainTest {
                     SecurityKeys.POLICY_ADMIN_TRUST_STORE,
                     coordinator.get(SecurityKeys.POLICY_ADMIN_TRUST_STORE),
                     InstantSource.system())
-                .managers())
+                .trustManagers())
         .isNotEmpty();
     assertThat(output().resolve("coordinator/hive-site.xml"))
         .content()
@@ -185,7 +185,8 @@ final class InitMainTest {
     Files.delete(temporary.resolve("hive-site.xml"));
     Files.writeString(
         hive.resolve("hive-site.xml"),
-        "\uFEFF<configuration xmlns:xi='http://www.w3.org/2001/XInclude'><xi:include href='part.xml'/>"
+        "\uFEFF<configuration xmlns:xi='http://www.w3.org/2001/XInclude'><xi:include"
+            + " href='part.xml'/>"
             + SiteXml.property(
                 "hive.metastore.warehouse.dir", "hdfs://${dfs.nameservices}/user/hive/warehouse")
             + "</configuration>");
@@ -219,7 +220,8 @@ final class InitMainTest {
   void shellReadsEachQuotedWordUnchanged() throws Exception {
     String word = "it's $HOME `pwd` \"*\" ; \\";
     Process shell =
-        new ProcessBuilder("sh", "-c", ShellWords.command("printf", "%s|", word, "")).start();
+        new ProcessBuilder("sh", "-c", ShellWords.toShellCommand("printf", "%s|", word, ""))
+            .start();
     assertThat(shell.getInputStream()).hasContent(word + "||");
   }
 }

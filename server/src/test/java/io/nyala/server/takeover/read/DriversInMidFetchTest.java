@@ -59,7 +59,7 @@ final class DriversInMidFetchTest {
   void eachRowArrivesOnce(@TempDir Path directory) throws Exception {
     try (ReadingCoordinators coordinators = ReadingCoordinators.scripted(new ShuffledRows());
         KerberosLogin login =
-            KerberosLogin.initiator(
+            KerberosLogin.logInAsInitiator(
                 TestEndpoint.SERVICE + "@NYALA.TEST",
                 TestEndpoint.REALM.keytab(TestEndpoint.SERVICE));
         ThriftHttpServer first = TestHttpPort.start(coordinators.endpoint(0), login);

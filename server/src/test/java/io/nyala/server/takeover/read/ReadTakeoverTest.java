@@ -130,7 +130,7 @@ final class ReadTakeoverTest {
     assertThat(coordinators.files.contents.values())
         .singleElement()
         .satisfies(file -> assertThat(new String(file, ISO_8859_1)).doesNotContain("confidential"));
-    coordinators.stores.get(0).sweep(client.coordinator().takeover::hasRecord);
+    coordinators.stores.get(0).deleteFilesOfEndedSessions(client.coordinator().takeover::hasRecord);
     assertThat(coordinators.files.contents).hasSize(1);
     client.move();
     check(client.thrift.CloseOperation(new TCloseOperationReq(handle)).getStatus());
@@ -141,7 +141,7 @@ final class ReadTakeoverTest {
   @Test
   void theSweepRemovesTheFilesOfEndedSessions() {
     coordinators.files.contents.put("0123456789abcdef/1/1", new byte[1]);
-    coordinators.stores.get(0).sweep(client.coordinator().takeover::hasRecord);
+    coordinators.stores.get(0).deleteFilesOfEndedSessions(client.coordinator().takeover::hasRecord);
     assertThat(coordinators.files.contents).isEmpty();
   }
 

@@ -32,12 +32,12 @@ public final class ReadingCoordinators implements AutoCloseable {
               TestEndpoint endpoint = new TestEndpoint(compiler, catalog, LIMITS, shared);
               ResultStore store = new ResultStore(files, shared, maxRowBytes);
               stores.add(store);
-              endpoint.operations.addTakeover(
+              endpoint.operations.addTakeoverHandler(
                   new ReadTakeover(
                       endpoint.operations, compiler, endpoint.metadata, store, Clock.systemUTC()));
               return endpoint;
             });
-    stores.forEach(ResultStore::lookForPeers);
+    stores.forEach(ResultStore::lookForOtherCoordinators);
   }
 
   static ReadingCoordinators scripted(SqlCompiler compiler) throws IOException {

@@ -78,7 +78,7 @@ final class ShuffledRows implements SqlCompiler {
     Collections.shuffle(numbers, new Random(runs.incrementAndGet()));
     for (int from = 0; from < count; from += 1_000) {
       RowBatchBuilder rows = new RowBatchBuilder(SCHEMA);
-      numbers.subList(from, Math.min(count, from + 1_000)).forEach(n -> rows.add(n, text(n)));
+      numbers.subList(from, Math.min(count, from + 1_000)).forEach(n -> rows.addRow(n, text(n)));
       consumer.accept(rows.build());
     }
   }

@@ -53,7 +53,7 @@ final class BrokenConnectionTest {
   }
 
   private static KerberosLogin keytab(String name) {
-    return KerberosLogin.initiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
+    return KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
   }
 
   @Test

@@ -96,7 +96,7 @@ final class ThriftHttpServerTest {
   }
 
   private static KerberosLogin keytab(String name) {
-    return KerberosLogin.initiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
+    return KerberosLogin.logInAsInitiator(name + "@NYALA.TEST", TestEndpoint.REALM.keytab(name));
   }
 
   @AfterAll
@@ -162,7 +162,7 @@ final class ThriftHttpServerTest {
     TOpenSessionResp second =
         session(post("/cliservice", openSession(), headers.toArray(String[]::new)));
     assertThat(second.getStatus().getStatusCode()).isEqualTo(TStatusCode.SUCCESS_STATUS);
-    assertThat(endpoint.sessions.all())
+    assertThat(endpoint.sessions.openSessions())
         .anySatisfy(session -> assertThat(session.identity().user()).isEqualTo("alice"));
   }
 

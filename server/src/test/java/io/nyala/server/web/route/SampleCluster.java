@@ -159,7 +159,7 @@ final class SampleCluster implements AutoCloseable {
     pools.replaceDefinitions(PoolDocumentReader.read(POOLS).definitions());
     PoolQueues queues = PoolQueues.open(new InMemoryQueue(), pools);
     for (int i = 0; i < 4; i++) {
-      var unused = queues.enter("reports", 1L << 30);
+      var unused = queues.enqueue("reports", 1L << 30);
     }
     PoolAudit audit = new PoolAudit(entry -> {}, Clock.systemUTC());
     new PoolRoutes(

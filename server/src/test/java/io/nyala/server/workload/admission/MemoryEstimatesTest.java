@@ -16,7 +16,7 @@ final class MemoryEstimatesTest {
   private final MemoryEstimates estimates = new MemoryEstimates();
 
   private long grantInMb(StatementKey key, RunSize size) {
-    return estimates.grantFor(key, size, 2_000 * MB) / MB;
+    return estimates.memoryGrantFor(key, size, 2_000 * MB) / MB;
   }
 
   @Test

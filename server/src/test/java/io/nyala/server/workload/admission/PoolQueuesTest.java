@@ -33,12 +33,12 @@ final class PoolQueuesTest {
   @Test
   void theLimitAndThePlacesCountTheQueriesOfAllCoordinators() {
     pools.replaceDefinitions(TestPools.teamWithLimits("'runningQueries':{'wait':1}"));
-    Ticket running = first.enter("team", 0);
-    Ticket next = second.enter("team", 0);
-    Ticket last = first.enter("team", 0);
+    Ticket running = first.enqueue("team", 0);
+    Ticket next = second.enqueue("team", 0);
+    Ticket last = first.enqueue("team", 0);
     assertThat(last.status())
         .contains(new WaitStatus(WaitReason.POOL_RUNNING_QUERIES, 2, Optional.empty()));
-    assertThat(runs(second.enter("other", 0))).isTrue();
+    assertThat(runs(second.enqueue("other", 0))).isTrue();
     running.close();
     assertThat(runs(next)).isTrue();
     assertThat(last.status().orElseThrow().position()).isEqualTo(1);
@@ -48,9 +48,9 @@ final class PoolQueuesTest {
   @Test
   void smallQueriesDoNotOvertakeALargeOne() {
     pools.replaceDefinitions(TestPools.teamWithLimits("'memory':{'wait':'100MB'}"));
-    Ticket small = first.enter("team", 10 * MB);
-    Ticket large = first.enter("team", 100 * MB);
-    Ticket laterSmall = second.enter("team", 10 * MB);
+    Ticket small = first.enqueue("team", 10 * MB);
+    Ticket large = first.enqueue("team", 100 * MB);
+    Ticket laterSmall = second.enqueue("team", 10 * MB);
     assertThat(laterSmall.status().orElseThrow().reason()).isEqualTo(WaitReason.POOL_MEMORY);
     small.close();
     assertThat(List.of(runs(large), runs(laterSmall))).containsExactly(true, false);
@@ -59,9 +59,9 @@ final class PoolQueuesTest {
   @Test
   void changedLimitsApplyToWaitingQueries() {
     pools.replaceDefinitions(TestPools.teamWithLimits("'memory':{'wait':'100MB'}"));
-    Ticket running = first.enter("team", 100 * MB);
-    Ticket largerThanThePool = first.enter("team", 100 * MB);
-    Ticket last = first.enter("team", 100 * MB);
+    Ticket running = first.enqueue("team", 100 * MB);
+    Ticket largerThanThePool = first.enqueue("team", 100 * MB);
+    Ticket last = first.enqueue("team", 100 * MB);
     pools.replaceDefinitions(TestPools.teamWithLimits("'memory':{'wait':'1MB'}"));
     running.close();
     assertThat(List.of(runs(largerThanThePool), runs(last))).containsExactly(true, false);
@@ -79,7 +79,7 @@ final class PoolQueuesTest {
     for (int step = 0; step < 1_000; step++) {
       if (open.size() <= random.nextInt(20)) {
         long bytes = (1 + random.nextInt(random.nextBoolean() ? 100 : 10)) * MB;
-        open.put((random.nextBoolean() ? first : second).enter("team", bytes), bytes);
+        open.put((random.nextBoolean() ? first : second).enqueue("team", bytes), bytes);
       } else {
         Ticket ended = new ArrayList<>(open.keySet()).get(random.nextInt(open.size()));
         ended.close();
@@ -96,7 +96,7 @@ final class PoolQueuesTest {
   void aLongQueueDrainsInOrderAfterOneListing() {
     pools.replaceDefinitions(TestPools.teamWithLimits("'runningQueries':{'wait':1}"));
     shared.delayListings();
-    List<Ticket> tickets = Stream.generate(() -> first.enter("team", 0)).limit(2_000).toList();
+    List<Ticket> tickets = Stream.generate(() -> first.enqueue("team", 0)).limit(2_000).toList();
     shared.list();
     Ticket last = tickets.get(tickets.size() - 1);
     for (int i = 0; i < tickets.size() - 1; i++) {
@@ -112,10 +112,10 @@ final class PoolQueuesTest {
   @Test
   void aQueryThatGivesUpLetsTheNextOneStartBeforeTheNextListing() {
     pools.replaceDefinitions(TestPools.teamWithLimits("'memory':{'wait':'100MB'}"));
-    assertThat(runs(second.enter("team", 60 * MB))).isTrue();
-    Ticket large = first.enter("team", 100 * MB);
-    Ticket small = first.enter("team", 40 * MB);
-    Ticket last = first.enter("team", MB);
+    assertThat(runs(second.enqueue("team", 60 * MB))).isTrue();
+    Ticket large = first.enqueue("team", 100 * MB);
+    Ticket small = first.enqueue("team", 40 * MB);
+    Ticket last = first.enqueue("team", MB);
     shared.delayListings();
     large.close();
     assertThat(runs(small)).isTrue();

@@ -140,18 +140,18 @@ final class PoolControlTest {
   void aChangedFileAppliesToTheClusterUnlessItIsWrong() throws IOException {
     Path path = Files.writeString(directory.resolve("pools.json"), TWO_POOLS);
     PoolFile file = new PoolFile(path, "c1", store);
-    file.check();
-    file.check();
+    file.applyIfChanged();
+    file.applyIfChanged();
     assertThat(audited).hasSize(1);
     Files.writeString(path, "{");
-    file.check();
+    file.applyIfChanged();
     assertThat(file.problem().orElseThrow()).contains("malformed", path.toString());
     Files.delete(path);
-    file.check();
+    file.applyIfChanged();
     assertThat(file.problem().orElseThrow()).contains("Cannot read the pool file");
     assertThat(poolsOfAnotherCoordinator()).containsExactly("mine", "secret");
     Files.writeString(path, TestPools.document("{'name':'new'}", ""));
-    file.check();
+    file.applyIfChanged();
     assertThat(file.problem()).isEmpty();
     assertThat(poolsOfAnotherCoordinator()).containsExactly("new");
   }
@@ -159,13 +159,13 @@ final class PoolControlTest {
   @Test
   void aRestartAppliesTheFileOnlyIfItIsNewerThanTheStoredDefinition() throws IOException {
     Path path = Files.writeString(directory.resolve("pools.json"), TWO_POOLS);
-    new PoolFile(path, "c1", store).check();
+    new PoolFile(path, "c1", store).applyIfChanged();
     Files.writeString(path, TestPools.document("{'name':'other'}", ""));
     Files.setLastModifiedTime(path, FileTime.from(NOW.minusSeconds(1)));
-    new PoolFile(path, "c2", store).check();
+    new PoolFile(path, "c2", store).applyIfChanged();
     assertThat(poolsOfAnotherCoordinator()).containsExactly("mine", "secret");
     Files.setLastModifiedTime(path, FileTime.from(NOW.plusSeconds(1)));
-    new PoolFile(path, "c2", store).check();
+    new PoolFile(path, "c2", store).applyIfChanged();
     assertThat(poolsOfAnotherCoordinator()).containsExactly("other");
   }
 

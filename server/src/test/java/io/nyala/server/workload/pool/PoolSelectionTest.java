@@ -100,9 +100,9 @@ final class PoolSelectionTest {
     StatementWorkload statement =
         statement("joe", "ops", "select 1", Map.of("tez.queue.name", "x"));
     statement.confirmKind(StatementKind.QUERY);
-    assertThat(statement.share()).isEqualTo(PoolShare.weighted("ops", 3));
+    assertThat(statement.poolShare()).isEqualTo(PoolShare.withoutLimits("ops", 3));
     assertThat(statement.warnings()).isEmpty();
     pools.replaceDefinitions(TestPools.definitions("{'name':'ops','weight':9}", ""));
-    assertThat(statement("joe", "ops", "select 1", Map.of()).share().weight()).isEqualTo(9);
+    assertThat(statement("joe", "ops", "select 1", Map.of()).poolShare().weight()).isEqualTo(9);
   }
 }

@@ -48,24 +48,24 @@ public final class AvroTableSchema {
    *
    * @param parameters parameters of the table, which take precedence over those of its serde
    */
-  public static Optional<String> literal(
+  public static Optional<String> findSchemaLiteral(
       Map<String, String> parameters, Map<String, String> serdeProperties) {
-    return property(SCHEMA_LITERAL_KEY, parameters, serdeProperties);
+    return findProperty(SCHEMA_LITERAL_KEY, parameters, serdeProperties);
   }
 
   /** Returns whether the table has a schema URL but no schema literal. */
-  public static boolean hasOnlyUrl(
+  public static boolean hasSchemaUrlButNoLiteral(
       Map<String, String> parameters, Map<String, String> serdeProperties) {
-    return literal(parameters, serdeProperties).isEmpty()
-        && property(SCHEMA_URL_KEY, parameters, serdeProperties).isPresent();
+    return findSchemaLiteral(parameters, serdeProperties).isEmpty()
+        && findProperty(SCHEMA_URL_KEY, parameters, serdeProperties).isPresent();
   }
 
   /** Returns the schema's URL from the properties of a table or serde. */
   public static Optional<String> schemaUrl(Map<String, String> properties) {
-    return property(SCHEMA_URL_KEY, properties, Map.of());
+    return findProperty(SCHEMA_URL_KEY, properties, Map.of());
   }
 
-  private static Optional<String> property(
+  private static Optional<String> findProperty(
       String key, Map<String, String> parameters, Map<String, String> serdeProperties) {
     return Optional.ofNullable(parameters.getOrDefault(key, serdeProperties.get(key)))
         .filter(text -> !text.equals(UNSET_PROPERTY_VALUE));

@@ -45,7 +45,7 @@ public final class AvroWriteSchema {
    *     writing
    */
   public static Schema of(TableName table, List<Column> columns, Map<String, String> properties) {
-    if (AvroTableSchema.hasOnlyUrl(properties, Map.of())) {
+    if (AvroTableSchema.hasSchemaUrlButNoLiteral(properties, Map.of())) {
       throw notWritableError(
           table,
           "its Avro schema is given only by the property "
@@ -54,7 +54,7 @@ public final class AvroWriteSchema {
               + AvroTableSchema.SCHEMA_LITERAL_KEY
               + " to the text of the schema");
     }
-    Optional<String> literal = AvroTableSchema.literal(properties, Map.of());
+    Optional<String> literal = AvroTableSchema.findSchemaLiteral(properties, Map.of());
     return literal.isPresent()
         ? parseAndCheckSchemaLiteral(table, columns, literal.get())
         : new AvroWriteSchema().deriveFromColumns(table, columns, properties);
@@ -116,7 +116,8 @@ public final class AvroWriteSchema {
             + describeColumns(fields)
             + "), but the rows to be written have the columns ("
             + describeColumns(columns)
-            + "). Use column aliases and CAST in the query to match the names and types of the schema");
+            + "). Use column aliases and CAST in the query to match the names and types of the"
+            + " schema");
   }
 
   private static String describeColumns(List<Column> columns) {

@@ -43,7 +43,7 @@ public final class CommitLog {
 
   private final HdfsAccess hdfs;
   private final Path directory;
-  private final AbandonedFiles abandonedFiles;
+  private final AbandonedFileDetector abandonedFiles;
 
   /**
    * Cached records by file name. A cached record never becomes outdated, because a record's content
@@ -60,7 +60,7 @@ public final class CommitLog {
 
   CommitLog(HdfsAccess hdfs, StorageConfig config, LongSupplier nanoClock) {
     this.hdfs = hdfs;
-    this.abandonedFiles = new AbandonedFiles(nanoClock);
+    this.abandonedFiles = new AbandonedFileDetector(nanoClock);
     this.directory = hdfs.serverDirectory(config.commitDirectory());
   }
 
@@ -96,7 +96,7 @@ public final class CommitLog {
 
   /** Returns all records, ordered by file name. */
   public List<Entry> entries() {
-    return entries(list());
+    return entries(listCommitDirectory());
   }
 
   private List<Entry> entries(FileStatus[] files) {
@@ -147,7 +147,7 @@ public final class CommitLog {
 
   /** Returns the pending commits of all writes except the given one. */
   public PendingCommits pendingCommitsExcept(CommitRecord excluded) {
-    FileStatus[] files = list();
+    FileStatus[] files = listCommitDirectory();
     List<Entry> others =
         entries(files).stream()
             .filter(entry -> !entry.record().queryId().equals(excluded.queryId()))
@@ -157,7 +157,7 @@ public final class CommitLog {
 
   private Listing createListing(long number) {
     try {
-      FileStatus[] files = list();
+      FileStatus[] files = listCommitDirectory();
       List<Entry> entries = entries(files);
       List<DirectoryMove> moves = unfinishedMovesWithoutOwnerNames(files);
       boolean isEmpty = entries.isEmpty() && moves.isEmpty();
@@ -168,7 +168,7 @@ public final class CommitLog {
     }
   }
 
-  private FileStatus[] list() {
+  private FileStatus[] listCommitDirectory() {
     try {
       return hdfs.fileSystem(directory).listStatus(directory);
     } catch (FileNotFoundException e) {
@@ -197,7 +197,10 @@ public final class CommitLog {
     } catch (IOException e) {
       throw new NyalaException(
           ErrorCode.STORAGE_ERROR,
-          "Cannot read the commit record " + file.getPath() + ": " + HdfsAccess.firstLine(e),
+          "Cannot read the commit record "
+              + file.getPath()
+              + ": "
+              + HdfsAccess.firstLineOfMessage(e),
           e);
     }
   }
@@ -240,7 +243,7 @@ public final class CommitLog {
    * @throws NyalaException STALE_SNAPSHOT if the directory of a table or partition is being moved
    */
   public void begin(CommitRecord intent) {
-    FileStatus[] present = list();
+    FileStatus[] present = listCommitDirectory();
     for (DirectoryMove.OwnedMove entry : unfinishedMoves(present)) {
       if (intent.tables().stream().anyMatch(entry.move()::affects)) {
         throw entry.move().moveInProgressError();
@@ -249,7 +252,7 @@ public final class CommitLog {
     Path temporary = writeTemporary(intent, CommitState.INTENT);
     if (isListedAsDecided(intent, present)
         || !hdfs.rename(temporary, path(intent, CommitState.INTENT))) {
-      requireNotDeleted(temporary);
+      requireTemporaryFileExists(temporary);
       throw new NyalaException(
           ErrorCode.STORAGE_ERROR,
           "Cannot begin the write: a query with id "
@@ -284,7 +287,7 @@ public final class CommitLog {
    *
    * @throws NyalaException STORAGE_ERROR if a rollback has begun
    */
-  public void requireIntent(CommitRecord record) {
+  public void requireIntentRecordExists(CommitRecord record) {
     if (!hasState(record, CommitState.INTENT)) {
       throw rolledBackError(record);
     }
@@ -345,7 +348,7 @@ public final class CommitLog {
   }
 
   private Path writeTemporary(Path target, byte[] content) {
-    CancellationToken.beginChange();
+    CancellationToken.beforeExternalChange();
     Path temporary = temporaryPathOf(target);
     FileSystem fileSystem = hdfs.fileSystem(directory);
     // Writing the file takes four remote calls: create (with missing parents), add a block, sync,
@@ -361,7 +364,7 @@ public final class CommitLog {
     }
   }
 
-  private void requireNotDeleted(Path temporary) {
+  private void requireTemporaryFileExists(Path temporary) {
     if (hdfs.statusOrNull(temporary) == null) {
       throw new NyalaException(
           ErrorCode.STORAGE_ERROR,
@@ -369,7 +372,7 @@ public final class CommitLog {
               + temporary
               + " was considered abandoned and was deleted, because this coordinator did not"
               + " rename it within "
-              + AbandonedFiles.MINIMUM_AGE.toSeconds()
+              + AbandonedFileDetector.MINIMUM_AGE.toSeconds()
               + " seconds; run the statement again");
     }
   }
@@ -381,10 +384,10 @@ public final class CommitLog {
    */
   public void deleteAbandonedTemporaryFiles() {
     List<FileStatus> temporaryFiles =
-        Arrays.stream(list())
+        Arrays.stream(listCommitDirectory())
             .filter(file -> file.isFile() && file.getPath().getName().startsWith(TEMPORARY_PREFIX))
             .toList();
-    abandonedFiles.find(temporaryFiles).stream()
+    abandonedFiles.findAbandoned(temporaryFiles).stream()
         .filter(file -> !mayBeRecordOfOlderVersion(file))
         .forEach(file -> hdfs.delete(file.getPath()));
   }
@@ -461,7 +464,7 @@ public final class CommitLog {
 
   /** Returns the moves that have not ended, including those whose coordinator died. */
   public List<DirectoryMove.OwnedMove> unfinishedMoves() {
-    return unfinishedMoves(list());
+    return unfinishedMoves(listCommitDirectory());
   }
 
   private List<DirectoryMove> unfinishedMovesWithoutOwnerNames(FileStatus[] files) {
@@ -495,7 +498,7 @@ public final class CommitLog {
   public void writeNote(Path target, byte[] content) {
     Path temporary = writeTemporary(target, content);
     if (!hdfs.rename(temporary, target)) {
-      requireNotDeleted(temporary);
+      requireTemporaryFileExists(temporary);
       throw new NyalaException(
           ErrorCode.STORAGE_ERROR, "Cannot create file " + target + ": it exists already");
     }
@@ -506,7 +509,7 @@ public final class CommitLog {
    * note has its own suffix.
    */
   public List<Path> listNotes(String suffix) {
-    return filesWithSuffix(list(), suffix);
+    return filesWithSuffix(listCommitDirectory(), suffix);
   }
 
   private static List<Path> filesWithSuffix(FileStatus[] files, String suffix) {

@@ -106,7 +106,7 @@ public record CommitRecord(
      * statement overwrites. The files of the omitted moves stay in the staging directory, and are
      * deleted with that directory.
      */
-    public TableChange withoutOverwrittenMoves(TableChange later) {
+    public TableChange withoutMovesOverwrittenBy(TableChange later) {
       List<String> replaced =
           later.partitions().stream().map(partition -> partition.location() + "/").toList();
       List<Move> remaining =

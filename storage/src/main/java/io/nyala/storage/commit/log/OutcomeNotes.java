@@ -44,7 +44,7 @@ public final class OutcomeNotes {
    * Records that a write was rolled back. The mere absence of a commit record would not prove that,
    * because the records of finished writes are purged.
    */
-  public void noteRollback(String queryId) {
+  public void recordRollback(String queryId) {
     write(path(queryId + ROLLED_BACK_SUFFIX), "");
   }
 
@@ -56,7 +56,7 @@ public final class OutcomeNotes {
    * Stores the proposed content in a new note, unless the note exists. Returns the stored content,
    * which may come from another process.
    */
-  public String settle(String name, String proposal) {
+  public String storeIfAbsent(String name, String proposal) {
     Path note = path(name);
     if (hdfs.statusOrNull(note) == null) {
       Path temporary = path("_" + UUID.randomUUID());

@@ -183,7 +183,7 @@ final class ColumnMetrics {
   }
 
   /** Adds the metrics of this column to the metrics of the whole file. */
-  void addTo(Metrics fileMetrics) {
+  void addToFileMetrics(Metrics fileMetrics) {
     if (metricsMode instanceof MetricsModes.None) {
       return;
     }

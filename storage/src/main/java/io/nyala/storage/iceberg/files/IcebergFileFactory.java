@@ -95,7 +95,7 @@ public final class IcebergFileFactory {
   }
 
   /** Returns the extension of the files' names, such as {@code .parquet}. */
-  public String extension() {
+  public String fileExtension() {
     return format().addExtension("");
   }
 
@@ -134,7 +134,8 @@ public final class IcebergFileFactory {
    *
    * @param partitionValues the transformed partition values, one for each partition field
    */
-  public IcebergFileWriter create(Path path, List<Literal> partitionValues) throws IOException {
+  public IcebergFileWriter createFileWriter(Path path, List<Literal> partitionValues)
+      throws IOException {
     FileSystem fileSystem = hdfs.fileSystem(path);
     List<ColumnMetrics> columns = new ArrayList<>();
     for (Types.NestedField column : schema.columns()) {
@@ -158,7 +159,7 @@ public final class IcebergFileFactory {
                   fileSystem, config, writeSpec, path, IcebergParquetSchemas.toMessageType(fields));
         };
     return new IcebergFileWriter(
-        writer, new ValueChecks(writeSpec.table(), fields), columns, description);
+        writer, new SchemaConstraintChecker(writeSpec.table(), fields), columns, description);
   }
 
   /**

@@ -15,13 +15,13 @@ import org.apache.iceberg.Metrics;
  */
 public final class IcebergFileWriter implements FileWriter {
   private final FileWriter writer;
-  private final ValueChecks constraintChecks;
+  private final SchemaConstraintChecker constraintChecks;
   private final List<ColumnMetrics> columnMetrics;
   private final DataFiles.Builder manifestEntryBuilder;
 
   IcebergFileWriter(
       FileWriter writer,
-      ValueChecks constraintChecks,
+      SchemaConstraintChecker constraintChecks,
       List<ColumnMetrics> columnMetrics,
       DataFiles.Builder manifestEntryBuilder) {
     this.writer = writer;
@@ -71,7 +71,7 @@ public final class IcebergFileWriter implements FileWriter {
             new HashMap<>(),
             new HashMap<>(),
             new HashMap<>());
-    columnMetrics.forEach(column -> column.addTo(metrics));
+    columnMetrics.forEach(column -> column.addToFileMetrics(metrics));
     manifestEntryBuilder.withFileSizeInBytes(length).withMetrics(metrics);
     return length;
   }

@@ -28,7 +28,7 @@ import org.roaringbitmap.RoaringBitmap;
  * SinkReport#icebergRecords}. Each record describes a new data file, the changed rows of an
  * existing data file, or the number of rows that MERGE inserts.
  */
-public record WriteReport(List<DataFile> dataFiles, ChangedPositions changedPositions) {
+public record WriteReport(List<DataFile> dataFiles, ChangedRowPositions changedPositions) {
   // The first byte of a record is one of these record kinds.
   private static final int DATA_FILE_RECORD = 0;
   private static final int CHANGED_POSITIONS_RECORD = 1;
@@ -57,7 +57,7 @@ public record WriteReport(List<DataFile> dataFiles, ChangedPositions changedPosi
     return new ByteString(out.toByteArray());
   }
 
-  static ByteString encode(byte[] path, ChangedPositions.Positions positions) {
+  static ByteString encode(byte[] path, ChangedRowPositions.FileRowPositions positions) {
     WireWriter out = new WireWriter();
     out.writeByte(CHANGED_POSITIONS_RECORD);
     out.writeBytes(path);
@@ -99,17 +99,18 @@ public record WriteReport(List<DataFile> dataFiles, ChangedPositions changedPosi
    */
   public static WriteReport decode(TableName table, PartitionSpec spec, SinkReport report) {
     List<DataFile> files = new ArrayList<>();
-    ChangedPositions positions = new ChangedPositions(table);
+    ChangedRowPositions positions = new ChangedRowPositions(table);
     for (ByteString record : report.icebergRecords()) {
       WireReader in = new WireReader(record.toByteArray());
       switch (in.readByte()) {
         case DATA_FILE_RECORD -> files.add(readDataFile(in, spec));
         case CHANGED_POSITIONS_RECORD ->
             positions.merge(
-                in.readBytes(), new ChangedPositions.Positions(readBitmap(in), readBitmap(in)));
+                in.readBytes(),
+                new ChangedRowPositions.FileRowPositions(readBitmap(in), readBitmap(in)));
         case INSERTED_ROW_COUNT_RECORD -> positions.addInsertedRows(in.readSignedLong());
         default ->
-            throw WireReader.malformed(
+            throw WireReader.malformedMessageError(
                 "an Iceberg record in the report of a table writer has an unknown kind");
       }
       in.requireEnd();
@@ -165,7 +166,7 @@ public record WriteReport(List<DataFile> dataFiles, ChangedPositions changedPosi
     try {
       bitmap.deserialize(readBuffer(in));
     } catch (IOException e) {
-      throw WireReader.malformed("a bitmap of row positions cannot be decoded");
+      throw WireReader.malformedMessageError("a bitmap of row positions cannot be decoded");
     }
     return bitmap;
   }

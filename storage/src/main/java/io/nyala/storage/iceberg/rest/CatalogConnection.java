@@ -50,13 +50,13 @@ import org.slf4j.LoggerFactory;
  */
 final class CatalogConnection implements AutoCloseable {
   /** Separates the catalog name from the namespace in a database name. */
-  static final String SEPARATOR = "__";
+  static final String CATALOG_NAME_SEPARATOR = "__";
 
   /**
    * The empty session context that every call uses. The catalog sees only the server's identity,
    * never the user's.
    */
-  static final SessionContext SESSION = SessionContext.createEmpty();
+  static final SessionContext EMPTY_SESSION_CONTEXT = SessionContext.createEmpty();
 
   private static final Logger LOG = LoggerFactory.getLogger(CatalogConnection.class);
 
@@ -108,13 +108,13 @@ final class CatalogConnection implements AutoCloseable {
   /**
    * Calls the catalog and translates its errors.
    *
-   * @param request describes the call for error messages; see {@link RestErrors#translate}
+   * @param request describes the call for error messages; see {@link RestErrors#toClientError}
    */
   <T> T call(String request, Function<RESTSessionCatalog, T> call) {
     try {
       return call.apply(getOrCreateClient());
     } catch (RuntimeException e) {
-      throw errors.translate(request, e);
+      throw errors.toClientError(request, e);
     }
   }
 
@@ -152,7 +152,9 @@ final class CatalogConnection implements AutoCloseable {
    */
   Optional<Namespace> namespaceOf(String database) {
     String name =
-        database.toLowerCase(Locale.ROOT).substring(config.name().length() + SEPARATOR.length());
+        database
+            .toLowerCase(Locale.ROOT)
+            .substring(config.name().length() + CATALOG_NAME_SEPARATOR.length());
     return isNameVisibleInSql(name) ? Optional.of(Namespace.of(name)) : Optional.empty();
   }
 
@@ -184,10 +186,12 @@ final class CatalogConnection implements AutoCloseable {
     return NAME_VISIBLE_IN_SQL.matcher(name).matches();
   }
 
-  List<String> databases() {
-    return call("list its namespaces", c -> c.listNamespaces(SESSION, Namespace.empty())).stream()
+  List<String> listDatabaseNames() {
+    return call(
+            "list its namespaces", c -> c.listNamespaces(EMPTY_SESSION_CONTEXT, Namespace.empty()))
+        .stream()
         .filter(namespace -> namespace.length() == 1 && isNameVisibleInSql(namespace.level(0)))
-        .map(namespace -> config.name() + SEPARATOR + namespace.level(0))
+        .map(namespace -> config.name() + CATALOG_NAME_SEPARATOR + namespace.level(0))
         .toList();
   }
 
@@ -197,7 +201,8 @@ final class CatalogConnection implements AutoCloseable {
         .flatMap(
             namespace ->
                 callOrEmptyIfNotFound(
-                    "load " + database, c -> c.loadNamespaceMetadata(SESSION, namespace)));
+                    "load " + database,
+                    c -> c.loadNamespaceMetadata(EMPTY_SESSION_CONTEXT, namespace)));
   }
 
   List<String> tableNames(String database) {
@@ -212,7 +217,8 @@ final class CatalogConnection implements AutoCloseable {
 
   private List<TableIdentifier> listTables(String description, Namespace namespace) {
     return callOrEmptyIfNotFound(
-            "list the tables of " + description, c -> c.listTables(SESSION, namespace))
+            "list the tables of " + description,
+            c -> c.listTables(EMPTY_SESSION_CONTEXT, namespace))
         .orElse(List.of());
   }
 
@@ -225,7 +231,8 @@ final class CatalogConnection implements AutoCloseable {
   }
 
   private Optional<TableOperations> load(String description, TableIdentifier identifier) {
-    return callOrEmptyIfNotFound("load " + description, c -> c.loadTable(SESSION, identifier))
+    return callOrEmptyIfNotFound(
+            "load " + description, c -> c.loadTable(EMPTY_SESSION_CONTEXT, identifier))
         .filter(BaseTable.class::isInstance) // excludes Iceberg's metadata tables
         .map(table -> ((BaseTable) table).operations());
   }
@@ -256,7 +263,8 @@ final class CatalogConnection implements AutoCloseable {
     while (!pending.isEmpty()) {
       Namespace parent = pending.pop();
       for (Namespace namespace :
-          callOrEmptyIfNotFound("list its namespaces", c -> c.listNamespaces(SESSION, parent))
+          callOrEmptyIfNotFound(
+                  "list its namespaces", c -> c.listNamespaces(EMPTY_SESSION_CONTEXT, parent))
               .orElse(List.of())) {
         if (seen.add(namespace)) {
           pending.push(namespace);

@@ -94,7 +94,7 @@ final class CatalogHttpClient {
   /** Sends a request and returns the complete response, even if its HTTP status is an error. */
   HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
     CompletableFuture<HttpResponse<String>> answer =
-        client.sendAsync(request, headers -> new LimitedBody());
+        client.sendAsync(request, headers -> new SizeLimitedBodySubscriber());
     try {
       return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
@@ -120,7 +120,8 @@ final class CatalogHttpClient {
    * Collects a response body as text, and fails as soon as the body exceeds {@link
    * #MAX_RESPONSE_BYTES}.
    */
-  private static final class LimitedBody implements HttpResponse.BodySubscriber<String> {
+  private static final class SizeLimitedBodySubscriber
+      implements HttpResponse.BodySubscriber<String> {
     private final CompletableFuture<String> text = new CompletableFuture<>();
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private Flow.@Nullable Subscription subscription;

@@ -60,7 +60,7 @@ final class DatabaseListings implements AutoCloseable {
                 ? running
                 : new Listing(
                     catalog,
-                    threads.submit(catalog::databases),
+                    threads.submit(catalog::listDatabaseNames),
                     System.nanoTime() + MAX_WAIT_NANOS));
   }
 

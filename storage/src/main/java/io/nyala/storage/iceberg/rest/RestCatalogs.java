@@ -97,7 +97,7 @@ public final class RestCatalogs implements ExternalCatalogs, AutoCloseable {
 
   @Override
   public Optional<String> catalogOf(String database) {
-    int end = database.indexOf(CatalogConnection.SEPARATOR);
+    int end = database.indexOf(CatalogConnection.CATALOG_NAME_SEPARATOR);
     return end < 0
         ? Optional.empty()
         : Optional.of(database.substring(0, end).toLowerCase(Locale.ROOT))
@@ -109,7 +109,7 @@ public final class RestCatalogs implements ExternalCatalogs, AutoCloseable {
   }
 
   @Override
-  public List<String> directories() {
+  public List<String> tableRootDirectories() {
     return connectionsByCatalog.values().stream()
         .flatMap(catalog -> catalog.directories().stream())
         .toList();
@@ -178,18 +178,18 @@ public final class RestCatalogs implements ExternalCatalogs, AutoCloseable {
     if (!database.comment().isEmpty()) {
       properties.put(COMMENT_PROPERTY, database.comment());
     }
-    CancellationToken.beginChange();
-    ChangeGate.current().pass(ChangeStep.UNTRACEABLE);
+    CancellationToken.beforeExternalChange();
+    ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
     try {
       boolean unused =
           catalog.call(
               "create " + name,
               c -> {
                 try {
-                  c.createNamespace(CatalogConnection.SESSION, namespace, properties);
+                  c.createNamespace(CatalogConnection.EMPTY_SESSION_CONTEXT, namespace, properties);
                   return true;
                 } catch (AlreadyExistsException e) {
-                  throw HiveErrors.ddlTask(
+                  throw HiveErrors.ddlTaskError(
                       ErrorCode.DATABASE_EXISTS, "Database " + name + " already exists");
                 }
               });
@@ -203,17 +203,17 @@ public final class RestCatalogs implements ExternalCatalogs, AutoCloseable {
     CatalogConnection catalog = connectionOf(name);
     Namespace namespace =
         catalog.namespaceOf(name).orElseThrow(() -> catalog.invalidNameError(name));
-    CancellationToken.beginChange();
-    ChangeGate.current().pass(ChangeStep.UNTRACEABLE);
+    CancellationToken.beforeExternalChange();
+    ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
     try {
       boolean unused =
           catalog.call(
               "drop " + name,
               c -> {
                 try {
-                  return c.dropNamespace(CatalogConnection.SESSION, namespace);
+                  return c.dropNamespace(CatalogConnection.EMPTY_SESSION_CONTEXT, namespace);
                 } catch (NamespaceNotEmptyException e) {
-                  throw HiveErrors.ddlTask(
+                  throw HiveErrors.ddlTaskError(
                       ErrorCode.DDL_FAILED,
                       "Database " + name + " is not empty. Drop its tables first");
                 }

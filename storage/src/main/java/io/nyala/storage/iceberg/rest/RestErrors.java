@@ -51,7 +51,7 @@ record RestErrors(String catalogName) {
    * @param request describes the call, in words that can follow "the request to", for example "load
    *     lake__sales.orders"
    */
-  NyalaException translate(String request, RuntimeException failure) {
+  NyalaException toClientError(String request, RuntimeException failure) {
     if (failure instanceof NyalaException error) {
       return error;
     }

@@ -35,13 +35,13 @@ final class RestOperations implements TableOperations {
    * @param clientOperations the table operations of Iceberg's REST client, which call the catalog
    * @param afterCommitAttempt runs after each attempt to commit
    */
-  record Target(
+  record TargetTable(
       CatalogConnection catalog,
       TableName name,
       TableOperations clientOperations,
       Runnable afterCommitAttempt) {}
 
-  private final Target target;
+  private final TargetTable target;
   private final WritableFiles files;
   private final CancellationToken cancellation;
   private final Consumer<Map<String, String>> parameterEdit;
@@ -53,7 +53,7 @@ final class RestOperations implements TableOperations {
    *     other parameters are ignored, because the catalog stores nothing but the table's metadata
    */
   RestOperations(
-      Target target,
+      TargetTable target,
       WritableFiles files,
       CancellationToken cancellation,
       Consumer<Map<String, String>> parameterEdit) {
@@ -82,7 +82,7 @@ final class RestOperations implements TableOperations {
     } catch (IllegalStateException e) {
       throw tableReplacedError(); // RESTTableOperations has found that the table's UUID has changed
     } catch (RuntimeException e) {
-      throw target.catalog().errors().translate("load " + target.name(), e);
+      throw target.catalog().errors().toClientError("load " + target.name(), e);
     }
     if (!target.catalog().permittedLocation(latest).equals(Optional.of(files.location()))) {
       throw tableReplacedError();
@@ -105,7 +105,7 @@ final class RestOperations implements TableOperations {
       return;
     }
     cancellation.preventCancellation();
-    ChangeGate.current().pass(ChangeStep.UNTRACEABLE);
+    ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
     try {
       target.clientOperations().commit(base, tagged);
     } catch (CommitFailedException | CommitStateUnknownException e) {
@@ -119,7 +119,7 @@ final class RestOperations implements TableOperations {
     } catch (NoSuchTableException e) {
       throw HiveErrors.tableNotFound(target.name());
     } catch (RuntimeException e) {
-      throw target.catalog().errors().translate("commit to " + target.name(), e);
+      throw target.catalog().errors().toClientError("commit to " + target.name(), e);
     } finally {
       target.afterCommitAttempt().run();
     }

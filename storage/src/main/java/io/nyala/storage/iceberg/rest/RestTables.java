@@ -87,7 +87,8 @@ public final class RestTables implements IcebergCatalog.ExternalCatalogTables {
       Consumer<Map<String, String>> parameterEdit) {
     CatalogConnection catalog = catalogs.connectionOf(name.database());
     return new RestOperations(
-        new RestOperations.Target(catalog, name, remote, () -> definitionCache.invalidate(name)),
+        new RestOperations.TargetTable(
+            catalog, name, remote, () -> definitionCache.invalidate(name)),
         tableFileAccess.writableFiles(
             caller.hdfsUser(), name, catalog.requirePermittedLocation(name, metadata)),
         caller.cancellation(),
@@ -112,14 +113,16 @@ public final class RestTables implements IcebergCatalog.ExternalCatalogTables {
             .cancellation()
             .runInterruptibly(
                 () -> {
-                  BaseTransaction proposed = stageCreation(name, definition, properties, null);
+                  BaseTransaction proposed =
+                      requestStagedCreation(name, definition, properties, null);
                   String location =
                       catalogs
                           .connectionOf(name.database())
                           .requirePermittedLocation(name, proposed.currentMetadata());
-                  return hdfs.as(caller.hdfsUser()).statusOrNull(new Path(location)) == null
+                  return hdfs.asUser(caller.hdfsUser()).statusOrNull(new Path(location)) == null
                       ? proposed
-                      : stageCreation(name, definition, properties, location + randomSuffix());
+                      : requestStagedCreation(
+                          name, definition, properties, location + randomSuffix());
                 });
     TableMetadata metadata = staged.currentMetadata();
     return Transactions.createTableTransaction(
@@ -137,7 +140,7 @@ public final class RestTables implements IcebergCatalog.ExternalCatalogTables {
    * Asks the catalog for the metadata of a new table, without creating the table ("stage-create" in
    * the REST specification).
    */
-  private BaseTransaction stageCreation(
+  private BaseTransaction requestStagedCreation(
       TableName name,
       TableMetadata definition,
       Map<String, String> properties,
@@ -149,7 +152,8 @@ public final class RestTables implements IcebergCatalog.ExternalCatalogTables {
         c -> {
           try {
             return (BaseTransaction)
-                c.buildTable(CatalogConnection.SESSION, identifier, definition.schema())
+                c.buildTable(
+                        CatalogConnection.EMPTY_SESSION_CONTEXT, identifier, definition.schema())
                     .withPartitionSpec(definition.spec())
                     .withProperties(properties)
                     .withLocation(location)
@@ -161,7 +165,7 @@ public final class RestTables implements IcebergCatalog.ExternalCatalogTables {
   }
 
   static NyalaException tableExistsError(TableName name) {
-    return HiveErrors.ddlTask(
+    return HiveErrors.ddlTaskError(
         ErrorCode.TABLE_EXISTS,
         HiveErrors.formatMetastoreException(
             "AlreadyExistsException", "Table " + name + " already exists"));
@@ -199,14 +203,14 @@ public final class RestTables implements IcebergCatalog.ExternalCatalogTables {
       }
     }
     caller.cancellation().preventCancellation();
-    ChangeGate.current().pass(ChangeStep.UNTRACEABLE);
+    ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
     try {
       boolean unused =
           catalog.call(
               "rename " + from,
               c -> {
                 try {
-                  c.renameTable(CatalogConnection.SESSION, source, target);
+                  c.renameTable(CatalogConnection.EMPTY_SESSION_CONTEXT, source, target);
                   return true;
                 } catch (AlreadyExistsException e) {
                   throw tableExistsError(to);
@@ -234,11 +238,13 @@ public final class RestTables implements IcebergCatalog.ExternalCatalogTables {
     try {
       TableMetadata metadata = load(caller, name).current();
       caller.cancellation().preventCancellation();
-      ChangeGate.current().pass(ChangeStep.UNTRACEABLE);
+      ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
       boolean wasDropped =
           catalog.call(
               "drop " + name,
-              c -> c.dropTable(CatalogConnection.SESSION, catalog.requireIdentifier(name)));
+              c ->
+                  c.dropTable(
+                      CatalogConnection.EMPTY_SESSION_CONTEXT, catalog.requireIdentifier(name)));
       if (wasDropped && metadata.propertyAsBoolean(TableProperties.GC_ENABLED, false)) {
         catalog
             .permittedLocation(metadata)
@@ -254,7 +260,7 @@ public final class RestTables implements IcebergCatalog.ExternalCatalogTables {
     try (WritableFiles files = tableFileAccess.writableFiles(hdfsUser, name, location)) {
       CatalogUtil.dropTableData(files, metadata);
       Path directory = new Path(location);
-      deleteEmptyDirectories(hdfs.as(hdfsUser).fileSystem(directory), directory);
+      deleteEmptyDirectories(hdfs.asUser(hdfsUser).fileSystem(directory), directory);
     } catch (IOException | RuntimeException e) {
       LOG.warn(
           "Cannot delete all files of the dropped table {}; some may remain in {}",

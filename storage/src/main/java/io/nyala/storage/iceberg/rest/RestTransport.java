@@ -46,13 +46,13 @@ final class RestTransport extends BaseHTTPClient {
 
   private final RestCatalogConfig config;
   private final CatalogHttpClient httpClient;
-  private final AccessTokens tokens;
+  private final AccessTokenProvider tokens;
   private final RestErrors errors;
 
   RestTransport(RestCatalogConfig config, Configuration hadoop) {
     this.config = config;
     this.httpClient = new CatalogHttpClient(config);
-    this.tokens = new AccessTokens(config, hadoop, httpClient);
+    this.tokens = new AccessTokenProvider(config, hadoop, httpClient);
     this.errors = new RestErrors(config.name());
   }
 
@@ -112,7 +112,7 @@ final class RestTransport extends BaseHTTPClient {
     RESTException failure = new RESTException("HTTP %d: %s", status, error.message());
     if (status / 100 == 4) {
       errorHandler.accept(error);
-    } else if (changesCatalog(request)) {
+    } else if (isChangeRequest(request)) {
       throw new CommitStateUnknownException(failure);
     }
     throw failure;
@@ -122,7 +122,7 @@ final class RestTransport extends BaseHTTPClient {
     return answer.statusCode() == HTTP_UNAUTHORIZED || answer.statusCode() == HTTP_TOKEN_EXPIRED;
   }
 
-  private static boolean changesCatalog(HTTPRequest request) {
+  private static boolean isChangeRequest(HTTPRequest request) {
     boolean isStaging = request.body() instanceof CreateTableRequest create && create.stageCreate();
     return request.method() == HTTPMethod.DELETE
         || (request.method() == HTTPMethod.POST && !isStaging);
@@ -143,13 +143,13 @@ final class RestTransport extends BaseHTTPClient {
     try {
       return httpClient.send(builder.build());
     } catch (IOException e) {
-      if (changesCatalog(request) && !CatalogHttpClient.wasNotSent(e)) {
+      if (isChangeRequest(request) && !CatalogHttpClient.wasNotSent(e)) {
         throw new CommitStateUnknownException(e);
       }
       throw errors.unreachableError(e);
     } catch (InterruptedException e) {
       RuntimeException cancelled = errors.interruptedError();
-      throw changesCatalog(request) ? new CommitStateUnknownException(cancelled) : cancelled;
+      throw isChangeRequest(request) ? new CommitStateUnknownException(cancelled) : cancelled;
     }
   }
 
@@ -165,7 +165,7 @@ final class RestTransport extends BaseHTTPClient {
                   + type.getSimpleName()
                   + " that cannot be used. Ask an administrator to check the configuration key "
                   + config.keyName("uri"));
-      throw changesCatalog(request) ? new CommitStateUnknownException(failure) : failure;
+      throw isChangeRequest(request) ? new CommitStateUnknownException(failure) : failure;
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.Arrays;
  * deleted if its key columns equal one of these keys. One thread adds the keys. Afterwards the hash
  * table does not change, and all threads may read it.
  */
-final class DeletedKeys implements DeletedRowsCache.Deletes {
+final class DeletedKeys implements DeletedRowsCache.DeletedRowSet {
   /**
    * The encoded keys, one after another, starting at index 1. Each key begins with one header long,
    * which has the key's hash in the high 32 bits and its length in the low 32 bits. The longs

@@ -15,7 +15,7 @@ import java.util.Map;
  * The deleted row positions from one Iceberg position delete file or deletion vector, grouped by
  * data file. Immutable.
  */
-final class DeletedPositions implements DeletedRowsCache.Deletes {
+final class DeletedPositions implements DeletedRowsCache.DeletedRowSet {
   private static final long[] NO_POSITIONS = {};
 
   /** Fixed heap overhead for each data file: map entry, String object and array header. */
@@ -35,7 +35,7 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
    *
    * @param recordedPath the data file's path exactly as written in the table's metadata
    */
-  long[] positionsIn(String recordedPath) {
+  long[] deletedPositionsOf(String recordedPath) {
     return positionsByFile.getOrDefault(recordedPath, NO_POSITIONS);
   }
 
@@ -51,11 +51,11 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
    */
   static final class Builder {
     private final MemoryContext memory;
-    private final Map<String, Rows> rowsByFile = new HashMap<>();
+    private final Map<String, FilePositionList> rowsByFile = new HashMap<>();
     private byte[] lastPath = new byte[0];
-    private Rows currentFile = new Rows();
+    private FilePositionList currentFile = new FilePositionList();
 
-    private static final class Rows {
+    private static final class FilePositionList {
       private long[] positions = NO_POSITIONS;
       private int count;
     }
@@ -66,10 +66,10 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
 
     /** Selects the data file for the following calls to {@link #add(long)}. */
     void selectDataFile(String path) {
-      Rows fileRows = rowsByFile.get(path);
+      FilePositionList fileRows = rowsByFile.get(path);
       if (fileRows == null) {
         memory.reserve(FILE_OVERHEAD_BYTES + 2L * path.length());
-        fileRows = new Rows();
+        fileRows = new FilePositionList();
         rowsByFile.put(path, fileRows);
       }
       currentFile = fileRows;
@@ -111,7 +111,7 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
     DeletedPositions build() {
       Map<String, long[]> sorted = new HashMap<>();
       long bytes = 0;
-      for (Map.Entry<String, Rows> file : rowsByFile.entrySet()) {
+      for (Map.Entry<String, FilePositionList> file : rowsByFile.entrySet()) {
         long[] numbers = Arrays.copyOf(file.getValue().positions, file.getValue().count);
         file.getValue().positions = NO_POSITIONS;
         Arrays.sort(numbers);

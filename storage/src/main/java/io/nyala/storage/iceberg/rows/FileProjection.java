@@ -10,7 +10,7 @@ import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.source.FieldId;
 import io.nyala.spi.source.IcebergFile;
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
@@ -56,7 +56,7 @@ final class FileProjection {
   private final IcebergFile icebergReadSpec;
 
   /** The columns of the schema that is stored in the file. */
-  private final List<FileField> storedFields;
+  private final List<FileField> fieldsInFile;
 
   private final boolean hasFieldIds;
 
@@ -92,8 +92,8 @@ final class FileProjection {
     this.path = split.path();
     this.format = split.storage().kind();
     this.icebergReadSpec = split.icebergFile().orElseThrow();
-    this.storedFields = fields;
-    this.hasFieldIds = fields.stream().anyMatch(field -> field.id() != FileField.NO_ID);
+    this.fieldsInFile = fields;
+    this.hasFieldIds = fields.stream().anyMatch(field -> field.id() != FileField.NO_FIELD_ID);
     if (!hasFieldIds && !icebergReadSpec.hasNameMapping()) {
       throw unreadableFileError(
           "it has no field ids. Set the table property schema.name-mapping.default, which maps"
@@ -118,28 +118,28 @@ final class FileProjection {
 
   /** Returns whether the file stores the column with the given field id. */
   boolean containsField(FieldId id) {
-    return indexOfField(id, storedFields) >= 0;
+    return indexOfField(id, fieldsInFile) >= 0;
   }
 
   /**
    * Adds a table column to the projection. Returns the column's position in the file reader's
    * batches.
    */
-  int add(FieldId id, DataType type, ReadParts parts) {
-    int position = indexOfField(id, storedFields);
+  int addColumn(FieldId id, DataType type, NestedColumnSelection parts) {
+    int position = indexOfField(id, fieldsInFile);
     ReadPlan reading;
-    ReadParts read = parts;
+    NestedColumnSelection read = parts;
     if (position < 0) {
       position = fileColumns.size();
-      fileColumns.add(new Column(nameForAbsentField(id, storedFields), type, ""));
+      fileColumns.add(new Column(nameForAbsentField(id, fieldsInFile), type, ""));
       reading = planAbsentField(id, type);
       columnsWithoutPushdown.set(outputColumns.size());
     } else {
-      reading = planField(id, type, storedFields.get(position));
+      reading = planField(id, type, fieldsInFile.get(position));
       boolean isWidenedFloat =
           reading.type().kind() == TypeKind.FLOAT && type.kind() == TypeKind.DOUBLE;
       columnsWithoutPushdown.set(outputColumns.size(), isWidenedFloat || type.isNested());
-      read = reading.conversion() == null ? parts : ReadParts.WHOLE;
+      read = reading.conversion() == null ? parts : NestedColumnSelection.WHOLE;
     }
     String name = fileColumns.get(position).name();
     fileColumns.set(position, new Column(name, reading.type(), ""));
@@ -153,7 +153,7 @@ final class FileProjection {
    * Returns the scan to pass to the file reader.
    *
    * @param pushedConditions the pushed-down conditions. Their column indexes follow the order of
-   *     the calls to {@link #add} and {@link #addPlaceholder}
+   *     the calls to {@link #addColumn} and {@link #addPlaceholder}
    * @param withRowNumbers whether to append the {@link RowNumbers} column, which holds each row's
    *     position in the file
    */
@@ -175,7 +175,7 @@ final class FileProjection {
    * stored values are modified after they have been read.
    */
   int addWithoutPushdown(FieldId id, DataType type) {
-    int position = add(id, type, ReadParts.WHOLE);
+    int position = addColumn(id, type, NestedColumnSelection.WHOLE);
     columnsWithoutPushdown.set(outputColumns.size() - 1);
     return position;
   }
@@ -195,7 +195,7 @@ final class FileProjection {
   }
 
   /** Converts a vector from the file reader to the values of the table's column. */
-  Vector convert(int column, Vector read) {
+  Vector convertToTableType(int column, Vector read) {
     UnaryOperator<Vector> change = conversions.get(column);
     return change == null ? read : change.apply(read);
   }

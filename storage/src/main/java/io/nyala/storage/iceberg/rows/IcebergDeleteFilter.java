@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies Iceberg's position and equality deletes to the rows of one data file. An input batch
- * contains the scan's columns, then the key columns of each {@link KeyGroup}, and then the row
- * positions if there are position deletes. Only one thread at a time may use a filter.
+ * contains the scan's columns, then the key columns of each {@link EqualityDeleteGroup}, and then
+ * the row positions if there are position deletes. Only one thread at a time may use a filter.
  */
 final class IcebergDeleteFilter implements BatchFilter {
   /**
    * A group of equality delete files that have the same key columns. {@code columnCount} is the
    * number of these columns.
    */
-  record KeyGroup(int columnCount, List<DeletedKeys> keysPerDeleteFile) {}
+  record EqualityDeleteGroup(int columnCount, List<DeletedKeys> keysPerDeleteFile) {}
 
   private final List<long[]> deletedPositions;
-  private final List<KeyGroup> keyGroups;
+  private final List<EqualityDeleteGroup> keyGroups;
   private final EncodedKey reusableKey = new EncodedKey();
 
   /**
@@ -31,7 +31,7 @@ final class IcebergDeleteFilter implements BatchFilter {
    *
    * @param deletedPositions the deleted row positions, as one sorted array per delete file
    */
-  IcebergDeleteFilter(List<long[]> deletedPositions, List<KeyGroup> keyGroups) {
+  IcebergDeleteFilter(List<long[]> deletedPositions, List<EqualityDeleteGroup> keyGroups) {
     this.deletedPositions = deletedPositions;
     this.keyGroups = keyGroups;
   }
@@ -50,7 +50,7 @@ final class IcebergDeleteFilter implements BatchFilter {
       deletedPositions.forEach(rows -> markDeleted(rows, firstRowPosition, deleted));
     }
     int next = outputColumnCount;
-    for (KeyGroup group : keyGroups) {
+    for (EqualityDeleteGroup group : keyGroups) {
       markDeleted(group, ColumnView.of(batch, next, next + group.columnCount()), deleted);
       next += group.columnCount();
     }
@@ -63,7 +63,7 @@ final class IcebergDeleteFilter implements BatchFilter {
     }
     Vector[] output = new Vector[outputColumnCount];
     Arrays.setAll(output, batch::column);
-    return DeletedRowRemover.of(new VectorBatch(size, output), removed, count);
+    return DeletedRowRemover.removeRows(new VectorBatch(size, output), removed, count);
   }
 
   private static void markDeleted(long[] rows, long firstRowPosition, boolean[] deleted) {
@@ -75,7 +75,7 @@ final class IcebergDeleteFilter implements BatchFilter {
     }
   }
 
-  private void markDeleted(KeyGroup group, ColumnView[] keys, boolean[] deleted) {
+  private void markDeleted(EqualityDeleteGroup group, ColumnView[] keys, boolean[] deleted) {
     DeletedKeys[] files = group.keysPerDeleteFile().toArray(new DeletedKeys[0]);
     for (int row = 0; row < deleted.length; row++) {
       reusableKey.encodeRow(keys, row);

@@ -13,7 +13,7 @@ import io.nyala.spi.source.IcebergFile.DeleteKey;
 import io.nyala.spi.source.IcebergFile.DeletionVector;
 import io.nyala.spi.source.IcebergFile.EqualityDeletes;
 import io.nyala.spi.source.IcebergFile.PositionDeletes;
-import io.nyala.spi.source.ReadParts;
+import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
@@ -30,7 +30,7 @@ import io.nyala.storage.format.FileScanChooser;
 import io.nyala.storage.format.FilteredReader;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.iceberg.DeletionVectors;
-import io.nyala.storage.iceberg.rows.IcebergDeleteFilter.KeyGroup;
+import io.nyala.storage.iceberg.rows.IcebergDeleteFilter.EqualityDeleteGroup;
 import io.nyala.storage.orc.OrcReaders;
 import io.nyala.storage.parquet.ParquetReaders;
 import java.io.IOException;
@@ -121,16 +121,16 @@ public final class IcebergReaders {
    */
   public FileReader open(FileSystem fileSystem, ScanSpec scan, Split split) throws IOException {
     IcebergFile file = split.icebergFile().orElseThrow();
-    MemoryContext account = memory.child("deleted rows");
+    MemoryContext account = memory.createChild("deleted rows");
     boolean hasDeletes = false;
     try {
-      List<long[]> positions = deletedPositions(file, account);
-      List<KeyGroup> groups = new ArrayList<>();
+      List<long[]> positions = loadDeletedPositions(file, account);
+      List<EqualityDeleteGroup> groups = new ArrayList<>();
       List<DeleteKey> keys = new ArrayList<>();
       loadEqualityDeletes(file, account)
           .forEach(
               (keyColumns, files) -> {
-                groups.add(new KeyGroup(keyColumns.size(), files));
+                groups.add(new EqualityDeleteGroup(keyColumns.size(), files));
                 keys.addAll(keyColumns);
               });
       boolean withRowNumbers =
@@ -171,11 +171,11 @@ public final class IcebergReaders {
     for (ScanColumn column : scan.outputColumns()) {
       if (column.isStored()) {
         FieldId id = storedIds.next();
-        int position = projection.add(id, column.type(), column.parts());
+        int position = projection.addColumn(id, column.type(), column.parts());
         columns.add(ProjectedReader.storedColumn(projection, position));
         byId.put(id.id(), position);
       } else if (column.dependsOnRowPosition()) {
-        columns.add(virtualColumn(column, file, projection));
+        columns.add(addVirtualColumn(column, file, projection));
       } else {
         projection.addPlaceholder(column);
       }
@@ -183,11 +183,12 @@ public final class IcebergReaders {
     for (DeleteKey key : keys) {
       int position =
           byId.computeIfAbsent(
-              key.field().id(), absent -> projection.add(key.field(), key.type(), ReadParts.WHOLE));
+              key.field().id(),
+              absent -> projection.addColumn(key.field(), key.type(), NestedColumnSelection.WHOLE));
       columns.add(ProjectedReader.storedColumn(projection, position));
     }
     if (projection.columnCount() == 0) {
-      int unused = projection.add(DUMMY_FIELD, DataType.INT, ReadParts.WHOLE);
+      int unused = projection.addColumn(DUMMY_FIELD, DataType.INT, NestedColumnSelection.WHOLE);
     }
   }
 
@@ -196,7 +197,7 @@ public final class IcebergReaders {
    * holds one of three values for each row: the position in the file, the row id (Iceberg's row
    * lineage), or the sequence number of the row's last update.
    */
-  private static ProjectedReader.OutputColumn virtualColumn(
+  private static ProjectedReader.OutputColumn addVirtualColumn(
       ScanColumn column, IcebergFile file, FileProjection projection) {
     if (column.isVirtualColumn(VirtualColumn.ROW__POSITION)) {
       projection.addPlaceholder(column);
@@ -263,7 +264,7 @@ public final class IcebergReaders {
               memory);
       case PARQUET -> ParquetReaders.open(fileSystem, scan, split, batchSize, memory);
       case AVRO -> {
-        List<FileField> fields = AvroReader.fields(fileSystem, split);
+        List<FileField> fields = AvroReader.readFileFields(fileSystem, split);
         yield AvroReader.open(fileSystem, scan.choose(() -> fields), split, batchSize);
       }
       default ->
@@ -276,14 +277,15 @@ public final class IcebergReaders {
    * Returns the positions of a data file's deleted rows, as one sorted array for each position
    * delete file or deletion vector.
    */
-  public List<long[]> deletedPositions(IcebergFile file, MemoryContext account) throws IOException {
+  public List<long[]> loadDeletedPositions(IcebergFile file, MemoryContext account)
+      throws IOException {
     List<long[]> positions = new ArrayList<>();
     for (Delete delete : file.deletes()) {
       if (delete instanceof EqualityDeletes) {
         continue;
       }
       String dataFile = delete instanceof DeletionVector ? file.recordedPath() : "";
-      try (MemoryContext deleteFileMemory = memory.child("delete file")) {
+      try (MemoryContext deleteFileMemory = memory.createChild("delete file")) {
         long[] rows =
             cache
                 .get(
@@ -291,7 +293,7 @@ public final class IcebergReaders {
                     DeletedPositions.class,
                     deleteFileMemory,
                     () -> readDeletedPositions(delete, dataFile, deleteFileMemory))
-                .positionsIn(file.recordedPath());
+                .deletedPositionsOf(file.recordedPath());
         deleteFileMemory.setReservedBytes(0);
         if (rows.length > 0) {
           account.reserve((long) Long.BYTES * rows.length);
@@ -318,7 +320,7 @@ public final class IcebergReaders {
             builder::add);
       }
     } catch (IllegalArgumentException e) {
-      throw corruptDeleteFileError(delete.file(), HdfsAccess.firstLine(e));
+      throw corruptDeleteFileError(delete.file(), HdfsAccess.firstLineOfMessage(e));
     }
     return builder.build();
   }
@@ -349,7 +351,7 @@ public final class IcebergReaders {
     for (Delete delete : file.deletes()) {
       if (delete instanceof EqualityDeletes equality) {
         DeletedKeys keys;
-        try (MemoryContext keyMemory = memory.child("delete file")) {
+        try (MemoryContext keyMemory = memory.createChild("delete file")) {
           keys =
               cache.get(
                   new CacheKey(hdfs.user(), delete, ""),
@@ -391,7 +393,9 @@ public final class IcebergReaders {
                   throw corruptDeleteFileError(
                       file, "it has no field with id " + column.field().id());
                 }
-                int position = projection.add(column.field(), column.type(), ReadParts.WHOLE);
+                int position =
+                    projection.addColumn(
+                        column.field(), column.type(), NestedColumnSelection.WHOLE);
                 outputs.add(ProjectedReader.storedColumn(projection, position));
               }
               return projection.toFileScan(List.of(), false);

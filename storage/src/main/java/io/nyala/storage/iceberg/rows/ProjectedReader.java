@@ -48,10 +48,10 @@ final class ProjectedReader implements FileReader {
 
   /**
    * Returns an {@link OutputColumn} for a column that is read from the file. {@code column} is the
-   * position that {@link FileProjection#add} returned.
+   * position that {@link FileProjection#addColumn} returned.
    */
   static OutputColumn storedColumn(FileProjection projection, int column) {
-    return (batch, positions) -> projection.convert(column, batch.column(column));
+    return (batch, positions) -> projection.convertToTableType(column, batch.column(column));
   }
 
   @Override
@@ -64,7 +64,7 @@ final class ProjectedReader implements FileReader {
         () ->
             batch.columnCount() > projectedColumnCount
                 ? (LongVector) batch.column(projectedColumnCount)
-                : RowNumbers.startingAt(rowsReturned, batch.size());
+                : RowNumbers.createVectorStartingAt(rowsReturned, batch.size());
     Vector[] vectors = new Vector[columns.size()];
     for (int i = 0; i < vectors.length; i++) {
       vectors[i] = columns.get(i).compute(batch, positions);

@@ -47,13 +47,13 @@ final class BlobProperties {
       properties.put(AVERAGE_LENGTH_KEY, Double.toString(summary.averageLength()));
     }
     if (summary.low() != null && summary.high() != null) {
-      properties.put(LOWER_BOUND_KEY, boundText(summary.low()));
-      properties.put(UPPER_BOUND_KEY, boundText(summary.high()));
+      properties.put(LOWER_BOUND_KEY, formatBound(summary.low()));
+      properties.put(UPPER_BOUND_KEY, formatBound(summary.high()));
     }
     return properties;
   }
 
-  private static String boundText(Object bound) {
+  private static String formatBound(Object bound) {
     return bound instanceof TimestampValue time ? Long.toString(time.seconds()) : bound.toString();
   }
 

@@ -113,7 +113,7 @@ public final class StatisticsFileWriter {
           copySketchesOfOtherColumns(table, existingFile);
         }
       }
-      table.updateStatistics().setStatistics(write(table)).commit();
+      table.updateStatistics().setStatistics(writeStatisticsFile(table)).commit();
     } catch (IOException e) {
       throw IcebergCatalog.toClientError(name, new UncheckedIOException(e));
     } catch (RuntimeException e) {
@@ -147,7 +147,7 @@ public final class StatisticsFileWriter {
     }
   }
 
-  private StatisticsFile write(Table table) throws IOException {
+  private StatisticsFile writeStatisticsFile(Table table) throws IOException {
     String path =
         ((HasTableOperations) table)
             .operations()

@@ -43,7 +43,7 @@ public final class FileRewrite {
         tableWrite
             .services()
             .tables()
-            .planTasks(tableWrite.readSnapshot(), Expressions.alwaysTrue())) {
+            .planFileScanTasks(tableWrite.readSnapshot(), Expressions.alwaysTrue())) {
       if (hasDeletesOrOldSpec(task)
           ? !isSmallFilesOnly
           : task.file().fileSizeInBytes() < smallFileBytes) {

@@ -48,7 +48,7 @@ public final class IcebergMarks implements TableOperations {
    *
    * @param initialMarks the marks to use if the table's metadata has no marks yet
    */
-  static Table attach(
+  static Table wrapWithMarkUpdate(
       Table table, TableName name, WriteMarks marks, Map<String, String> initialMarks) {
     TableOperations operations = ((HasTableOperations) table).operations();
     return new BaseTable(
@@ -56,30 +56,33 @@ public final class IcebergMarks implements TableOperations {
   }
 
   /** Changes the marks without writing rows. The commit creates a snapshot that adds no files. */
-  public static void change(
+  public static void changeMarks(
       Table table, TableName name, WriteMarks marks, Map<String, String> initialMarks) {
     try {
-      attach(table, name, marks, initialMarks).newAppend().set("engine-name", "nyala").commit();
+      wrapWithMarkUpdate(table, name, marks, initialMarks)
+          .newAppend()
+          .set("engine-name", "nyala")
+          .commit();
     } catch (RuntimeException e) {
       throw IcebergCatalog.toClientError(name, e);
     }
   }
 
   /** Returns the marks of a table; empty if no commit has ever stored marks. */
-  public static Optional<Map<String, String>> read(Table table) {
+  public static Optional<Map<String, String>> readMarks(Table table) {
     return decode(table.name(), table.properties());
   }
 
   private static Optional<Map<String, String>> decode(
       String table, Map<String, String> properties) {
     try {
-      return Optional.ofNullable(properties.get(IcebergProperties.MARKS_PROPERTY))
+      return Optional.ofNullable(properties.get(IcebergProperties.WRITE_MARKS_PROPERTY))
           .map(json -> JsonUtil.parse(json, node -> JsonUtil.getStringMap(MARKS_JSON_FIELD, node)));
     } catch (RuntimeException e) {
       throw new NyalaException(
           ErrorCode.CORRUPT_FILE,
           "Another engine has changed the property "
-              + IcebergProperties.MARKS_PROPERTY
+              + IcebergProperties.WRITE_MARKS_PROPERTY
               + " of the Iceberg table "
               + table
               + "; restore the value from an earlier metadata file",
@@ -95,7 +98,7 @@ public final class IcebergMarks implements TableOperations {
     operations.commit(
         base,
         TableMetadata.buildFrom(next)
-            .setProperties(Map.of(IcebergProperties.MARKS_PROPERTY, json))
+            .setProperties(Map.of(IcebergProperties.WRITE_MARKS_PROPERTY, json))
             .build());
   }
 

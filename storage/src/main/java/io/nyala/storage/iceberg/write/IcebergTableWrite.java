@@ -73,7 +73,7 @@ public final class IcebergTableWrite implements AutoCloseable {
   private Table table;
   private boolean hasMarks;
   private final PartitionSpec partitionSpec;
-  private final WriteSpecs writeSpecs;
+  private final WriteSpecFactory writeSpecs;
 
   /** The snapshot and schema that the statement has read; null for CREATE TABLE AS. */
   private final @Nullable IcebergSnapshot readSnapshot;
@@ -101,7 +101,7 @@ public final class IcebergTableWrite implements AutoCloseable {
     this.name = name;
     this.table = table;
     this.partitionSpec = table.spec();
-    this.writeSpecs = new WriteSpecs(name, table);
+    this.writeSpecs = new WriteSpecFactory(name, table);
     this.readSnapshot = readSnapshot;
     this.creationTransaction = creationTransaction;
   }
@@ -144,8 +144,8 @@ public final class IcebergTableWrite implements AutoCloseable {
    *
    * @param initialMarks the marks to use if the table's metadata has no marks yet
    */
-  public void attach(WriteMarks marks, Map<String, String> initialMarks) {
-    table = IcebergMarks.attach(table, name, marks, initialMarks);
+  public void attachWriteMarks(WriteMarks marks, Map<String, String> initialMarks) {
+    table = IcebergMarks.wrapWithMarkUpdate(table, name, marks, initialMarks);
     hasMarks = true;
   }
 
@@ -307,7 +307,7 @@ public final class IcebergTableWrite implements AutoCloseable {
         }
         SnapshotUpdate<?> update = change.get();
         if (creationTransaction == null) {
-          update.toBranch(readSnapshot().writableBranch());
+          update.toBranch(readSnapshot().requireWritableBranch());
         }
         update.set("engine-name", "nyala");
         update.scanManifestsWith(services.tables().manifestExecutor());
@@ -364,7 +364,7 @@ public final class IcebergTableWrite implements AutoCloseable {
     }
     // Also fail if the branch was dropped in the meantime, because the commit would create the
     // branch again.
-    Snapshot newest = table.snapshot(readSnapshot().writableBranch());
+    Snapshot newest = table.snapshot(readSnapshot().requireWritableBranch());
     if (newest == null
         || !SnapshotUtil.isAncestorOf(table, newest.snapshotId(), read.getAsLong())) {
       throw new ValidationException(
@@ -435,7 +435,7 @@ public final class IcebergTableWrite implements AutoCloseable {
     return table;
   }
 
-  WriteSpecs writeSpecs() {
+  WriteSpecFactory writeSpecs() {
     return writeSpecs;
   }
 
@@ -449,7 +449,7 @@ public final class IcebergTableWrite implements AutoCloseable {
 
   /** Returns the file system access of the user who writes. */
   HdfsAccess hdfs() {
-    return services.hdfs().as(caller.hdfsUser());
+    return services.hdfs().asUser(caller.hdfsUser());
   }
 
   List<DataFile> newDataFiles() {

@@ -9,7 +9,7 @@ import io.nyala.spi.source.ScanSpec;
 import io.nyala.storage.filesystem.FileIdentity;
 import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.iceberg.ScannedFile;
-import io.nyala.storage.iceberg.files.ChangedPositions;
+import io.nyala.storage.iceberg.files.ChangedRowPositions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class RowChanges {
 
   RowChanges(
       IcebergTableWrite tableWrite,
-      ChangedPositions positions,
+      ChangedRowPositions positions,
       List<ScanSpec> scans,
       RowChangeKind kind) {
     Map<String, RoaringBitmap> removedRows = positions.removedRows();
@@ -80,7 +80,10 @@ public final class RowChanges {
 
   private void findChangedFiles(Map<String, RoaringBitmap> removedRows) {
     for (FileScanTask task :
-        tableWrite.services().tables().planTasks(tableWrite.readSnapshot(), readRowsFilter)) {
+        tableWrite
+            .services()
+            .tables()
+            .planFileScanTasks(tableWrite.readSnapshot(), readRowsFilter)) {
       RoaringBitmap rows = removedRows.get(task.file().location());
       if (rows != null && rows.getLongCardinality() == task.file().recordCount()) {
         emptiedFiles.add(task);
@@ -93,7 +96,8 @@ public final class RowChanges {
           ErrorCode.CORRUPT_FILE,
           "Cannot change rows of the Iceberg table "
               + tableWrite.name()
-              + ", because its manifests do not list each changed data file exactly once. Rewrite the table with INSERT OVERWRITE");
+              + ", because its manifests do not list each changed data file exactly once. Rewrite"
+              + " the table with INSERT OVERWRITE");
     }
   }
 
@@ -106,7 +110,7 @@ public final class RowChanges {
    * Returns whether the caller must copy the remaining rows of {@link #filesToCopy} before the
    * commit.
    */
-  public boolean needsCopy() {
+  public boolean needsCopyOfRemainingRows() {
     return kind.isCopyOnWrite(tableWrite.readSnapshot()) && !partlyChangedFiles.isEmpty();
   }
 
@@ -119,7 +123,7 @@ public final class RowChanges {
     String path = tableWrite.newFilePath("", "-temporary.puffin");
     temporaryDeletionVectorPath = path;
     Map<String, DeleteFile> vectors = new HashMap<>();
-    new DeletionVectorFile(tableWrite)
+    new DeletionVectorWriter(tableWrite)
         .write(path, partlyChangedFiles, file -> List.of())
         .forEach(vector -> vectors.put(vector.referencedDataFile(), vector));
     FileStatus status =
@@ -173,9 +177,9 @@ public final class RowChanges {
       newDeletes = List.of();
     } else if (usesVectors) {
       newDeletes =
-          new DeletionVectorFile(tableWrite).writeWithEarlierDeletes(partlyChangedFiles, memory);
+          new DeletionVectorWriter(tableWrite).writeWithEarlierDeletes(partlyChangedFiles, memory);
     } else {
-      newDeletes = new PositionDeleteFiles(tableWrite).write(partlyChangedFiles);
+      newDeletes = new PositionDeleteWriter(tableWrite).write(partlyChangedFiles);
     }
     DeleteFileSet obsoleteDeletes = fileScopedDeletes(emptiedFiles);
     if (usesVectors) {

@@ -16,7 +16,7 @@ import io.nyala.spi.type.DataType.VarcharType;
  */
 public record DatabaseColumn(String name, String typeName, Kind kind, int size, int scale) {
   /** The Hive type for remote decimals that declare no precision and scale. */
-  private static final DecimalType UNLIMITED_DECIMAL = new DecimalType(38, 18);
+  private static final DecimalType DEFAULT_DECIMAL_TYPE = new DecimalType(38, 18);
 
   /** The families of types, each of which is read in its own way. */
   public enum Kind {
@@ -66,7 +66,7 @@ public record DatabaseColumn(String name, String typeName, Kind kind, int size, 
 
   private DataType decimalType() {
     if (size == 0) {
-      return UNLIMITED_DECIMAL;
+      return DEFAULT_DECIMAL_TYPE;
     }
     return size > DataType.MAX_DECIMAL_PRECISION ? DataType.STRING : new DecimalType(size, scale);
   }
@@ -76,7 +76,7 @@ public record DatabaseColumn(String name, String typeName, Kind kind, int size, 
    * even for a narrower integer type, because a value that does not fit makes the query fail
    * instead of being changed.
    */
-  public boolean isUnchangedAs(DataType declared) {
+  public boolean keepsValuesWhenReadAs(DataType declared) {
     return switch (kind) {
       case INTEGER -> declared.isInteger() || declared instanceof DecimalType;
       case DECIMAL ->
@@ -95,7 +95,7 @@ public record DatabaseColumn(String name, String typeName, Kind kind, int size, 
   }
 
   /** Returns a copy of this column with another kind and size, and with scale 0. */
-  DatabaseColumn as(Kind otherKind, int otherSize) {
+  DatabaseColumn withKindAndSize(Kind otherKind, int otherSize) {
     return new DatabaseColumn(name, typeName, otherKind, otherSize, 0);
   }
 }

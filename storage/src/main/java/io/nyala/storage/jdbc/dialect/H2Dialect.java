@@ -34,7 +34,7 @@ final class H2Dialect extends SqlDialect {
   @Override
   JdbcUrl parseUrl(String text) {
     Matcher url =
-        JdbcUrl.match(URL_PATTERN, text, "jdbc:h2:tcp://host[:port]/database[;SCHEMA=name]");
+        JdbcUrl.requireMatch(URL_PATTERN, text, "jdbc:h2:tcp://host[:port]/database[;SCHEMA=name]");
     return new JdbcUrl(
         this,
         "h2:" + url.group(1),
@@ -54,7 +54,7 @@ final class H2Dialect extends SqlDialect {
   }
 
   @Override
-  public List<String> sessionSetup(boolean readOnly) {
+  public List<String> sessionSetupStatements(boolean readOnly) {
     return List.of("SET TIME ZONE 'UTC'");
   }
 
@@ -65,14 +65,14 @@ final class H2Dialect extends SqlDialect {
   @Override
   DatabaseColumn correctColumnType(DatabaseColumn column, int jdbcType) {
     return switch (column.typeName()) {
-      case "uuid" -> column.as(Kind.OTHER, 0);
-      case "decfloat" -> column.as(Kind.DECIMAL, 0);
+      case "uuid" -> column.withKindAndSize(Kind.OTHER, 0);
+      case "decfloat" -> column.withKindAndSize(Kind.DECIMAL, 0);
       default -> column;
     };
   }
 
   @Override
-  public boolean hasFullJoin() {
+  public boolean supportsFullJoin() {
     return false;
   }
 }

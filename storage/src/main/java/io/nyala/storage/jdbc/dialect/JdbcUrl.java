@@ -100,10 +100,10 @@ public record JdbcUrl(
   /** Returns the URL with an explicit port for every server, and without parameters. */
   @Override
   public String toString() {
-    return withScheme(scheme);
+    return toStringWithScheme(scheme);
   }
 
-  String withScheme(String otherScheme) {
+  String toStringWithScheme(String otherScheme) {
     return "jdbc:"
         + otherScheme
         + servers.stream().map(Server::toString).collect(Collectors.joining(","))
@@ -111,7 +111,7 @@ public record JdbcUrl(
   }
 
   /** Matches the whole URL, or throws an error that shows the expected form. */
-  static Matcher match(Pattern form, String text, String example) {
+  static Matcher requireMatch(Pattern form, String text, String example) {
     Matcher matcher = form.matcher(text);
     if (!matcher.matches()) {
       throw invalidUrlError("it must have the form " + example);

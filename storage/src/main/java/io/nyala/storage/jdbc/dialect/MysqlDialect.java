@@ -61,7 +61,8 @@ final class MysqlDialect extends SqlDialect {
   @Override
   JdbcUrl parseUrl(String text) {
     Matcher url =
-        JdbcUrl.match(URL_PATTERN, text, "jdbc:mysql://host[:port][,…][/database][?name=value&…]");
+        JdbcUrl.requireMatch(
+            URL_PATTERN, text, "jdbc:mysql://host[:port][,…][/database][?name=value&…]");
     return new JdbcUrl(
         this,
         url.group(1),
@@ -108,7 +109,7 @@ final class MysqlDialect extends SqlDialect {
    * truncates values that do not fit into a column.
    */
   @Override
-  public List<String> sessionSetup(boolean readOnly) {
+  public List<String> sessionSetupStatements(boolean readOnly) {
     List<String> statements = new ArrayList<>(List.of("SET time_zone = '+00:00'"));
     statements.add(
         readOnly
@@ -130,9 +131,9 @@ final class MysqlDialect extends SqlDialect {
   @Override
   DatabaseColumn correctColumnType(DatabaseColumn column, int jdbcType) {
     if (column.kind() == Kind.BOOLEAN && column.size() > 1) {
-      return column.as(Kind.BINARY, 0);
+      return column.withKindAndSize(Kind.BINARY, 0);
     }
-    return column.typeName().equals("year") ? column.as(Kind.OTHER, 0) : column;
+    return column.typeName().equals("year") ? column.withKindAndSize(Kind.OTHER, 0) : column;
   }
 
   /**
@@ -141,19 +142,20 @@ final class MysqlDialect extends SqlDialect {
    * earliest date.
    */
   @Override
-  public ComparisonAgreement agreement(DatabaseColumn column, TextRules textRules) {
+  public ComparisonAgreement comparisonAgreement(
+      DatabaseColumn column, TextComparisonSupport textRules) {
     return switch (column.kind()) {
       case DATE, TIMESTAMP -> ComparisonAgreement.COMPARISON_SUPERSET;
       case TEXT ->
           column.typeName().equals("json")
               ? ComparisonAgreement.NONE
               : ComparisonAgreement.EQUALITY_SUPERSET;
-      default -> super.agreement(column, textRules);
+      default -> super.comparisonAgreement(column, textRules);
     };
   }
 
   @Override
-  public boolean hasFullJoin() {
+  public boolean supportsFullJoin() {
     return false;
   }
 
@@ -168,7 +170,8 @@ final class MysqlDialect extends SqlDialect {
    * connection.
    */
   @Override
-  public void bindTime(PreparedStatement statement, int index, Temporal value) throws SQLException {
+  public void bindDateTime(PreparedStatement statement, int index, Temporal value)
+      throws SQLException {
     statement.setString(
         index, value instanceof LocalDate ? value.toString() : TIMESTAMP_FORMAT.format(value));
   }
@@ -179,7 +182,7 @@ final class MysqlDialect extends SqlDialect {
   }
 
   @Override
-  public String limit(String query, long rows) {
+  public String addRowLimit(String query, long rows) {
     return query + " LIMIT " + rows;
   }
 

@@ -54,7 +54,7 @@ final class OracleDialect extends SqlDialect {
       return url("", sid.group(1), sid.group(2));
     }
     Matcher service =
-        JdbcUrl.match(
+        JdbcUrl.requireMatch(
             SERVICE_URL_PATTERN,
             text,
             "jdbc:oracle:thin:@[tcps:]//host[:port]/service or jdbc:oracle:thin:@host:port:SID");
@@ -84,16 +84,16 @@ final class OracleDialect extends SqlDialect {
   }
 
   @Override
-  public List<String> sessionSetup(boolean readOnly) {
+  public List<String> sessionSetupStatements(boolean readOnly) {
     return List.of("ALTER SESSION SET TIME_ZONE = '+00:00'");
   }
 
   @Override
   DatabaseColumn correctColumnType(DatabaseColumn column, int jdbcType) {
     return switch (jdbcType) {
-      case BINARY_FLOAT -> column.as(Kind.FLOAT, 0);
-      case BINARY_DOUBLE -> column.as(Kind.DOUBLE, 0);
-      case TIMESTAMPTZ, TIMESTAMPLTZ -> column.as(Kind.INSTANT, 0);
+      case BINARY_FLOAT -> column.withKindAndSize(Kind.FLOAT, 0);
+      case BINARY_DOUBLE -> column.withKindAndSize(Kind.DOUBLE, 0);
+      case TIMESTAMPTZ, TIMESTAMPLTZ -> column.withKindAndSize(Kind.INSTANT, 0);
       default -> column;
     };
   }

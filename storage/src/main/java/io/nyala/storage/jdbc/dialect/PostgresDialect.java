@@ -56,7 +56,7 @@ final class PostgresDialect extends SqlDialect {
   @Override
   JdbcUrl parseUrl(String text) {
     Matcher url =
-        JdbcUrl.match(
+        JdbcUrl.requireMatch(
             URL_PATTERN, text, "jdbc:postgresql://host[:port][,…]/database[?name=value&…]");
     return new JdbcUrl(
         this,
@@ -101,7 +101,7 @@ final class PostgresDialect extends SqlDialect {
   }
 
   @Override
-  public List<String> sessionSetup(boolean readOnly) {
+  public List<String> sessionSetupStatements(boolean readOnly) {
     return List.of("SET TIME ZONE 'UTC'");
   }
 
@@ -112,10 +112,10 @@ final class PostgresDialect extends SqlDialect {
   @Override
   DatabaseColumn correctColumnType(DatabaseColumn column, int jdbcType) {
     return switch (column.typeName()) {
-      case "timestamptz" -> column.as(Kind.INSTANT, 0);
-      case "money", "bit", "oid", "char" -> column.as(Kind.OTHER, 0);
+      case "timestamptz" -> column.withKindAndSize(Kind.INSTANT, 0);
+      case "money", "bit", "oid", "char" -> column.withKindAndSize(Kind.OTHER, 0);
       case "text", "varchar" -> column;
-      default -> column.kind() == Kind.TEXT ? column.as(Kind.OTHER, 0) : column;
+      default -> column.kind() == Kind.TEXT ? column.withKindAndSize(Kind.OTHER, 0) : column;
     };
   }
 
@@ -124,7 +124,7 @@ final class PostgresDialect extends SqlDialect {
    * are equal only if they have the same bytes.
    */
   @Override
-  public TextRules textRules(Connection connection) throws SQLException {
+  public TextComparisonSupport queryTextRules(Connection connection) throws SQLException {
     String hasLooseCollations =
         connection.getMetaData().getDatabaseMajorVersion()
                 < FIRST_VERSION_WITH_NONDETERMINISTIC_COLLATIONS
@@ -135,9 +135,11 @@ final class PostgresDialect extends SqlDialect {
             statement.executeQuery(
                 "SELECT current_setting('server_encoding'), " + hasLooseCollations)) {
       if (!row.next() || !"UTF8".equals(row.getString(1))) {
-        return TextRules.UNKNOWN;
+        return TextComparisonSupport.UNKNOWN;
       }
-      return row.getBoolean(2) ? TextRules.BINARY_COLLATION : TextRules.BYTE_EQUALITY;
+      return row.getBoolean(2)
+          ? TextComparisonSupport.BINARY_COLLATION
+          : TextComparisonSupport.BYTE_EQUALITY;
     }
   }
 
@@ -147,14 +149,15 @@ final class PostgresDialect extends SqlDialect {
    * number, and −0.0 equals 0.0.
    */
   @Override
-  public ComparisonAgreement agreement(DatabaseColumn column, TextRules textRules) {
+  public ComparisonAgreement comparisonAgreement(
+      DatabaseColumn column, TextComparisonSupport textRules) {
     return switch (column.kind()) {
       case BOOLEAN, FLOAT, DOUBLE, INSTANT -> ComparisonAgreement.EXACT;
       case TEXT, PADDED_TEXT ->
-          textRules == TextRules.UNKNOWN
-              ? super.agreement(column, textRules)
+          textRules == TextComparisonSupport.UNKNOWN
+              ? super.comparisonAgreement(column, textRules)
               : ComparisonAgreement.EXACT;
-      default -> super.agreement(column, textRules);
+      default -> super.comparisonAgreement(column, textRules);
     };
   }
 
@@ -179,7 +182,8 @@ final class PostgresDialect extends SqlDialect {
    * time zone of this process.
    */
   @Override
-  public void bindTime(PreparedStatement statement, int index, Temporal value) throws SQLException {
+  public void bindDateTime(PreparedStatement statement, int index, Temporal value)
+      throws SQLException {
     statement.setObject(index, value.toString(), Types.OTHER);
   }
 
@@ -200,7 +204,7 @@ final class PostgresDialect extends SqlDialect {
   }
 
   @Override
-  public String limit(String query, long rows) {
+  public String addRowLimit(String query, long rows) {
     return query + " LIMIT " + rows;
   }
 }

@@ -86,7 +86,8 @@ public abstract class SqlDialect {
       } catch (ReflectiveOperationException notInstalled) {
         continue;
       }
-      Connection connection = driver.connect(url.withScheme(candidate.scheme()), properties);
+      Connection connection =
+          driver.connect(url.toStringWithScheme(candidate.scheme()), properties);
       if (connection == null) {
         throw new SQLException(candidate.name() + " does not accept the URL");
       }
@@ -101,7 +102,7 @@ public abstract class SqlDialect {
   }
 
   /** Returns the statements that prepare a new connection. */
-  public List<String> sessionSetup(boolean readOnly) {
+  public List<String> sessionSetupStatements(boolean readOnly) {
     return List.of();
   }
 
@@ -114,7 +115,8 @@ public abstract class SqlDialect {
   }
 
   /** Describes a column of a result; {@code index} counts from 1. */
-  public final DatabaseColumn describe(ResultSetMetaData result, int index) throws SQLException {
+  public final DatabaseColumn describeColumn(ResultSetMetaData result, int index)
+      throws SQLException {
     int jdbcType = result.getColumnType(index);
     Kind kind = kindOf(jdbcType);
     int size = 0;
@@ -136,7 +138,8 @@ public abstract class SqlDialect {
     DatabaseColumn column =
         new DatabaseColumn(result.getColumnLabel(index), typeName, kind, size, scale);
     boolean isUnsignedBigint = kind == Kind.INTEGER && size > Long.SIZE;
-    return correctColumnType(isUnsignedBigint ? column.as(Kind.DECIMAL, 20) : column, jdbcType);
+    return correctColumnType(
+        isUnsignedBigint ? column.withKindAndSize(Kind.DECIMAL, 20) : column, jdbcType);
   }
 
   private static Kind kindOf(int jdbcType) {
@@ -170,15 +173,16 @@ public abstract class SqlDialect {
   abstract DatabaseColumn correctColumnType(DatabaseColumn column, int jdbcType);
 
   /** Asks the database how it compares texts. */
-  public TextRules textRules(Connection connection) throws SQLException {
-    return TextRules.UNKNOWN;
+  public TextComparisonSupport queryTextRules(Connection connection) throws SQLException {
+    return TextComparisonSupport.UNKNOWN;
   }
 
   /**
    * Returns how closely the database's comparisons of a column agree with Hive's. Assumes that the
    * column is read without a conversion that changes its values.
    */
-  public ComparisonAgreement agreement(DatabaseColumn column, TextRules textRules) {
+  public ComparisonAgreement comparisonAgreement(
+      DatabaseColumn column, TextComparisonSupport textRules) {
     return switch (column.kind()) {
       case INTEGER, DECIMAL, DATE, TIMESTAMP -> ComparisonAgreement.EXACT;
       // Collations may ignore case, accents and trailing blanks, so the database may find more
@@ -201,7 +205,7 @@ public abstract class SqlDialect {
   }
 
   /** Returns whether the database supports FULL OUTER JOIN. */
-  public boolean hasFullJoin() {
+  public boolean supportsFullJoin() {
     return true;
   }
 
@@ -216,7 +220,8 @@ public abstract class SqlDialect {
   }
 
   /** Binds a LocalDate, a LocalDateTime or an OffsetDateTime in UTC. */
-  public void bindTime(PreparedStatement statement, int index, Temporal value) throws SQLException {
+  public void bindDateTime(PreparedStatement statement, int index, Temporal value)
+      throws SQLException {
     statement.setObject(index, value);
   }
 
@@ -236,7 +241,7 @@ public abstract class SqlDialect {
   }
 
   /** Returns the name of the aggregate function that counts rows. */
-  public String countFunction() {
+  public String countFunctionName() {
     return "COUNT";
   }
 
@@ -263,7 +268,7 @@ public abstract class SqlDialect {
    * Returns the query with a clause that limits its number of rows. The query must begin with
    * {@code SELECT}.
    */
-  public String limit(String query, long rows) {
+  public String addRowLimit(String query, long rows) {
     return query + " FETCH FIRST " + rows + " ROWS ONLY";
   }
 
@@ -271,7 +276,7 @@ public abstract class SqlDialect {
    * Returns the statement that creates an empty table whose columns have the names and types of the
    * given select list.
    */
-  public String createEmptyTable(String name, String selectList, String source) {
+  public String createEmptyTableSql(String name, String selectList, String source) {
     return "CREATE TABLE " + name + " AS SELECT " + selectList + " FROM " + source + " WHERE 1 = 0";
   }
 

@@ -54,7 +54,8 @@ final class SqlServerDialect extends SqlDialect {
 
   @Override
   JdbcUrl parseUrl(String text) {
-    Matcher url = JdbcUrl.match(URL_PATTERN, text, "jdbc:sqlserver://host[:port][;name=value;…]");
+    Matcher url =
+        JdbcUrl.requireMatch(URL_PATTERN, text, "jdbc:sqlserver://host[:port][;name=value;…]");
     return new JdbcUrl(
         this,
         SCHEME,
@@ -85,11 +86,11 @@ final class SqlServerDialect extends SqlDialect {
   @Override
   DatabaseColumn correctColumnType(DatabaseColumn column, int jdbcType) {
     if (jdbcType == DATETIMEOFFSET) {
-      return column.as(Kind.INSTANT, 0);
+      return column.withKindAndSize(Kind.INSTANT, 0);
     }
     return switch (column.typeName()) {
-      case "tinyint" -> column.as(Kind.INTEGER, 16);
-      case "uniqueidentifier", "xml" -> column.as(Kind.OTHER, 0);
+      case "tinyint" -> column.withKindAndSize(Kind.INTEGER, 16);
+      case "uniqueidentifier", "xml" -> column.withKindAndSize(Kind.OTHER, 0);
       default -> column;
     };
   }
@@ -101,10 +102,11 @@ final class SqlServerDialect extends SqlDialect {
    * milliseconds.
    */
   @Override
-  public ComparisonAgreement agreement(DatabaseColumn column, TextRules textRules) {
+  public ComparisonAgreement comparisonAgreement(
+      DatabaseColumn column, TextComparisonSupport textRules) {
     return column.kind() == Kind.TIMESTAMP && !column.typeName().equals("datetime2")
         ? ComparisonAgreement.NONE
-        : super.agreement(column, textRules);
+        : super.comparisonAgreement(column, textRules);
   }
 
   @Override
@@ -113,7 +115,7 @@ final class SqlServerDialect extends SqlDialect {
   }
 
   @Override
-  public String countFunction() {
+  public String countFunctionName() {
     return "COUNT_BIG";
   }
 
@@ -136,7 +138,7 @@ final class SqlServerDialect extends SqlDialect {
   }
 
   @Override
-  public String limit(String query, long rows) {
+  public String addRowLimit(String query, long rows) {
     return "SELECT TOP (" + rows + ")" + query.substring("SELECT".length());
   }
 
@@ -145,7 +147,7 @@ final class SqlServerDialect extends SqlDialect {
    * from inheriting the IDENTITY property of a column.
    */
   @Override
-  public String createEmptyTable(String name, String selectList, String source) {
+  public String createEmptyTableSql(String name, String selectList, String source) {
     String noRows = " FROM " + source + " WHERE 1 = 0";
     return "SELECT "
         + selectList

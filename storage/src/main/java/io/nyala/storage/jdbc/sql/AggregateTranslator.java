@@ -35,10 +35,10 @@ final class AggregateTranslator {
    * Translates a grouping key. Floating-point keys are not pushed down, because the database could
    * return either 0.0 or −0.0 as the key of the group that holds both.
    */
-  SqlTerm key(int column) throws Untranslatable {
+  SqlTerm translateGroupingKey(int column) throws Untranslatable {
     SqlTerm term = columns.get(column);
-    requireTranslatable(term.isExact() && !isFloatingPoint(term.type()));
-    return term.computed(TermTranslator.withBinaryCollation(term), term.type());
+    requireTranslatable(term.comparesLikeHive() && !isFloatingPoint(term.type()));
+    return term.withComputedSql(TermTranslator.withBinaryCollation(term), term.type());
   }
 
   private static boolean isFloatingPoint(DataType type) {
@@ -46,96 +46,106 @@ final class AggregateTranslator {
   }
 
   /** Translates a call of an aggregate function. */
-  SqlTerm call(AggregateCall call) throws Untranslatable {
+  SqlTerm translateCall(AggregateCall call) throws Untranslatable {
     requireTranslatable(call.filterColumn().isEmpty() && call.arguments().size() <= 1);
     if (call.arguments().isEmpty()) {
       requireTranslatable(call.function().equals("count"));
-      return SqlTerm.exact(BoundSql.of(dialect.countFunction() + "(*)"), call.type());
+      return SqlTerm.exact(BoundSql.concat(dialect.countFunctionName() + "(*)"), call.type());
     }
     SqlTerm argument =
-        call.distinct() ? key(call.arguments().get(0)) : columns.get(call.arguments().get(0));
+        call.distinct()
+            ? translateGroupingKey(call.arguments().get(0))
+            : columns.get(call.arguments().get(0));
     String distinct = call.distinct() ? "DISTINCT " : "";
     BoundSql count =
-        BoundSql.of(
-            dialect.countFunction() + "(" + distinct,
+        BoundSql.concat(
+            dialect.countFunctionName() + "(" + distinct,
             TermTranslator.nullTestOperand(argument),
             ")");
     if (call.function().equals("count")) {
       return SqlTerm.exact(count, call.type());
     }
-    requireTranslatable(argument.isExact());
+    requireTranslatable(argument.comparesLikeHive());
     return switch (call.function()) {
-      case "min" -> minOrMax("MIN(", argument);
-      case "max" -> minOrMax("MAX(", argument);
-      case "sum" -> sum(distinct, argument, call.type());
+      case "min" -> translateMinOrMax("MIN(", argument);
+      case "max" -> translateMinOrMax("MAX(", argument);
+      case "sum" -> translateSum(distinct, argument, call.type());
       case "avg" ->
-          average(
-              BoundSql.of("SUM(" + distinct, argument.sql(), ")"), count, argument, call.type());
+          translateAverage(
+              BoundSql.concat("SUM(" + distinct, argument.sql(), ")"),
+              count,
+              argument,
+              call.type());
       default -> throw new Untranslatable();
     };
   }
 
-  private static SqlTerm minOrMax(String function, SqlTerm argument) throws Untranslatable {
+  private static SqlTerm translateMinOrMax(String function, SqlTerm argument)
+      throws Untranslatable {
     requireTranslatable(argument.type().kind() != TypeKind.BOOLEAN);
-    return argument.computed(
-        BoundSql.of(function, TermTranslator.withBinaryCollation(argument), ")"), argument.type());
+    return argument.withComputedSql(
+        BoundSql.concat(function, TermTranslator.withBinaryCollation(argument), ")"),
+        argument.type());
   }
 
   /**
    * Translates SUM. Sums of floating-point values are not pushed down, because databases fail where
    * Hive returns Infinity.
    */
-  private SqlTerm sum(String distinct, SqlTerm argument, DataType type) throws Untranslatable {
+  private SqlTerm translateSum(String distinct, SqlTerm argument, DataType type)
+      throws Untranslatable {
     if (type instanceof DecimalType) {
       requireTranslatable(
-          argument.integerDigits() + SUM_EXTRA_DIGITS <= SqlTerm.integerDigitsOf(type));
+          argument.maxIntegerDigits() + SUM_EXTRA_DIGITS <= SqlTerm.integerDigitsOf(type));
     } else {
       requireTranslatable(argument.type().isInteger() && type.kind() == TypeKind.BIGINT);
     }
     BoundSql values =
         dialect.canIntegerSumOverflow()
-            ? BoundSql.of("CAST(", argument.sql(), " AS DECIMAL(38, " + argument.scale() + "))")
+            ? BoundSql.concat("CAST(", argument.sql(), " AS DECIMAL(38, " + argument.scale() + "))")
             : argument.sql();
-    BoundSql sum = BoundSql.of("SUM(" + distinct, values, ")");
+    BoundSql sum = BoundSql.concat("SUM(" + distinct, values, ")");
     boolean canOverflow =
-        type.isInteger() && argument.integerDigits() > SqlTerm.integerDigitsOf(DataType.INT);
+        type.isInteger() && argument.maxIntegerDigits() > SqlTerm.integerDigitsOf(DataType.INT);
     return SqlTerm.exact(canOverflow ? wrappedToBigint(sum) : sum, type);
   }
 
   /** Keeps the low 64 bits of an exact sum, as Hive's sum of BIGINTs does. */
   private BoundSql wrappedToBigint(BoundSql sum) {
-    BoundSql signed = moduloTwoToThe64(BoundSql.of(sum, " + " + TWO_TO_THE_63));
-    BoundSql positive = moduloTwoToThe64(BoundSql.of(signed, " + " + TWO_TO_THE_64));
-    return BoundSql.of("(", positive, " - " + TWO_TO_THE_63 + ")");
+    BoundSql signed = moduloTwoToThe64(BoundSql.concat(sum, " + " + TWO_TO_THE_63));
+    BoundSql positive = moduloTwoToThe64(BoundSql.concat(signed, " + " + TWO_TO_THE_64));
+    return BoundSql.concat("(", positive, " - " + TWO_TO_THE_63 + ")");
   }
 
   private BoundSql moduloTwoToThe64(BoundSql dividend) {
     List<String> syntax = dialect.remainderSyntax();
-    return BoundSql.of(syntax.get(0), dividend, syntax.get(1), TWO_TO_THE_64, syntax.get(2));
+    return BoundSql.concat(syntax.get(0), dividend, syntax.get(1), TWO_TO_THE_64, syntax.get(2));
   }
 
   /**
    * Translates AVG as SUM divided by COUNT. If the count is 0, the sum is NULL, so no division by
    * zero occurs.
    */
-  private SqlTerm average(BoundSql sum, BoundSql count, SqlTerm argument, DataType type)
+  private SqlTerm translateAverage(BoundSql sum, BoundSql count, SqlTerm argument, DataType type)
       throws Untranslatable {
     requireTranslatable(dialect.supportsComputedExpressions());
     if (type instanceof DecimalType decimal) {
       requireTranslatable(
-          argument.integerDigits() <= SqlTerm.integerDigitsOf(type)
+          argument.maxIntegerDigits() <= SqlTerm.integerDigitsOf(type)
               && argument.type() instanceof DecimalType values
-              && argument.integerDigits() + values.scale() + SUM_EXTRA_DIGITS
+              && argument.maxIntegerDigits() + values.scale() + SUM_EXTRA_DIGITS
                   <= DataType.MAX_DECIMAL_PRECISION);
       // The division keeps 70 fraction digits, so that ROUND gives the same result as for the exact
       // quotient.
       return SqlTerm.exact(
-          BoundSql.of(
+          BoundSql.concat(
               "ROUND(CAST(", sum, " AS NUMERIC(120, 70)) / ", count, ", " + decimal.scale() + ")"),
           type);
     }
     requireTranslatable(
-        argument.integerDigits() <= TermTranslator.MAX_DIGITS_IN_DOUBLE && argument.scale() == 0);
-    return SqlTerm.exact(BoundSql.of("(CAST(", sum, " AS DOUBLE PRECISION) / ", count, ")"), type);
+        argument.maxIntegerDigits() <= TermTranslator.MAX_DIGITS_IN_DOUBLE
+            && argument.scale() == 0);
+    return SqlTerm.exact(
+        BoundSql.concat("(CAST(", sum, " AS DOUBLE PRECISION) / ", count, ")"), type);
   }
 }

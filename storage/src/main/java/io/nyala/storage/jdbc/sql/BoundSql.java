@@ -82,7 +82,7 @@ public record BoundSql(String text, List<Literal> parameters) {
   }
 
   /** Concatenates parts, each of which is a String of SQL or a {@code BoundSql}. */
-  static BoundSql of(Object... parts) {
+  static BoundSql concat(Object... parts) {
     StringBuilder text = new StringBuilder();
     List<Literal> parameters = new ArrayList<>();
     for (Object part : parts) {
@@ -104,7 +104,7 @@ public record BoundSql(String text, List<Literal> parameters) {
       }
       all.add(part);
     }
-    return of(all.toArray());
+    return concat(all.toArray());
   }
 
   boolean isTooLarge() {

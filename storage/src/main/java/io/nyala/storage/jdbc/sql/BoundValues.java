@@ -23,9 +23,9 @@ public final class BoundValues {
    * January 1 of the year 1, in days since 1970. Hive and all supported databases can represent
    * every date from this day to the end of the year 9999.
    */
-  private static final long FIRST_DAY = LocalDate.of(1, 1, 1).toEpochDay();
+  private static final long FIRST_PORTABLE_EPOCH_DAY = LocalDate.of(1, 1, 1).toEpochDay();
 
-  private static final long LAST_DAY = LocalDate.of(9999, 12, 31).toEpochDay();
+  private static final long LAST_PORTABLE_EPOCH_DAY = LocalDate.of(9999, 12, 31).toEpochDay();
 
   private BoundValues() {}
 
@@ -33,7 +33,7 @@ public final class BoundValues {
    * Returns a bound parameter for a constant. Throws {@link Untranslatable} if one of the supported
    * databases might receive a changed value, for example a rounded timestamp.
    */
-  static BoundSql parameter(SqlDialect dialect, Literal literal) throws Untranslatable {
+  static BoundSql toBindParameter(SqlDialect dialect, Literal literal) throws Untranslatable {
     Object value = literal.value();
     requireTranslatable(
         value != null
@@ -68,7 +68,7 @@ public final class BoundValues {
    * represent.
    */
   public static boolean isInPortableDateRange(long epochDay) {
-    return epochDay >= FIRST_DAY && epochDay <= LAST_DAY;
+    return epochDay >= FIRST_PORTABLE_EPOCH_DAY && epochDay <= LAST_PORTABLE_EPOCH_DAY;
   }
 
   /** Sets all parameters of a statement. */
@@ -84,12 +84,12 @@ public final class BoundValues {
         case FLOAT, DOUBLE -> statement.setDouble(index, (Double) value);
         case DECIMAL -> statement.setBigDecimal(index, (BigDecimal) value);
         case STRING, VARCHAR, CHAR -> statement.setString(index, (String) value);
-        default -> dialect.bindTime(statement, index, timeOf(literal));
+        default -> dialect.bindDateTime(statement, index, toTemporal(literal));
       }
     }
   }
 
-  private static Temporal timeOf(Literal literal) {
+  private static Temporal toTemporal(Literal literal) {
     if (literal.value() instanceof TimestampValue value) {
       LocalDateTime time =
           LocalDateTime.ofEpochSecond(value.seconds(), value.nanos(), ZoneOffset.UTC);
@@ -112,7 +112,7 @@ public final class BoundValues {
   private static String describe(Literal literal) {
     return switch (literal.type().kind()) {
       case STRING, VARCHAR, CHAR -> "'" + literal.value() + "'";
-      case DATE, TIMESTAMP, TIMESTAMPLOCALTZ -> timeOf(literal).toString();
+      case DATE, TIMESTAMP, TIMESTAMPLOCALTZ -> toTemporal(literal).toString();
       default -> String.valueOf(literal.value());
     };
   }

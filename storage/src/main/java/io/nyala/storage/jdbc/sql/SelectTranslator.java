@@ -14,7 +14,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.storage.jdbc.dialect.ComparisonAgreement;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn;
 import io.nyala.storage.jdbc.dialect.SqlDialect;
-import io.nyala.storage.jdbc.dialect.TextRules;
+import io.nyala.storage.jdbc.dialect.TextComparisonSupport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ import java.util.function.Function;
  */
 public final class SelectTranslator {
   private final SqlDialect dialect;
-  private final TextRules textRules;
+  private final TextComparisonSupport textRules;
   private final Function<TableSnapshot, SourceTable> sourceTableLookup;
   private int aliasCount;
 
@@ -55,7 +55,7 @@ public final class SelectTranslator {
 
   private SelectTranslator(
       SqlDialect dialect,
-      TextRules textRules,
+      TextComparisonSupport textRules,
       Function<TableSnapshot, SourceTable> sourceTableLookup) {
     this.dialect = dialect;
     this.textRules = textRules;
@@ -69,7 +69,7 @@ public final class SelectTranslator {
   public static Optional<TranslatedSelect> translate(
       PushedQuery query,
       SqlDialect dialect,
-      TextRules textRules,
+      TextComparisonSupport textRules,
       Function<TableSnapshot, SourceTable> sourceTableLookup) {
     SelectTranslator translator = new SelectTranslator(dialect, textRules, sourceTableLookup);
     try {
@@ -79,13 +79,15 @@ public final class SelectTranslator {
         return Optional.of(new TranslatedSelect(dialect, sql, Optional.empty(), false));
       }
       SelectBlock block = translator.toSelectBlock(query);
-      BoundSql sql = select(block);
+      BoundSql sql = toSelectSql(block);
       requireTranslatable(!sql.isTooLarge());
       return Optional.of(
           new TranslatedSelect(
               dialect,
               sql,
-              readsRowsOfOneTable(query) ? Optional.of(fromAndWhere(block)) : Optional.empty(),
+              onlyFiltersAndProjectsOneTable(query)
+                  ? Optional.of(fromAndWhere(block))
+                  : Optional.empty(),
               !block.where().isEmpty()));
     } catch (Untranslatable e) {
       return Optional.empty();
@@ -93,44 +95,45 @@ public final class SelectTranslator {
   }
 
   /** Returns the SELECT that reads the columns at the given positions from all rows of a table. */
-  public static TranslatedSelect columns(
+  public static TranslatedSelect selectColumnsOfAllRows(
       SqlDialect dialect, SourceTable table, List<Integer> positions) {
     List<SqlTerm> columns = new ArrayList<>();
     for (int position : positions) {
       DatabaseColumn column = table.columns().get(position);
       columns.add(
-          SqlTerm.exact(BoundSql.of("t0." + dialect.quote(column.name())), column.hiveType()));
+          SqlTerm.exact(BoundSql.concat("t0." + dialect.quote(column.name())), column.hiveType()));
     }
-    SelectBlock block = new SelectBlock(columns, BoundSql.of(table.from() + " t0"));
-    return new TranslatedSelect(dialect, select(block), Optional.of(fromAndWhere(block)), false);
+    SelectBlock block = new SelectBlock(columns, BoundSql.concat(table.from() + " t0"));
+    return new TranslatedSelect(
+        dialect, toSelectSql(block), Optional.of(fromAndWhere(block)), false);
   }
 
-  private static boolean readsRowsOfOneTable(PushedQuery query) {
+  private static boolean onlyFiltersAndProjectsOneTable(PushedQuery query) {
     return query instanceof PushedQuery.Read
         || ((query instanceof PushedQuery.Where || query instanceof PushedQuery.Compute)
-            && readsRowsOfOneTable(query.inputs().get(0)));
+            && onlyFiltersAndProjectsOneTable(query.inputs().get(0)));
   }
 
   private SelectBlock toSelectBlock(PushedQuery query) throws Untranslatable {
     if (query instanceof PushedQuery.Read read) {
-      return read(read);
+      return translateRead(read);
     }
     if (query instanceof PushedQuery.Where where) {
-      return where(where);
+      return translateWhere(where);
     }
     if (query instanceof PushedQuery.Compute compute) {
-      return compute(compute);
+      return translateCompute(compute);
     }
     if (query instanceof PushedQuery.Group group) {
-      return group(group);
+      return translateGroup(group);
     }
     if (query instanceof PushedQuery.Join join) {
-      return join(join);
+      return translateJoin(join);
     }
     throw new Untranslatable();
   }
 
-  private SelectBlock read(PushedQuery.Read read) {
+  private SelectBlock translateRead(PushedQuery.Read read) {
     SourceTable table = sourceTableLookup.apply(read.table());
     String alias = "t" + aliasCount++;
     List<SqlTerm> columns = new ArrayList<>();
@@ -139,17 +142,18 @@ public final class SelectTranslator {
       DataType type = read.table().columns().get(position).type();
       String name = alias + "." + dialect.quote(column.name());
       ComparisonAgreement agreement =
-          column.isUnchangedAs(type)
-              ? dialect.agreement(column, textRules)
+          column.keepsValuesWhenReadAs(type)
+              ? dialect.comparisonAgreement(column, textRules)
               : ComparisonAgreement.NONE;
-      SqlTerm term = SqlTerm.exact(BoundSql.of(name), type).withAgreement(agreement).asColumn(name);
+      SqlTerm term =
+          SqlTerm.exact(BoundSql.concat(name), type).withAgreement(agreement).asColumn(name);
       // The cast removes the trailing blanks, which are not part of a CHAR in Hive.
       columns.add(
-          term.isExact() && column.kind() == DatabaseColumn.Kind.PADDED_TEXT
-              ? term.computed(BoundSql.of("CAST(" + name + " AS TEXT)"), type)
+          term.comparesLikeHive() && column.kind() == DatabaseColumn.Kind.PADDED_TEXT
+              ? term.withComputedSql(BoundSql.concat("CAST(" + name + " AS TEXT)"), type)
               : term);
     }
-    return new SelectBlock(columns, BoundSql.of(table.from() + " " + alias));
+    return new SelectBlock(columns, BoundSql.concat(table.from() + " " + alias));
   }
 
   private TermTranslator termTranslator(List<SqlTerm> columns) {
@@ -160,7 +164,7 @@ public final class SelectTranslator {
     return block.groupBy().isPresent() ? wrapInDerivedTable(block) : block;
   }
 
-  private SelectBlock where(PushedQuery.Where where) throws Untranslatable {
+  private SelectBlock translateWhere(PushedQuery.Where where) throws Untranslatable {
     SelectBlock block = wrapIfGrouped(toSelectBlock(where.input()));
     TermTranslator terms = termTranslator(block.columns());
     List<Expression> conjuncts =
@@ -168,32 +172,32 @@ public final class SelectTranslator {
             ? special.arguments()
             : List.of(where.condition());
     for (Expression conjunct : conjuncts) {
-      if (!where.mayKeepMore()) {
-        requireTranslatable(TermTranslator.isShallow(conjunct));
-        block = block.withCondition(terms.condition(conjunct));
-      } else if (TermTranslator.isShallow(conjunct)) {
+      if (!where.mayReturnExtraRows()) {
+        requireTranslatable(TermTranslator.isWithinNestingLimit(conjunct));
+        block = block.withCondition(terms.translateCondition(conjunct));
+      } else if (TermTranslator.isWithinNestingLimit(conjunct)) {
         Optional<SelectBlock> narrowed =
             terms.supersetCondition(conjunct).map(block::withCondition);
-        block = narrowed.filter(next -> !select(next).isTooLarge()).orElse(block);
+        block = narrowed.filter(next -> !toSelectSql(next).isTooLarge()).orElse(block);
       }
     }
     return block;
   }
 
-  private SelectBlock compute(PushedQuery.Compute compute) throws Untranslatable {
+  private SelectBlock translateCompute(PushedQuery.Compute compute) throws Untranslatable {
     // A grouped input becomes a derived table. Otherwise the projection could remove all aggregates
     // from a SELECT without GROUP BY. That SELECT would then return every input row, not one row.
     SelectBlock block = wrapIfGrouped(toSelectBlock(compute.input()));
     TermTranslator terms = termTranslator(block.columns());
     List<SqlTerm> columns = new ArrayList<>();
     for (Expression expression : compute.expressions()) {
-      requireTranslatable(TermTranslator.isShallow(expression));
-      columns.add(terms.value(expression));
+      requireTranslatable(TermTranslator.isWithinNestingLimit(expression));
+      columns.add(terms.translateValue(expression));
     }
     return new SelectBlock(columns, block.from(), block.isJoin(), block.where(), Optional.empty());
   }
 
-  private SelectBlock group(PushedQuery.Group group) throws Untranslatable {
+  private SelectBlock translateGroup(PushedQuery.Group group) throws Untranslatable {
     requireTranslatable(!group.keys().isEmpty() || !group.calls().isEmpty());
     SelectBlock block = wrapIfGrouped(toSelectBlock(group.input()));
     for (int key : group.keys()) {
@@ -207,37 +211,37 @@ public final class SelectTranslator {
     AggregateTranslator aggregates = new AggregateTranslator(dialect, block.columns());
     List<SqlTerm> columns = new ArrayList<>();
     for (int key : group.keys()) {
-      columns.add(aggregates.key(key));
+      columns.add(aggregates.translateGroupingKey(key));
     }
     List<BoundSql> keys = columns.stream().map(SqlTerm::sql).toList();
     for (AggregateCall call : group.calls()) {
-      columns.add(aggregates.call(call));
+      columns.add(aggregates.translateCall(call));
     }
     return new SelectBlock(columns, block.from(), block.isJoin(), block.where(), Optional.of(keys));
   }
 
-  private SelectBlock join(PushedQuery.Join join) throws Untranslatable {
-    requireTranslatable(TermTranslator.isShallow(join.condition()));
+  private SelectBlock translateJoin(PushedQuery.Join join) throws Untranslatable {
+    requireTranslatable(TermTranslator.isWithinNestingLimit(join.condition()));
     SelectBlock left = prepareJoinInput(toSelectBlock(join.left()), true);
     SelectBlock right = prepareJoinInput(toSelectBlock(join.right()), false);
     List<SqlTerm> columns = new ArrayList<>(left.columns());
     columns.addAll(right.columns());
-    BoundSql condition = termTranslator(columns).condition(join.condition());
+    BoundSql condition = termTranslator(columns).translateCondition(join.condition());
     String keyword;
     switch (join.kind()) {
       case LEFT_SEMI, LEFT_ANTI -> {
         String test = join.kind() == JoinKind.LEFT_SEMI ? "EXISTS" : "NOT EXISTS";
         return left.withCondition(
-            BoundSql.of(test + " (SELECT 1 FROM ", right.from(), " WHERE ", condition, ")"));
+            BoundSql.concat(test + " (SELECT 1 FROM ", right.from(), " WHERE ", condition, ")"));
       }
       case INNER -> keyword = " JOIN ";
       case LEFT, RIGHT -> keyword = " " + join.kind() + " JOIN ";
       default -> {
-        requireTranslatable(join.kind() == JoinKind.FULL && dialect.hasFullJoin());
+        requireTranslatable(join.kind() == JoinKind.FULL && dialect.supportsFullJoin());
         keyword = " FULL JOIN ";
       }
     }
-    BoundSql from = BoundSql.of(left.from(), keyword, right.from(), " ON ", condition);
+    BoundSql from = BoundSql.concat(left.from(), keyword, right.from(), " ON ", condition);
     return new SelectBlock(columns, from, true, List.of(), Optional.empty());
   }
 
@@ -260,7 +264,7 @@ public final class SelectTranslator {
     for (SqlTerm column : block.columns()) {
       columns.add(column.asColumn(alias + ".c" + columns.size()));
     }
-    BoundSql from = BoundSql.of("(", select(block), ") " + alias);
+    BoundSql from = BoundSql.concat("(", toSelectSql(block), ") " + alias);
     requireTranslatable(!from.isTooLarge());
     return new SelectBlock(columns, from);
   }
@@ -270,30 +274,30 @@ public final class SelectTranslator {
     List<BoundSql> order = new ArrayList<>();
     for (SortKey key : limit.keys()) {
       SqlTerm term = block.columns().get(key.column());
-      requireTranslatable(term.isExact());
+      requireTranslatable(term.comparesLikeHive());
       BoundSql sorted =
-          BoundSql.of(TermTranslator.withBinaryCollation(term), key.ascending() ? "" : " DESC");
+          BoundSql.concat(TermTranslator.withBinaryCollation(term), key.ascending() ? "" : " DESC");
       if (dialect.hasNullsFirstClause()) {
-        order.add(BoundSql.of(sorted, key.nullsFirst() ? " NULLS FIRST" : " NULLS LAST"));
+        order.add(BoundSql.concat(sorted, key.nullsFirst() ? " NULLS FIRST" : " NULLS LAST"));
       } else if (key.nullsFirst() == key.ascending()) {
         // The databases without NULLS FIRST sort NULL as the least value.
         order.add(sorted);
       } else {
         String ranks = key.nullsFirst() ? "0 ELSE 1" : "1 ELSE 0";
         order.add(
-            BoundSql.of("CASE WHEN ", term.sql(), " IS NULL THEN " + ranks + " END, ", sorted));
+            BoundSql.concat("CASE WHEN ", term.sql(), " IS NULL THEN " + ranks + " END, ", sorted));
       }
     }
-    BoundSql sql = BoundSql.of(select(block), clause(" ORDER BY ", ", ", order));
-    return new BoundSql(dialect.limit(sql.text(), limit.count()), sql.parameters());
+    BoundSql sql = BoundSql.concat(toSelectSql(block), clause(" ORDER BY ", ", ", order));
+    return new BoundSql(dialect.addRowLimit(sql.text(), limit.count()), sql.parameters());
   }
 
-  private static BoundSql select(SelectBlock block) {
+  private static BoundSql toSelectSql(SelectBlock block) {
     List<BoundSql> columns = new ArrayList<>();
     for (SqlTerm column : block.columns()) {
-      columns.add(BoundSql.of(column.sql(), " AS c" + columns.size()));
+      columns.add(BoundSql.concat(column.sql(), " AS c" + columns.size()));
     }
-    return BoundSql.of(
+    return BoundSql.concat(
         "SELECT ",
         columns.isEmpty() ? "1 AS c0" : BoundSql.join(", ", columns),
         fromAndWhere(block),
@@ -301,10 +305,10 @@ public final class SelectTranslator {
   }
 
   private static BoundSql fromAndWhere(SelectBlock block) {
-    return BoundSql.of(" FROM ", block.from(), clause(" WHERE ", " AND ", block.where()));
+    return BoundSql.concat(" FROM ", block.from(), clause(" WHERE ", " AND ", block.where()));
   }
 
   private static BoundSql clause(String keyword, String separator, List<BoundSql> parts) {
-    return BoundSql.of(parts.isEmpty() ? "" : keyword, BoundSql.join(separator, parts));
+    return BoundSql.concat(parts.isEmpty() ? "" : keyword, BoundSql.join(separator, parts));
   }
 }

@@ -8,8 +8,8 @@ import io.nyala.storage.jdbc.dialect.ComparisonAgreement;
  *
  * @param type the type that the value has in the plan
  * @param agreement how closely the remote database's comparisons of this value agree with Hive's
- * @param integerDigits for numbers, an upper bound on the number of digits before the decimal
- *     point. A cast to a wider type does not increase this bound. {@link #UNBOUNDED} for
+ * @param maxIntegerDigits for numbers, an upper bound on the number of digits before the decimal
+ *     point. A cast to a wider type does not increase this bound. {@link #UNBOUNDED_DIGITS} for
  *     floating-point columns and other types
  * @param scale for exact numbers, an upper bound on the number of digits after the decimal point
  * @param isColumn whether the SQL is only the name of a column
@@ -18,12 +18,12 @@ record SqlTerm(
     BoundSql sql,
     DataType type,
     ComparisonAgreement agreement,
-    int integerDigits,
+    int maxIntegerDigits,
     int scale,
     boolean isColumn) {
 
-  /** The value of {@code integerDigits} if no bound is known. */
-  static final int UNBOUNDED = 1000;
+  /** The value of {@code maxIntegerDigits} if no bound is known. */
+  static final int UNBOUNDED_DIGITS = 1000;
 
   /**
    * Creates a term that the remote database compares exactly as Hive does. Its digit bounds are
@@ -43,30 +43,30 @@ record SqlTerm(
       default ->
           type instanceof DataType.DecimalType decimal
               ? decimal.precision() - decimal.scale()
-              : UNBOUNDED;
+              : UNBOUNDED_DIGITS;
     };
   }
 
-  boolean isExact() {
+  boolean comparesLikeHive() {
     return agreement == ComparisonAgreement.EXACT;
   }
 
   SqlTerm asColumn(String name) {
-    return new SqlTerm(BoundSql.of(name), type, agreement, integerDigits, scale, true);
+    return new SqlTerm(BoundSql.concat(name), type, agreement, maxIntegerDigits, scale, true);
   }
 
   /**
    * Returns a term for an expression over this term. The agreement and the digit bounds are kept.
    */
-  SqlTerm computed(BoundSql newSql, DataType newType) {
-    return new SqlTerm(newSql, newType, agreement, integerDigits, scale, false);
+  SqlTerm withComputedSql(BoundSql newSql, DataType newType) {
+    return new SqlTerm(newSql, newType, agreement, maxIntegerDigits, scale, false);
   }
 
   SqlTerm withType(DataType newType) {
-    return new SqlTerm(sql, newType, agreement, integerDigits, scale, isColumn);
+    return new SqlTerm(sql, newType, agreement, maxIntegerDigits, scale, isColumn);
   }
 
   SqlTerm withAgreement(ComparisonAgreement newAgreement) {
-    return new SqlTerm(sql, type, newAgreement, integerDigits, scale, isColumn);
+    return new SqlTerm(sql, type, newAgreement, maxIntegerDigits, scale, isColumn);
   }
 }

@@ -16,7 +16,7 @@ import io.nyala.spi.type.DataType.VarcharType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.jdbc.dialect.ComparisonAgreement;
 import io.nyala.storage.jdbc.dialect.SqlDialect;
-import io.nyala.storage.jdbc.dialect.TextRules;
+import io.nyala.storage.jdbc.dialect.TextComparisonSupport;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,22 +44,23 @@ final class TermTranslator {
   static final int MAX_DIGITS_IN_DOUBLE = 10;
 
   private final SqlDialect dialect;
-  private final TextRules textRules;
+  private final TextComparisonSupport textRules;
   private final List<SqlTerm> columns;
 
-  TermTranslator(SqlDialect dialect, TextRules textRules, List<SqlTerm> columns) {
+  TermTranslator(SqlDialect dialect, TextComparisonSupport textRules, List<SqlTerm> columns) {
     this.dialect = dialect;
     this.textRules = textRules;
     this.columns = columns;
   }
 
   /** Returns whether an expression has so few levels of nesting that the databases can parse it. */
-  static boolean isShallow(Expression expression) {
-    return isShallow(expression, MAX_DEPTH);
+  static boolean isWithinNestingLimit(Expression expression) {
+    return isWithinNestingLimit(expression, MAX_DEPTH);
   }
 
-  private static boolean isShallow(Expression expression, int levels) {
-    return levels > 0 && expression.children().stream().allMatch(c -> isShallow(c, levels - 1));
+  private static boolean isWithinNestingLimit(Expression expression, int levels) {
+    return levels > 0
+        && expression.children().stream().allMatch(c -> isWithinNestingLimit(c, levels - 1));
   }
 
   /**
@@ -68,19 +69,19 @@ final class TermTranslator {
    * columns with {@link ComparisonAgreement#EXACT}.
    */
   static BoundSql withBinaryCollation(SqlTerm term) {
-    return term.type().isCharacter() ? BoundSql.of(term.sql(), " COLLATE \"C\"") : term.sql();
+    return term.type().isCharacter() ? BoundSql.concat(term.sql(), " COLLATE \"C\"") : term.sql();
   }
 
   /** Returns a condition that is true, false and NULL for the same rows as the expression. */
-  BoundSql condition(Expression expression) throws Untranslatable {
+  BoundSql translateCondition(Expression expression) throws Untranslatable {
     if (expression instanceof Special special && isCondition(special)) {
       return logicalCondition(special);
     }
     if (expression instanceof Call call && isCondition(call)) {
-      return call.name().equals("like") ? like(call) : comparison(call);
+      return call.name().equals("like") ? translateLike(call) : translateComparison(call);
     }
     requireTranslatable(dialect.supportsComputedExpressions());
-    return exact(expression).sql();
+    return translateExactValue(expression).sql();
   }
 
   /**
@@ -89,7 +90,7 @@ final class TermTranslator {
    */
   Optional<BoundSql> supersetCondition(Expression expression) {
     try {
-      return Optional.of(condition(expression));
+      return Optional.of(translateCondition(expression));
     } catch (Untranslatable notExact) {
       if (expression instanceof Special special
           && (special.form() == Form.AND || special.form() == Form.OR)) {
@@ -119,9 +120,9 @@ final class TermTranslator {
         // Only printable ASCII is sent, because a character that the column's character set lacks
         // would cause an error.
         requireTranslatable(!(literal.value() instanceof String text) || text.matches("[ -~]+"));
-        operands.add(BoundValues.parameter(dialect, literal));
+        operands.add(BoundValues.toBindParameter(dialect, literal));
       } else {
-        SqlTerm term = value(operand);
+        SqlTerm term = translateValue(operand);
         requireTranslatable(
             term.agreement() == ComparisonAgreement.COMPARISON_SUPERSET
                 || (term.agreement() == ComparisonAgreement.EQUALITY_SUPERSET
@@ -132,8 +133,8 @@ final class TermTranslator {
     requireTranslatable(
         expression.children().stream().filter(c -> !(c instanceof Literal)).count() == 1);
     return isIn
-        ? in(operands.get(0), operands.subList(1, operands.size()))
-        : BoundSql.of(operands.get(0), " " + operator + " ", operands.get(1));
+        ? inListSql(operands.get(0), operands.subList(1, operands.size()))
+        : BoundSql.concat(operands.get(0), " " + operator + " ", operands.get(1));
   }
 
   private static boolean isCondition(Expression expression) {
@@ -151,23 +152,23 @@ final class TermTranslator {
     switch (special.form()) {
       case AND, OR -> {
         for (Expression argument : special.arguments()) {
-          parts.add(condition(argument));
+          parts.add(translateCondition(argument));
         }
         return joinConditions(special.form(), parts);
       }
       case NOT -> {
-        return BoundSql.of("NOT (", condition(first), ")");
+        return BoundSql.concat("NOT (", translateCondition(first), ")");
       }
       case IS_NULL, IS_NOT_NULL -> {
         String test = special.form() == Form.IS_NULL ? " IS NULL" : " IS NOT NULL";
-        return BoundSql.of(nullTestOperand(value(first)), test);
+        return BoundSql.concat(nullTestOperand(translateValue(first)), test);
       }
       default -> {
         requireTranslatable(special.arguments().size() <= MAX_IN_LIST_SIZE);
         for (Expression argument : special.arguments().subList(1, special.arguments().size())) {
-          parts.add(operand(argument).sql());
+          parts.add(translateOperand(argument).sql());
         }
-        return in(forEqualityWithConstant(exact(first)), parts);
+        return inListSql(forEqualityWithConstant(translateExactValue(first)), parts);
       }
     }
   }
@@ -178,16 +179,16 @@ final class TermTranslator {
    */
   static BoundSql nullTestOperand(SqlTerm term) throws Untranslatable {
     requireTranslatable(
-        term.isExact() || term.agreement() == ComparisonAgreement.EQUALITY_SUPERSET);
+        term.comparesLikeHive() || term.agreement() == ComparisonAgreement.EQUALITY_SUPERSET);
     return term.sql();
   }
 
   private static BoundSql joinConditions(Form form, List<BoundSql> parts) {
-    return BoundSql.of("(", BoundSql.join(" " + form.name() + " ", parts), ")");
+    return BoundSql.concat("(", BoundSql.join(" " + form.name() + " ", parts), ")");
   }
 
-  private static BoundSql in(BoundSql value, List<BoundSql> list) {
-    return BoundSql.of(value, " IN (", BoundSql.join(", ", list), ")");
+  private static BoundSql inListSql(BoundSql value, List<BoundSql> list) {
+    return BoundSql.concat(value, " IN (", BoundSql.join(", ", list), ")");
   }
 
   /**
@@ -195,29 +196,31 @@ final class TermTranslator {
    * collation only if it is needed, so that the database can use its indexes.
    */
   private BoundSql forEqualityWithConstant(SqlTerm term) {
-    return textRules == TextRules.BYTE_EQUALITY ? term.sql() : withBinaryCollation(term);
+    return textRules == TextComparisonSupport.BYTE_EQUALITY
+        ? term.sql()
+        : withBinaryCollation(term);
   }
 
-  private BoundSql comparison(Call call) throws Untranslatable {
+  private BoundSql translateComparison(Call call) throws Untranslatable {
     List<Expression> arguments = call.arguments();
     if (call.name().equals("between")) {
       return joinConditions(
           Form.AND,
           List.of(
-              comparison(new Call(">=", call.type(), arguments.subList(0, 2))),
-              comparison(
+              translateComparison(new Call(">=", call.type(), arguments.subList(0, 2))),
+              translateComparison(
                   new Call("<=", call.type(), List.of(arguments.get(0), arguments.get(2))))));
     }
-    SqlTerm left = operand(arguments.get(0));
-    SqlTerm right = operand(arguments.get(1));
+    SqlTerm left = translateOperand(arguments.get(0));
+    SqlTerm right = translateOperand(arguments.get(1));
     long constants = arguments.stream().filter(Literal.class::isInstance).count();
     requireTranslatable(constants < 2);
     if (call.name().equals("<=>")) {
       requireTranslatable(dialect.supportsComputedExpressions());
-      return BoundSql.of(withBinaryCollation(left), " IS NOT DISTINCT FROM ", right.sql());
+      return BoundSql.concat(withBinaryCollation(left), " IS NOT DISTINCT FROM ", right.sql());
     }
     boolean isEquality = call.name().equals("=") || call.name().equals("<>");
-    return BoundSql.of(
+    return BoundSql.concat(
         isEquality && constants == 1 ? forEqualityWithConstant(left) : withBinaryCollation(left),
         " " + call.name() + " ",
         right.sql());
@@ -226,52 +229,57 @@ final class TermTranslator {
   /**
    * Translates LIKE. Patterns with a backslash are not sent, because Hive's escape rules differ.
    */
-  private BoundSql like(Call call) throws Untranslatable {
+  private BoundSql translateLike(Call call) throws Untranslatable {
     requireTranslatable(
         call.arguments().size() == 2
             && call.arguments().get(1) instanceof Literal literal
             && literal.value() instanceof String pattern
             && pattern.indexOf('\\') < 0
             && pattern.chars().filter(c -> c == '%').count() < MAX_DEPTH);
-    return BoundSql.of(
-        forEqualityWithConstant(exact(call.arguments().get(0))),
+    return BoundSql.concat(
+        forEqualityWithConstant(translateExactValue(call.arguments().get(0))),
         " LIKE ",
-        operand(call.arguments().get(1)).sql());
+        translateOperand(call.arguments().get(1)).sql());
   }
 
   /**
    * Translates an operand of a comparison. A literal becomes a bind parameter, which every database
    * accepts in a comparison.
    */
-  private SqlTerm operand(Expression expression) throws Untranslatable {
-    return expression instanceof Literal literal ? constant(literal) : exact(expression);
+  private SqlTerm translateOperand(Expression expression) throws Untranslatable {
+    return expression instanceof Literal literal
+        ? translateConstant(literal)
+        : translateExactValue(expression);
   }
 
   /** Translates a value, and throws unless the remote database compares it exactly as Hive does. */
-  private SqlTerm exact(Expression expression) throws Untranslatable {
-    SqlTerm term = value(expression);
-    requireTranslatable(term.isExact());
+  private SqlTerm translateExactValue(Expression expression) throws Untranslatable {
+    SqlTerm term = translateValue(expression);
+    requireTranslatable(term.comparesLikeHive());
     return term;
   }
 
   /**
-   * Translates a value. Unlike {@link #exact}, accepts a column that the database compares
-   * differently from Hive.
+   * Translates a value. Unlike {@link #translateExactValue}, accepts a column that the database
+   * compares differently from Hive.
    */
-  SqlTerm value(Expression expression) throws Untranslatable {
+  SqlTerm translateValue(Expression expression) throws Untranslatable {
     if (expression instanceof ColumnReference column) {
       return columns.get(column.index());
     }
     if (expression instanceof Cast cast) {
-      return cast(value(cast.input()), cast.type());
+      return translateCast(translateValue(cast.input()), cast.type());
     }
     requireTranslatable(dialect.supportsComputedExpressions());
     SqlTerm term;
     if (expression instanceof Literal literal) {
-      requireTranslatable(!literal.type().isCharacter() || textRules != TextRules.UNKNOWN);
-      term = constant(literal);
+      requireTranslatable(
+          !literal.type().isCharacter() || textRules != TextComparisonSupport.UNKNOWN);
+      term = translateConstant(literal);
     } else if (isCondition(expression)) {
-      term = SqlTerm.exact(BoundSql.of("(", condition(expression), ")"), DataType.BOOLEAN);
+      term =
+          SqlTerm.exact(
+              BoundSql.concat("(", translateCondition(expression), ")"), DataType.BOOLEAN);
     } else if (expression instanceof Special special) {
       term = caseOrCoalesce(special);
     } else {
@@ -281,8 +289,8 @@ final class TermTranslator {
     return term;
   }
 
-  private SqlTerm constant(Literal literal) throws Untranslatable {
-    BoundSql sql = BoundValues.parameter(dialect, literal);
+  private SqlTerm translateConstant(Literal literal) throws Untranslatable {
+    BoundSql sql = BoundValues.toBindParameter(dialect, literal);
     BigDecimal number =
         literal.value() instanceof Long integer && literal.type().isInteger()
             ? BigDecimal.valueOf(integer)
@@ -299,7 +307,7 @@ final class TermTranslator {
   }
 
   /** Translates the casts that change no value. */
-  private SqlTerm cast(SqlTerm term, DataType to) throws Untranslatable {
+  private SqlTerm translateCast(SqlTerm term, DataType to) throws Untranslatable {
     DataType from = term.type();
     if (from.isCharacter()) {
       // If a column's agreement is NONE, Nyala may truncate its values to the declared type on
@@ -309,22 +317,22 @@ final class TermTranslator {
           term.agreement() != ComparisonAgreement.NONE && canHoldEveryStringOf(to, from));
       return term.withType(to);
     }
-    requireTranslatable(term.isExact());
+    requireTranslatable(term.comparesLikeHive());
     if (from.isInteger() && to.isInteger()) {
       requireTranslatable(SqlTerm.integerDigitsOf(to) >= SqlTerm.integerDigitsOf(from));
       return term.withType(to);
     }
     if (to instanceof DecimalType decimal && (from.isInteger() || from instanceof DecimalType)) {
-      requireTranslatable(fitsDecimalType(term.integerDigits(), term.scale(), decimal));
+      requireTranslatable(fitsDecimalType(term.maxIntegerDigits(), term.scale(), decimal));
       return from.isInteger() && dialect.supportsComputedExpressions()
-          ? term.computed(BoundSql.of("CAST(", term.sql(), " AS NUMERIC)"), to)
+          ? term.withComputedSql(BoundSql.concat("CAST(", term.sql(), " AS NUMERIC)"), to)
           : term.withType(to);
     }
     requireTranslatable(dialect.supportsComputedExpressions() && to.kind() == TypeKind.DOUBLE);
     requireTranslatable(
         from.kind() == TypeKind.FLOAT
-            || (from.isInteger() && term.integerDigits() <= MAX_DIGITS_IN_DOUBLE));
-    return term.computed(BoundSql.of("CAST(", term.sql(), " AS DOUBLE PRECISION)"), to);
+            || (from.isInteger() && term.maxIntegerDigits() <= MAX_DIGITS_IN_DOUBLE));
+    return term.withComputedSql(BoundSql.concat("CAST(", term.sql(), " AS DOUBLE PRECISION)"), to);
   }
 
   private static boolean canHoldEveryStringOf(DataType to, DataType from) {
@@ -350,20 +358,22 @@ final class TermTranslator {
       Expression argument = arguments.get(i);
       boolean isLast = i == arguments.size() - 1;
       if (isCase && i % 2 == 0 && !isLast) {
-        parts.add(BoundSql.of("WHEN ", condition(argument), " THEN"));
+        parts.add(BoundSql.concat("WHEN ", translateCondition(argument), " THEN"));
       } else if (isCase && isLast && argument instanceof Literal last && last.value() == null) {
-        parts.add(BoundSql.of("ELSE NULL"));
+        parts.add(BoundSql.concat("ELSE NULL"));
       } else {
         // The database rejects branches with different collations unless the SQL names one
         // collation.
         parts.add(
-            BoundSql.of(isCase && isLast ? "ELSE " : "", withBinaryCollation(exact(argument))));
+            BoundSql.concat(
+                isCase && isLast ? "ELSE " : "",
+                withBinaryCollation(translateExactValue(argument))));
       }
     }
     return SqlTerm.exact(
         isCase
-            ? BoundSql.of("CASE ", BoundSql.join(" ", parts), " END")
-            : BoundSql.of("COALESCE(", BoundSql.join(", ", parts), ")"),
+            ? BoundSql.concat("CASE ", BoundSql.join(" ", parts), " END")
+            : BoundSql.concat("COALESCE(", BoundSql.join(", ", parts), ")"),
         special.type());
   }
 
@@ -374,25 +384,27 @@ final class TermTranslator {
       requireTranslatable(kind == TypeKind.DATE || kind == TypeKind.TIMESTAMP);
       String field = call.name().toUpperCase(Locale.ROOT);
       return SqlTerm.exact(
-          BoundSql.of(
-              "CAST(EXTRACT(" + field + " FROM ", exact(arguments.get(0)).sql(), ") AS INTEGER)"),
+          BoundSql.concat(
+              "CAST(EXTRACT(" + field + " FROM ",
+              translateExactValue(arguments.get(0)).sql(),
+              ") AS INTEGER)"),
           call.type());
     }
     requireTranslatable(Set.of("+", "-", "*").contains(call.name()) && arguments.size() == 2);
     requireTranslatable(
         call.type() instanceof DecimalType
             && arguments.stream().allMatch(argument -> argument.type() instanceof DecimalType));
-    SqlTerm left = exact(arguments.get(0));
-    SqlTerm right = exact(arguments.get(1));
+    SqlTerm left = translateExactValue(arguments.get(0));
+    SqlTerm right = translateExactValue(arguments.get(1));
     boolean isProduct = call.name().equals("*");
     int digits =
         isProduct
-            ? left.integerDigits() + right.integerDigits()
-            : Math.max(left.integerDigits(), right.integerDigits()) + 1;
+            ? left.maxIntegerDigits() + right.maxIntegerDigits()
+            : Math.max(left.maxIntegerDigits(), right.maxIntegerDigits()) + 1;
     int scale = isProduct ? left.scale() + right.scale() : Math.max(left.scale(), right.scale());
     // Hive rounds a result, or makes it NULL, if it needs more than 38 digits.
     requireTranslatable(fitsDecimalType(digits, scale, (DecimalType) call.type()));
-    BoundSql sql = BoundSql.of("(", left.sql(), " " + call.name() + " ", right.sql(), ")");
+    BoundSql sql = BoundSql.concat("(", left.sql(), " " + call.name() + " ", right.sql(), ")");
     return new SqlTerm(sql, call.type(), ComparisonAgreement.EXACT, digits, scale, false);
   }
 }

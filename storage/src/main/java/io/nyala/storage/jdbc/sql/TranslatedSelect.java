@@ -21,9 +21,10 @@ public record TranslatedSelect(
   }
 
   /** Returns the query for the least and the greatest value of a column in the selected rows. */
-  public BoundSql boundsOf(DatabaseColumn column) {
+  public BoundSql minMaxQuery(DatabaseColumn column) {
     String name = nameOf(column);
-    return BoundSql.of("SELECT MIN(" + name + "), MAX(" + name + ")", fromAndWhere.orElseThrow());
+    return BoundSql.concat(
+        "SELECT MIN(" + name + "), MAX(" + name + ")", fromAndWhere.orElseThrow());
   }
 
   /**
@@ -42,14 +43,15 @@ public record TranslatedSelect(
       BoundSql range;
       if (i == 0) {
         range =
-            BoundSql.of("(" + name + " < ", parameter(cuts.get(0)), " OR " + name + " IS NULL)");
+            BoundSql.concat(
+                "(" + name + " < ", parameter(cuts.get(0)), " OR " + name + " IS NULL)");
       } else {
-        range = BoundSql.of(name + " >= ", parameter(cuts.get(i - 1)));
+        range = BoundSql.concat(name + " >= ", parameter(cuts.get(i - 1)));
         if (i < cuts.size()) {
-          range = BoundSql.of(range, " AND " + name + " < ", parameter(cuts.get(i)));
+          range = BoundSql.concat(range, " AND " + name + " < ", parameter(cuts.get(i)));
         }
       }
-      selects.add(BoundSql.of(sql, hasWhere ? " AND " : " WHERE ", range));
+      selects.add(BoundSql.concat(sql, hasWhere ? " AND " : " WHERE ", range));
     }
     return selects;
   }

@@ -18,7 +18,7 @@ final class ConnectionPermits {
    * The total number of connections is divided by this value to get the number of spare
    * connections.
    */
-  private static final int CONNECTIONS_PER_SPARE_CONNECTION = 8;
+  private static final int SPARE_CONNECTION_DIVISOR = 8;
 
   /** A request for a connection. The owner must close it, whether or not it was granted. */
   final class Request implements AutoCloseable {
@@ -43,7 +43,7 @@ final class ConnectionPermits {
   private final FairSlotQueue<CountDownLatch> queue;
 
   ConnectionPermits(int maxConnections) {
-    int spare = maxConnections / CONNECTIONS_PER_SPARE_CONNECTION;
+    int spare = maxConnections / SPARE_CONNECTION_DIVISOR;
     this.queue = new FairSlotQueue<>(new SlotLimits(maxConnections - spare, spare, 0));
   }
 

@@ -26,7 +26,7 @@ public interface ExternalCatalogs {
    * Returns the normalized paths of the directories below which these catalogs store their tables.
    * Does not block.
    */
-  List<String> directories();
+  List<String> tableRootDirectories();
 
   /**
    * Returns the database names of all catalogs. Skips a catalog that does not answer within a few
@@ -49,7 +49,7 @@ public interface ExternalCatalogs {
   void dropDatabase(String name);
 
   /** Returns whether a database name belongs to one of these catalogs. Does not block. */
-  default boolean contains(String database) {
+  default boolean containsDatabase(String database) {
     return catalogOf(database).isPresent();
   }
 
@@ -59,7 +59,7 @@ public interface ExternalCatalogs {
    * empty. Does not block.
    */
   default List<String> directoriesForbiddenFor(TableName table) {
-    return contains(table.database()) ? List.of() : directories();
+    return containsDatabase(table.database()) ? List.of() : tableRootDirectories();
   }
 
   /**

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * #callIdempotent}) are retried over a new connection until the configured retry period has passed.
  * Other calls first pass the statement's {@link ChangeGate} (the "gate"), which records the change
  * and stops a statement that has moved to another coordinator. If the reply to such a call is lost,
- * {@link #change} looks up whether the call took effect, and {@link #callOnce} reports that the
- * outcome is unknown.
+ * {@link #changeExactlyOnce} looks up whether the call took effect, and {@link #callAtMostOnce}
+ * reports that the outcome is unknown.
  *
  * <p>Cancelling a statement interrupts an idempotent call at any time. Any other call can be
  * cancelled only before it is sent. Thread-safe; blocks its callers.
@@ -79,8 +79,7 @@ public final class MetastoreClient implements AutoCloseable {
     this.servers = new MetastoreServers(address, config.metastore().timeoutMillis());
     this.temporaryTables = temporaryTables;
     this.systemTables = systemTables;
-    this.remoteDatabases =
-        new RemoteDatabases(this, config.catalogCache().metadataFreshnessMillis());
+    this.remoteDatabases = new RemoteDatabases(this, config.catalogCache().metadataMaxAgeMillis());
     this.connectionPermits = new ConnectionPermits(config.metastore().maxConnections());
   }
 
@@ -134,33 +133,33 @@ public final class MetastoreClient implements AutoCloseable {
   }
 
   /**
-   * Like {@link #callOnce(String, MetastoreCall)}, but sends the call to the store that has the
-   * table: the metastore, the temporary tables or the system tables.
+   * Like {@link #callAtMostOnce(String, MetastoreCall)}, but sends the call to the store that has
+   * the table: the metastore, the temporary tables or the system tables.
    */
-  public <T> T callOnce(TableName table, String description, MetastoreCall<T> call) {
-    return callOnce(table, description, ChangeStep.UNTRACEABLE, call);
+  public <T> T callAtMostOnce(TableName table, String description, MetastoreCall<T> call) {
+    return callAtMostOnce(table, description, ChangeStep.UNTRACEABLE, call);
   }
 
   /**
    * Sends a change at most once. If the reply is lost, the caller must find out whether the change
    * took effect.
    */
-  public <T> T callOnce(
+  public <T> T callAtMostOnce(
       TableName table, String description, ChangeStep step, MetastoreCall<T> call) {
-    Optional<T> local = changeOutsideMetastore(table, description, call);
+    Optional<T> local = changeIfTemporaryOrSystemTable(table, description, call);
     return local.isPresent() ? local.get() : run(description, call, checksBeforeChange(step));
   }
 
   /** Runs a change of a temporary or system table. Returns empty for a table of the metastore. */
-  private <T> Optional<T> changeOutsideMetastore(
+  private <T> Optional<T> changeIfTemporaryOrSystemTable(
       TableName table, String description, MetastoreCall<T> call) {
     externalCatalogs.requireInMetastore(table.database(), "This statement (" + description + ")");
     if (TemporaryMetastore.isTemporary(table)) {
       // beginChange() throws if the statement was cancelled, so the temporary table stays
       // unchanged. Otherwise the cancellation would be detected only in the middle of the change,
       // while the table's files are being removed.
-      CancellationToken.beginChange();
-      ChangeGate.current().pass(ChangeStep.UNTRACEABLE);
+      CancellationToken.beforeExternalChange();
+      ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
       return Optional.of(temporaryTables.run(description, call));
     }
     if (systemTables.isSystemTable(table)) {
@@ -171,12 +170,13 @@ public final class MetastoreClient implements AutoCloseable {
   }
 
   /**
-   * Like {@link #change(String, ChangeStep, MetastoreCall)}, but also handles temporary and system
-   * tables, which are not in the metastore.
+   * Like {@link #changeExactlyOnce(String, ChangeStep, MetastoreCall)}, but also handles temporary
+   * and system tables, which are not in the metastore.
    */
-  public void change(TableName table, String description, ChangeStep step, MetastoreCall<?> call) {
-    if (changeOutsideMetastore(table, description, call).isEmpty()) {
-      change(description, step, call);
+  public void changeExactlyOnce(
+      TableName table, String description, ChangeStep step, MetastoreCall<?> call) {
+    if (changeIfTemporaryOrSystemTable(table, description, call).isEmpty()) {
+      changeExactlyOnce(description, step, call);
     }
   }
 
@@ -186,7 +186,7 @@ public final class MetastoreClient implements AutoCloseable {
    *
    * @throws NyalaException OUTCOME_UNKNOWN if the change may have taken effect, or may do so later
    */
-  public void change(String description, ChangeStep step, MetastoreCall<?> call) {
+  public void changeExactlyOnce(String description, ChangeStep step, MetastoreCall<?> call) {
     NyalaException lostReply = null;
     for (int attempt = 1; ; attempt++) {
       try {
@@ -245,11 +245,11 @@ public final class MetastoreClient implements AutoCloseable {
       return Effect.UNKNOWN;
     }
     try {
-      if (lookUp(step) == Effect.APPLIED) {
+      if (lookUpEffect(step) == Effect.APPLIED) {
         return Effect.APPLIED;
       }
       long unused = sleepAndDoubleDelay("look up a change", LOOKUP_DELAY_MILLIS);
-      return lookUp(step);
+      return lookUpEffect(step);
     } catch (NyalaException e) {
       return Effect.UNKNOWN;
     }
@@ -257,10 +257,10 @@ public final class MetastoreClient implements AutoCloseable {
 
   /**
    * Returns whether the given change is visible in the catalog at this moment, see {@link
-   * CatalogEvidence}.
+   * CatalogChangeTracer}.
    */
-  public Effect lookUp(ChangeStep step) {
-    return callIdempotent("look up a change", c -> CatalogEvidence.lookUp(c, step));
+  public Effect lookUpEffect(ChangeStep step) {
+    return callIdempotent("look up a change", c -> CatalogChangeTracer.lookUpEffect(c, step));
   }
 
   /**
@@ -287,7 +287,7 @@ public final class MetastoreClient implements AutoCloseable {
    *
    * @throws NyalaException OUTCOME_UNKNOWN if the reply is lost
    */
-  public <T> T callOnce(String description, MetastoreCall<T> call) {
+  public <T> T callAtMostOnce(String description, MetastoreCall<T> call) {
     return run(description, call, checksBeforeChange(ChangeStep.UNTRACEABLE));
   }
 
@@ -305,11 +305,11 @@ public final class MetastoreClient implements AutoCloseable {
    */
   private MetastoreCall<Boolean> checksBeforeChange(ChangeStep step) {
     return c -> {
-      ChangeGate.current().pass(step);
+      ChangeGate.current().recordAndAuthorize(step);
       boolean unused = lockCheck.run(c);
       // Pass the gate again: another coordinator may have taken the statement over during the lock
       // check.
-      ChangeGate.current().pass(step);
+      ChangeGate.current().recordAndAuthorize(step);
       return true;
     };
   }
@@ -335,13 +335,13 @@ public final class MetastoreClient implements AutoCloseable {
         try {
           connection = servers.borrow(beforeSending != null);
           if (beforeSending != null) {
-            CancellationToken.beginChange();
+            CancellationToken.beforeExternalChange();
             boolean unused = beforeSending.run(connection.client());
             isChangeSent = true;
           }
           callCount.increment();
           T result = call.run(connection.client());
-          servers.giveBack(connection);
+          servers.returnToPool(connection);
           return result;
         } catch (TTransportException e) {
           brokenCallCount.increment();
@@ -356,7 +356,7 @@ public final class MetastoreClient implements AutoCloseable {
               "Metastore connection failed during the call '{}'{}: {}",
               description,
               shouldRetry ? ", trying again" : "",
-              HdfsAccess.firstLine(e));
+              HdfsAccess.firstLineOfMessage(e));
           if (!shouldRetry) {
             throw unreachableError(description, isChangeSent, e);
           }
@@ -365,7 +365,7 @@ public final class MetastoreClient implements AutoCloseable {
           discard(connection);
           throw MetastoreErrors.translate(description, e);
         } catch (TException e) {
-          servers.giveBack(connection);
+          servers.returnToPool(connection);
           throw MetastoreErrors.translate(description, e);
         } catch (RuntimeException e) {
           discard(connection);
@@ -391,7 +391,7 @@ public final class MetastoreClient implements AutoCloseable {
             + " did not answer ("
             + description
             + "): "
-            + HdfsAccess.firstLine(cause)
+            + HdfsAccess.firstLineOfMessage(cause)
             + outcome,
         cause);
   }

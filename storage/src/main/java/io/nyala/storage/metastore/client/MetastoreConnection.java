@@ -55,7 +55,7 @@ final class MetastoreConnection implements AutoCloseable {
   }
 
   /** Returns whether the server answers a trivial call. */
-  boolean answers() {
+  boolean isResponsive() {
     try {
       // Ask for a configuration key that clients may read, because the metastore logs an error for
       // other keys.
@@ -102,7 +102,10 @@ final class MetastoreConnection implements AutoCloseable {
             MAX_MESSAGE_BYTES, MAX_MESSAGE_BYTES, TConfiguration.DEFAULT_RECURSION_DEPTH);
     TTransport socket =
         connect(
-            limits, server, checkMillis, in -> new WatchedInput(in, timeoutMillis, shouldGiveUp));
+            limits,
+            server,
+            checkMillis,
+            in -> new AbandonableInputStream(in, timeoutMillis, shouldGiveUp));
     if (!address.usesKerberos()) {
       return new MetastoreConnection(server, socket);
     }
@@ -161,11 +164,11 @@ final class MetastoreConnection implements AutoCloseable {
    * An input stream that repeats a read after each socket timeout. The read fails when the call's
    * timeout has passed, or when {@code shouldGiveUp} returns true.
    */
-  private static final class WatchedInput extends FilterInputStream {
+  private static final class AbandonableInputStream extends FilterInputStream {
     private final long timeoutNanos;
     private final BooleanSupplier shouldGiveUp;
 
-    WatchedInput(InputStream socket, int timeoutMillis, BooleanSupplier shouldGiveUp) {
+    AbandonableInputStream(InputStream socket, int timeoutMillis, BooleanSupplier shouldGiveUp) {
       super(socket);
       this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
       this.shouldGiveUp = shouldGiveUp;

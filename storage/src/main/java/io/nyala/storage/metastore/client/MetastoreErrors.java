@@ -48,19 +48,19 @@ final class MetastoreErrors {
     }
     return new NyalaException(
         ErrorCode.METASTORE_ERROR,
-        "The metastore failed (" + description + "): " + HdfsAccess.firstLine(e),
+        "The metastore failed (" + description + "): " + HdfsAccess.firstLineOfMessage(e),
         e);
   }
 
   private static NyalaException ddlError(ErrorCode code, String name, TException e) {
-    String message = HdfsAccess.firstLine(e);
+    String message = HdfsAccess.firstLineOfMessage(e);
     int views = message.indexOf(VIEW_LIST_MARKER);
     if (views >= 0) {
       message =
           message.substring(0, views + VIEW_LIST_MARKER.length())
               + "; SHOW MATERIALIZED VIEWS lists the views that you are permitted to see";
     }
-    return HiveErrors.ddlTaskWithGenericCode(
+    return HiveErrors.ddlTaskErrorWithGenericCode(
         code, HiveErrors.formatMetastoreException(name, message), e);
   }
 }

@@ -122,7 +122,7 @@ final class MetastoreLimits {
 
   private static void requireMaxLength(String fieldDescription, @Nullable String text, int limit) {
     if (text != null && text.length() > limit) {
-      throw HiveErrors.ddlTask(
+      throw HiveErrors.ddlTaskError(
           ErrorCode.DDL_FAILED,
           HiveErrors.formatMetastoreException(
               "InvalidObjectException",

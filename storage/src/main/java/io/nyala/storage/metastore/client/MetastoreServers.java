@@ -58,7 +58,7 @@ final class MetastoreServers implements AutoCloseable {
   }
 
   /**
-   * Returns a connection, which the caller passes to {@link #giveBack} or closes.
+   * Returns a connection, which the caller passes to {@link #returnToPool} or closes.
    *
    * @param mustBeAlive whether to test an idle connection before returning it, so that a call that
    *     writes to the metastore is not sent to a server that hangs. With a single server, a
@@ -75,14 +75,14 @@ final class MetastoreServers implements AutoCloseable {
       }
       boolean isTrusted =
           !mustBeAlive || (!hasSeveralServers() && connection.idleNanos() < PING_AFTER_IDLE_NANOS);
-      if (isTrusted || connection.answers()) {
+      if (isTrusted || connection.isResponsive()) {
         return connection;
       }
       discardAfterFailure(connection);
     }
   }
 
-  void giveBack(MetastoreConnection connection) {
+  void returnToPool(MetastoreConnection connection) {
     connection.markUsed();
     synchronized (this) {
       if (!closed && connection.server().equals(preferredServer)) {
@@ -165,7 +165,7 @@ final class MetastoreServers implements AutoCloseable {
   private boolean answersProbe(Server server) {
     try (MetastoreConnection probe =
         MetastoreConnection.open(address, server, probeIntervalMillis)) {
-      return probe.answers();
+      return probe.isResponsive();
     } catch (TTransportException e) {
       return false;
     }

@@ -54,7 +54,7 @@ public final class NotificationLogCheck implements AutoCloseable {
             "the metastore at "
                 + server
                 + " did not return its list of event listeners: "
-                + HdfsAccess.firstLine(e));
+                + HdfsAccess.firstLineOfMessage(e));
       }
       if (Arrays.stream(listeners.split(","))
           .noneMatch(name -> name.trim().endsWith(LOG_LISTENER_CLASS))) {

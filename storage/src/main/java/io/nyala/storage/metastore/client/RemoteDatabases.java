@@ -45,11 +45,11 @@ public final class RemoteDatabases {
     Optional<Table> table(DatabaseInfo database, TableName name);
   }
 
-  private record Entry(DatabaseInfo database, long loadedNanos) {}
+  private record CachedDatabase(DatabaseInfo database, long loadedNanos) {}
 
   private final MetastoreClient client;
   private final long freshnessNanos;
-  private final Map<String, Entry> cachedDatabases = new ConcurrentHashMap<>();
+  private final Map<String, CachedDatabase> cachedDatabases = new ConcurrentHashMap<>();
   private volatile @Nullable TableSource source;
 
   RemoteDatabases(MetastoreClient client, long freshnessMillis) {
@@ -81,7 +81,7 @@ public final class RemoteDatabases {
   }
 
   /** Loads a database, whether remote or not, from the metastore, and caches the result. */
-  public Optional<DatabaseInfo> load(String name) {
+  public Optional<DatabaseInfo> loadAnyDatabase(String name) {
     String key = name.toLowerCase(Locale.ROOT);
     long startNanos = System.nanoTime();
     Optional<DatabaseInfo> found =
@@ -89,35 +89,36 @@ public final class RemoteDatabases {
             "get database " + name,
             c -> {
               try {
-                return Optional.of(MetastoreObjects.database(c.get_database(key)))
+                return Optional.of(MetastoreObjects.toDatabaseInfo(c.get_database(key)))
                     .filter(database -> database.name().equalsIgnoreCase(name));
               } catch (NoSuchObjectException e) {
                 return Optional.empty();
               }
             });
     found.ifPresentOrElse(
-        database -> cachedDatabases.put(key, new Entry(database, startNanos)),
+        database -> cachedDatabases.put(key, new CachedDatabase(database, startNanos)),
         () -> cachedDatabases.remove(key));
     return found;
   }
 
   /** Returns a remote database; empty if the database is of another kind or does not exist. */
-  public Optional<DatabaseInfo> find(String name) {
+  public Optional<DatabaseInfo> findRemoteDatabase(String name) {
     if (SystemDatabase.isSystemDatabase(name)
         || TemporaryMetastore.isTemporary(new TableName(name, ""))
-        || client.externalCatalogs().contains(name)) {
+        || client.externalCatalogs().containsDatabase(name)) {
       return Optional.empty();
     }
-    Entry entry = cachedDatabases.get(name.toLowerCase(Locale.ROOT));
+    CachedDatabase entry = cachedDatabases.get(name.toLowerCase(Locale.ROOT));
     boolean isFresh =
         entry != null
             && System.nanoTime() - entry.loadedNanos()
                 <= (entry.database().isRemote() ? freshnessNanos : NON_REMOTE_CACHE_NANOS);
-    return (isFresh ? Optional.of(entry.database()) : load(name)).filter(DatabaseInfo::isRemote);
+    return (isFresh ? Optional.of(entry.database()) : loadAnyDatabase(name))
+        .filter(DatabaseInfo::isRemote);
   }
 
-  public boolean contains(String name) {
-    return find(name).isPresent();
+  public boolean isRemoteDatabase(String name) {
+    return findRemoteDatabase(name).isPresent();
   }
 
   /**
@@ -128,7 +129,7 @@ public final class RemoteDatabases {
    * @throws NyalaException NOT_SUPPORTED
    */
   public void requireNotRemote(String name, String action) {
-    if (contains(name)) {
+    if (isRemoteDatabase(name)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Cannot "

@@ -50,7 +50,7 @@ public final class SystemTables {
   private static final String OWNER = "nyala";
 
   private final Map<String, RegisteredTable> tables = new ConcurrentSkipListMap<>();
-  private final Map<String, RowRule> rowRules = new ConcurrentSkipListMap<>();
+  private final Map<String, RowVisibilityRule> rowRules = new ConcurrentSkipListMap<>();
   private final ThriftHiveMetastore.Iface metastoreProxy =
       (ThriftHiveMetastore.Iface)
           Proxy.newProxyInstance(
@@ -62,13 +62,13 @@ public final class SystemTables {
    * Describes where the rows of a system table are stored. Each row is a JSON object with one
    * member per column.
    */
-  public sealed interface Rows {
+  public sealed interface RowStorage {
     /**
      * Rows in the memory of this process.
      *
      * @param jsonLines called by every query; returns one JSON object for each row
      */
-    record InMemory(Supplier<List<String>> jsonLines) implements Rows {}
+    record InMemory(Supplier<List<String>> jsonLines) implements RowStorage {}
 
     /**
      * Rows that are computed for the user who runs the query.
@@ -76,10 +76,11 @@ public final class SystemTables {
      * @param jsonLines called by every scan with the user and the names of the columns that the
      *     scan reads; returns one JSON object for each row
      */
-    record PerUser(BiFunction<UserIdentity, Set<String>, List<String>> jsonLines) implements Rows {}
+    record PerUser(BiFunction<UserIdentity, Set<String>, List<String>> jsonLines)
+        implements RowStorage {}
 
     /** Rows in partitions whose files are only ever appended to. */
-    sealed interface Partitioned extends Rows {
+    sealed interface Partitioned extends RowStorage {
       /** Returns the directory of the table. */
       String location();
 
@@ -129,29 +130,29 @@ public final class SystemTables {
    *     sees all rows
    * @param privateColumns columns that administrators see as NULL in the rows of other users
    */
-  public record RowRule(String ownRowCondition, Set<String> privateColumns) {}
+  public record RowVisibilityRule(String ownRowCondition, Set<String> privateColumns) {}
 
-  private record RegisteredTable(Table table, Rows rows) {}
+  private record RegisteredTable(Table table, RowStorage rows) {}
 
   /** Registers a table of the system database. */
-  public void add(String name, String comment, List<Column> columns, Rows rows) {
-    add(new TableName(SystemDatabase.NAME, name), comment, columns, rows);
+  public void register(String name, String comment, List<Column> columns, RowStorage rows) {
+    register(new TableName(SystemDatabase.NAME, name), comment, columns, rows);
   }
 
   /**
    * Registers a table. Its unqualified name must be unique among all system tables. Only the tables
    * of the system database appear in listings.
    */
-  public void add(TableName name, String comment, List<Column> columns, Rows rows) {
-    Optional<Rows.Partitioned> fileRows =
-        rows instanceof Rows.Partitioned files ? Optional.of(files) : Optional.empty();
+  public void register(TableName name, String comment, List<Column> columns, RowStorage rows) {
+    Optional<RowStorage.Partitioned> fileRows =
+        rows instanceof RowStorage.Partitioned files ? Optional.of(files) : Optional.empty();
     Table table =
         MetastoreObjects.toMetastoreTable(
             new NewTable(
                 name,
                 true,
                 OWNER,
-                fileRows.map(Rows.Partitioned::location),
+                fileRows.map(RowStorage.Partitioned::location),
                 FileFormat.JSONFILE.toStorageFormat(Map.of()),
                 columns,
                 fileRows.map(files -> List.of(files.partitionColumn())).orElse(List.of()),
@@ -167,17 +168,17 @@ public final class SystemTables {
    * Lets every user query a registered table of the system database. The rule decides which rows
    * each user sees.
    */
-  public void openToAllUsers(String name, RowRule rule) {
+  public void openToAllUsers(String name, RowVisibilityRule rule) {
     rowRules.put(name, rule);
   }
 
   /** Returns the rule of a table that every user may read; empty for any other table. */
-  public Optional<RowRule> rowRule(TableName name) {
+  public Optional<RowVisibilityRule> rowVisibilityRule(TableName name) {
     return Optional.ofNullable(isSystemTable(name) ? rowRules.get(name.table()) : null);
   }
 
   /** Returns where the rows of a system table are; empty for any other table. */
-  public Optional<Rows> rowsOf(TableName name) {
+  public Optional<RowStorage> rowStorageOf(TableName name) {
     return isSystemTable(name) ? Optional.of(requireTable(name.table()).rows()) : Optional.empty();
   }
 
@@ -188,7 +189,8 @@ public final class SystemTables {
 
   /** Returns whether other processes may append to the table's files while they are read. */
   public boolean hasGrowingFiles(TableName name) {
-    return isSystemTable(name) && requireTable(name.table()).rows() instanceof Rows.Partitioned;
+    return isSystemTable(name)
+        && requireTable(name.table()).rows() instanceof RowStorage.Partitioned;
   }
 
   /** Returns the system database if {@code name} is its name; otherwise empty. */
@@ -256,14 +258,14 @@ public final class SystemTables {
   }
 
   private static List<String> partitionNames(RegisteredTable registered) {
-    return registered.rows() instanceof Rows.Partitioned files
+    return registered.rows() instanceof RowStorage.Partitioned files
         ? files.partitionValues().get().stream()
-            .map(value -> PartitionNames.name(partitionKeyNames(files), List.of(value)))
+            .map(value -> PartitionNames.buildName(partitionKeyNames(files), List.of(value)))
             .toList()
         : List.of();
   }
 
-  private static List<String> partitionKeyNames(Rows.Partitioned files) {
+  private static List<String> partitionKeyNames(RowStorage.Partitioned files) {
     return List.of(files.partitionColumn().name());
   }
 

@@ -211,7 +211,7 @@ public final class TemporaryMetastore {
   }
 
   private static String partitionName(TemporaryTable table, Partition partition) {
-    return PartitionNames.name(
+    return PartitionNames.buildName(
         table.table.getPartitionKeys().stream().map(FieldSchema::getName).toList(),
         partition.getValues());
   }
@@ -279,13 +279,14 @@ public final class TemporaryMetastore {
           .constraints
           .add(
               constraint.name().isEmpty()
-                  ? constraint.withName(unusedName(constraint.kind(), temporaryTable.constraints))
+                  ? constraint.withName(
+                      unusedConstraintName(constraint.kind(), temporaryTable.constraints))
                   : constraint);
     }
   }
 
   /** Generates a constraint name that none of the existing constraints has. */
-  private static String unusedName(Constraint.Kind kind, List<Constraint> existing) {
+  private static String unusedConstraintName(Constraint.Kind kind, List<Constraint> existing) {
     List<String> names = existing.stream().map(Constraint::name).toList();
     int number = names.size();
     while (names.contains(kind + "_" + number)) {
@@ -310,10 +311,10 @@ public final class TemporaryMetastore {
   }
 
   /**
-   * Returns all metadata of a table, from which another coordinator can {@link #restore} it. The
-   * call is cheap if the table has not changed. Returns empty if the table was dropped.
+   * Returns all metadata of a table, from which another coordinator can {@link #restoreMetadata}
+   * it. The call is cheap if the table has not changed. Returns empty if the table was dropped.
    */
-  public synchronized Optional<ByteBuffer> export(TableName table) {
+  public synchronized Optional<ByteBuffer> exportMetadata(TableName table) {
     TemporaryTable temporaryTable = tablesByInternalDatabase.get(table.database());
     try {
       return temporaryTable == null ? Optional.empty() : Optional.of(temporaryTable.encode());
@@ -322,8 +323,8 @@ public final class TemporaryMetastore {
     }
   }
 
-  /** Adds or replaces a table, using the metadata that {@link #export} has returned. */
-  public synchronized void restore(TableName table, ByteBuffer exported) {
+  /** Adds or replaces a table, using the metadata that {@link #exportMetadata} has returned. */
+  public synchronized void restoreMetadata(TableName table, ByteBuffer exported) {
     try {
       tablesByInternalDatabase.put(table.database(), TemporaryTable.decode(exported));
     } catch (TException e) {
@@ -335,18 +336,21 @@ public final class TemporaryMetastore {
    * Removes a table from this process, but keeps its files. Used when the table's session has moved
    * to another coordinator.
    */
-  public synchronized void forget(TableName table) {
+  public synchronized void removeKeepingFiles(TableName table) {
     tablesByInternalDatabase.remove(table.database());
   }
 
   /**
    * Returns the generated name of a table's directory; empty if the user has chosen the location. A
    * periodic cleanup deletes unused generated directories. A session protects the directory from
-   * that cleanup with a {@link SessionMarkers#KEEPS} marker that contains this name.
+   * that cleanup with a {@link SessionMarkers#KEEPS_DIRECTORY_INFIX} marker that contains this
+   * name.
    */
-  public synchronized Optional<String> directoryName(TableName table) {
+  public synchronized Optional<String> generatedDirectoryName(TableName table) {
     return Optional.ofNullable(tablesByInternalDatabase.get(table.database()))
-        .flatMap(found -> TemporaryDirectories.generatedName(found.table.getSd().getLocation()));
+        .flatMap(
+            found ->
+                TemporaryDirectories.findGeneratedDirectoryName(found.table.getSd().getLocation()));
   }
 
   /**

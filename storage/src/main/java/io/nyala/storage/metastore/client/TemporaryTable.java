@@ -80,10 +80,10 @@ final class TemporaryTable {
       writeStrings(
           out,
           constraint
-              .parent()
+              .referencedTable()
               .map(name -> List.of(name.database(), name.table()))
               .orElse(List.of()));
-      writeStrings(out, constraint.parentColumns());
+      writeStrings(out, constraint.referencedColumns());
       writeStrings(out, constraint.expression().stream().toList());
       out.writeBool(constraint.enabled());
       out.writeBool(constraint.rely());

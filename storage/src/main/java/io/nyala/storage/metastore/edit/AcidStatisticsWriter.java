@@ -65,7 +65,7 @@ public final class AcidStatisticsWriter {
    * @param visibleWrites Hive's list of valid write ids, as text. The list says which other writes
    *     this write can see
    */
-  public record WriteIdentity(long writeId, String visibleWrites) {}
+  public record TransactionalWrite(long writeId, String visibleWrites) {}
 
   /**
    * Stores statistics and removes the accuracy mark. A failure to store column statistics is only
@@ -78,15 +78,15 @@ public final class AcidStatisticsWriter {
       TableSnapshot table,
       Map<String, SizeChange> partitions,
       List<StatisticsDelta> columnStatistics,
-      Optional<WriteIdentity> writeIdentity) {
+      Optional<TransactionalWrite> writeIdentity) {
     try {
       if (!columnStatistics.isEmpty()) {
         // The mark is removed twice. The metastore accepts column statistics only if the mark is
         // absent, and storing them makes the metastore set the mark again for those columns.
-        removeMarkAndUpdateCounts(table, partitions, Optional.empty(), false);
+        removeAccuracyMarkAndUpdateCounts(table, partitions, Optional.empty(), false);
         storeColumnStatistics(table, columnStatistics);
       }
-      removeMarkAndUpdateCounts(table, partitions, writeIdentity, true);
+      removeAccuracyMarkAndUpdateCounts(table, partitions, writeIdentity, true);
     } finally {
       catalog.invalidate(table.name());
     }
@@ -105,10 +105,10 @@ public final class AcidStatisticsWriter {
    *
    * @param storeCounts whether to also store row counts, file counts and sizes
    */
-  private void removeMarkAndUpdateCounts(
+  private void removeAccuracyMarkAndUpdateCounts(
       TableSnapshot table,
       Map<String, SizeChange> partitions,
-      Optional<WriteIdentity> writeIdentity,
+      Optional<TransactionalWrite> writeIdentity,
       boolean storeCounts) {
     if (!table.isPartitioned()) {
       SizeChange sizeChange = partitions.get("");
@@ -132,7 +132,7 @@ public final class AcidStatisticsWriter {
             List<Partition> altered = new ArrayList<>();
             for (Partition partition : catalog.partitionsByNames(table.name(), batch)) {
               SizeChange sizeChange =
-                  partitions.get(PartitionNames.name(keys, partition.getValues()));
+                  partitions.get(PartitionNames.buildName(keys, partition.getValues()));
               Map<String, String> changed =
                   parameterUpdate(sizeChange, storeCounts).apply(partition.getParameters());
               if (writeIdentity.isPresent() || !changed.equals(partition.getParameters())) {
@@ -148,7 +148,7 @@ public final class AcidStatisticsWriter {
   private void alterTable(
       TableName name,
       UnaryOperator<Map<String, String>> change,
-      Optional<WriteIdentity> writeIdentity) {
+      Optional<TransactionalWrite> writeIdentity) {
     Table table = catalog.loadTable(name);
     if (table == null) {
       return;
@@ -170,7 +170,7 @@ public final class AcidStatisticsWriter {
   }
 
   private void alterPartitions(
-      TableName name, List<Partition> partitions, Optional<WriteIdentity> writeIdentity) {
+      TableName name, List<Partition> partitions, Optional<TransactionalWrite> writeIdentity) {
     if (partitions.isEmpty()) {
       return;
     }
@@ -190,16 +190,18 @@ public final class AcidStatisticsWriter {
       SizeChange sizeChange, boolean storeCounts) {
     return stored -> {
       Map<String, String> parameters = stored == null ? new HashMap<>() : new HashMap<>(stored);
-      parameters.remove(AccurateStatistics.PARAMETER);
+      parameters.remove(AccurateStatistics.PARAMETER_NAME);
       if (storeCounts) {
         boolean replace =
             sizeChange.replacesStoredValues()
-                || "0".equals(parameters.get(StatisticsStore.FILE_COUNT));
+                || "0".equals(parameters.get(StatisticsStore.FILE_COUNT_PARAMETER));
         sizeChange
             .rows()
-            .ifPresent(rows -> replaceOrAdd(parameters, StatisticsStore.ROW_COUNT, rows, replace));
-        replaceOrAdd(parameters, StatisticsStore.FILE_COUNT, sizeChange.files(), replace);
-        replaceOrAdd(parameters, StatisticsStore.TOTAL_SIZE, sizeChange.bytes(), replace);
+            .ifPresent(
+                rows ->
+                    replaceOrAdd(parameters, StatisticsStore.ROW_COUNT_PARAMETER, rows, replace));
+        replaceOrAdd(parameters, StatisticsStore.FILE_COUNT_PARAMETER, sizeChange.files(), replace);
+        replaceOrAdd(parameters, StatisticsStore.TOTAL_SIZE_PARAMETER, sizeChange.bytes(), replace);
       }
       return parameters;
     };

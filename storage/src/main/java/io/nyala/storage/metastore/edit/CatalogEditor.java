@@ -15,7 +15,7 @@ import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.HiddenDirectory;
 import io.nyala.storage.metastore.CachedTable;
 import io.nyala.storage.metastore.MetastoreCatalog;
-import io.nyala.storage.metastore.client.CatalogEvidence;
+import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.model.DatabaseInfo;
@@ -104,13 +104,13 @@ public final class CatalogEditor {
    * created and removed as this user.
    *
    * @param hdfsUser the user to impersonate; empty for Nyala's service user (see {@link
-   *     HdfsAccess#as})
+   *     HdfsAccess#asUser})
    */
-  public CatalogEditor as(String hdfsUser) {
+  public CatalogEditor asUser(String hdfsUser) {
     return hdfsUser.isEmpty()
         ? this
         : new CatalogEditor(
-            client, catalog, onLocationDropped, deleteLater, tableDirectories.as(hdfsUser));
+            client, catalog, onLocationDropped, deleteLater, tableDirectories.asUser(hdfsUser));
   }
 
   /**
@@ -155,7 +155,7 @@ public final class CatalogEditor {
    * otherwise the metastore creates it.
    */
   boolean createWithDirectory(Table table, boolean ifNotExists) {
-    if (tableDirectories.isHandledByMetastore()) {
+    if (tableDirectories.areDirectoriesManagedByMetastore()) {
       return createInMetastore(table, ifNotExists);
     }
     String requestedLocation = table.getSd().getLocation();
@@ -225,7 +225,7 @@ public final class CatalogEditor {
       Map<String, String> parameters,
       boolean replace) {
     client.externalCatalogs().requireInMetastore(name.database(), "CREATE VIEW");
-    StorageDescriptor storage = StorageFormats.descriptor(StorageFormats.text(Map.of()));
+    StorageDescriptor storage = StorageFormats.toStorageDescriptor(StorageFormats.text(Map.of()));
     storage.getSerdeInfo().setSerializationLib(null);
     storage.getSerdeInfo().setParameters(new HashMap<>());
     storage.setCols(MetastoreObjects.toFieldSchemas(columns));
@@ -238,11 +238,11 @@ public final class CatalogEditor {
     view.setViewExpandedText(expandedText);
     if (replace) {
       Table replaced = catalog.loadTable(name);
-      client.change(
+      client.changeExactlyOnce(
           "replace view " + name,
           replaced == null
               ? ChangeStep.UNTRACEABLE
-              : CatalogEvidence.stampAlteredTable(replaced, view),
+              : CatalogChangeTracer.stampAlteredTable(replaced, view),
           c -> {
             c.alter_table(name.database(), name.table(), view);
             return true;
@@ -256,16 +256,16 @@ public final class CatalogEditor {
   private boolean createInMetastore(Table table, boolean ifNotExists) {
     TableName name = new TableName(table.getDbName(), table.getTableName());
     try {
-      client.change(
+      client.changeExactlyOnce(
           name,
           "create table " + name,
-          CatalogEvidence.stampNewTable(table),
+          CatalogChangeTracer.stampNewTable(table),
           c -> {
             if (TransactionalType.of(table.getParameters()) == TransactionalType.NONE) {
               c.create_table(table);
             } else {
               CreateTableRequest request = new CreateTableRequest(table);
-              request.setProcessorCapabilities(ProcessorCapabilities.ALL);
+              request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
               request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
               c.create_table_req(request);
             }
@@ -292,12 +292,13 @@ public final class CatalogEditor {
     Optional<TableSnapshot> dropped = catalog.table(name);
     requireDropKeepsExternalCatalogs(name);
     boolean nyalaDeletesFiles =
-        !tableDirectories.isHandledByMetastore() && !TemporaryMetastore.isTemporary(name);
+        !tableDirectories.areDirectoriesManagedByMetastore()
+            && !TemporaryMetastore.isTemporary(name);
     List<String> directories = nyalaDeletesFiles ? directoriesDeletedOnDrop(dropped) : List.of();
     tableDirectories.requireRemovable(directories);
     recordMultiStepChangeIf(!directories.isEmpty());
     dropFromMetastore(name, !nyalaDeletesFiles, purge);
-    tableDirectories.remove(
+    tableDirectories.removeDroppedDirectories(
         directories,
         purge || dropped.filter(CatalogEditor::hasAutoPurge).isPresent(),
         "",
@@ -311,7 +312,7 @@ public final class CatalogEditor {
    */
   private static void recordMultiStepChangeIf(boolean hasSeveralSteps) {
     if (hasSeveralSteps) {
-      ChangeGate.current().pass(ChangeStep.UNTRACEABLE);
+      ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
     }
   }
 
@@ -322,8 +323,8 @@ public final class CatalogEditor {
    * @throws NyalaException ACCESS_DENIED
    */
   void requireDropKeepsExternalCatalogs(TableName name) {
-    if (!client.externalCatalogs().directories().isEmpty()
-        && !client.externalCatalogs().contains(name.database())) {
+    if (!client.externalCatalogs().tableRootDirectories().isEmpty()
+        && !client.externalCatalogs().containsDatabase(name.database())) {
       catalog
           .table(name)
           .filter(CatalogEditor::isDataDeletedOnDrop)
@@ -343,10 +344,10 @@ public final class CatalogEditor {
       context.putToProperties("ifPurge", "TRUE");
     }
     Table dropped = catalog.loadTable(name);
-    client.change(
+    client.changeExactlyOnce(
         name,
         "drop table " + name,
-        dropped == null ? ChangeStep.UNTRACEABLE : CatalogEvidence.droppingOf(dropped),
+        dropped == null ? ChangeStep.UNTRACEABLE : CatalogChangeTracer.describeDrop(dropped),
         c -> {
           c.drop_table_with_environment_context(name.database(), name.table(), deleteData, context);
           return true;
@@ -360,7 +361,7 @@ public final class CatalogEditor {
    * deletes the directories itself.
    */
   private void invalidateBeforeDeletingFiles(TableName name) {
-    if (!tableDirectories.isHandledByMetastore()) {
+    if (!tableDirectories.areDirectoriesManagedByMetastore()) {
       catalog.invalidate(name);
     }
   }
@@ -418,7 +419,8 @@ public final class CatalogEditor {
     for (NewPartition newPartition : added) {
       partitions.add(toMetastorePartition(table, metastoreTable, newPartition));
     }
-    if (tableDirectories.isHandledByMetastore() || TemporaryMetastore.isTemporary(table.name())) {
+    if (tableDirectories.areDirectoriesManagedByMetastore()
+        || TemporaryMetastore.isTemporary(table.name())) {
       addPartitionsToMetastore(table, partitions, ifNotExists);
       return;
     }
@@ -453,9 +455,9 @@ public final class CatalogEditor {
         ChangeStep step =
             ifNotExists
                 ? ChangeStep.REPEATABLE
-                : CatalogEvidence.stampNewPartition(
-                    table.name(), PartitionNames.name(keys, first.getValues()), first);
-        client.change(
+                : CatalogChangeTracer.stampNewPartition(
+                    table.name(), PartitionNames.buildName(keys, first.getValues()), first);
+        client.changeExactlyOnce(
             table.name(),
             "add partitions to " + table.name(),
             step,
@@ -474,11 +476,11 @@ public final class CatalogEditor {
       values.add(value == null ? PartitionNames.DEFAULT_PARTITION : value);
     }
     StorageDescriptor storage = metastoreTable.getSd().deepCopy();
-    CatalogEvidence.removeStamp(storage);
+    CatalogChangeTracer.removeStamp(storage);
     storage.setLocation(
         added
             .location()
-            .orElse(table.location() + "/" + PartitionNames.name(keys, added.values())));
+            .orElse(table.location() + "/" + PartitionNames.buildName(keys, added.values())));
     Partition partition = new Partition();
     partition.setCatName("hive");
     partition.setDbName(table.name().database());
@@ -498,8 +500,8 @@ public final class CatalogEditor {
   }
 
   /**
-   * Drops partitions by name. The partitions' files are deleted if {@link #ownsData} is true for
-   * the table.
+   * Drops partitions by name. The partitions' files are deleted if {@link #isManagedOrPurged} is
+   * true for the table.
    *
    * @throws NyalaException ACCESS_DENIED if HDFS does not let the user delete the files, or if
    *     files of an Iceberg REST catalog would be deleted with them; no partition is then dropped
@@ -507,21 +509,24 @@ public final class CatalogEditor {
   public void dropPartitions(TableSnapshot table, List<String> names) {
     invalidateBeforeDeletingFiles(table.name());
     boolean nyalaDeletesFiles =
-        !tableDirectories.isHandledByMetastore() && !TemporaryMetastore.isTemporary(table.name());
-    boolean deleteData = ownsData(table) && !nyalaDeletesFiles;
+        !tableDirectories.areDirectoriesManagedByMetastore()
+            && !TemporaryMetastore.isTemporary(table.name());
+    boolean deleteData = isManagedOrPurged(table) && !nyalaDeletesFiles;
     Set<String> dropped = Set.copyOf(names);
     List<PartitionSnapshot> partitions =
         partitions(table.name()).filter(partition -> dropped.contains(partition.name())).toList();
-    if (ownsData(table)) {
+    if (isManagedOrPurged(table)) {
       catalog.tablesByLocation().requireOutsideExternalCatalogs(table, partitions);
     }
     List<String> locations = partitions.stream().map(PartitionSnapshot::location).toList();
-    List<String> directories = nyalaDeletesFiles && ownsData(table) ? locations : List.of();
+    List<String> directories =
+        nyalaDeletesFiles && isManagedOrPurged(table) ? locations : List.of();
     tableDirectories.requireRemovable(directories);
     recordMultiStepChangeIf(!directories.isEmpty() || names.size() > DROPPED_PARTITIONS_PER_CALL);
     dropPartitionsFromMetastore(table.name(), names, deleteData);
     catalog.invalidate(table.name());
-    tableDirectories.remove(directories, hasAutoPurge(table), table.location(), deleteLater);
+    tableDirectories.removeDroppedDirectories(
+        directories, hasAutoPurge(table), table.location(), deleteLater);
     locations.forEach(onLocationDropped);
   }
 
@@ -539,7 +544,7 @@ public final class CatalogEditor {
       request.setDeleteData(deleteData);
       request.setIfExists(true);
       request.setNeedResult(false);
-      client.change(
+      client.changeExactlyOnce(
           table,
           "drop partitions of " + table,
           ChangeStep.of(ChangeStep.Kind.PARTITIONS_DROPPED, table, names.get(from)),
@@ -553,7 +558,7 @@ public final class CatalogEditor {
    *
    * @param added the partitions, each with its location
    */
-  public void dropAddedPartitions(TableSnapshot table, List<NewPartition> added) {
+  public void dropPartitionsOfFailedWrite(TableSnapshot table, List<NewPartition> added) {
     List<NewPartition> empty =
         added.stream()
             .filter(
@@ -566,7 +571,9 @@ public final class CatalogEditor {
     List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
     dropPartitionsFromMetastore(
         table.name(),
-        empty.stream().map(partition -> PartitionNames.name(keys, partition.values())).toList(),
+        empty.stream()
+            .map(partition -> PartitionNames.buildName(keys, partition.values()))
+            .toList(),
         false);
     catalog.invalidate(table.name());
     // A concurrent writer may have found a partition just before it was dropped, and may be
@@ -586,7 +593,7 @@ public final class CatalogEditor {
    * the metastore to leave the table's statistics unchanged. The change must be idempotent: if the
    * metastore's reply is lost, the change is applied again to the table's newest state.
    */
-  void alter(TableName name, Consumer<Table> change) {
+  void alterTable(TableName name, Consumer<Table> change) {
     try {
       catalog.runWithTableUpdateLock(name, () -> loadAndAlter(name, change));
     } catch (NyalaException e) {
@@ -606,7 +613,7 @@ public final class CatalogEditor {
           catalog.runExpectingEvent(
               name,
               () ->
-                  client.callOnce(
+                  client.callAtMostOnce(
                       name,
                       "alter " + name,
                       ChangeStep.REPEATABLE,
@@ -646,7 +653,7 @@ public final class CatalogEditor {
 
   /** Returns whether dropping this table or materialized view deletes its files. */
   public static boolean isDataDeletedOnDrop(TableSnapshot table) {
-    return table.isMaterializedView() || ownsData(table);
+    return table.isMaterializedView() || isManagedOrPurged(table);
   }
 
   /**
@@ -654,7 +661,7 @@ public final class CatalogEditor {
    * deletes its files. Unlike {@link #isDataDeletedOnDrop}, this method has no special case for
    * materialized views.
    */
-  public static boolean ownsData(TableSnapshot table) {
+  public static boolean isManagedOrPurged(TableSnapshot table) {
     return table.kind() == TableKind.MANAGED_TABLE
         || (!table.isView()
             && "true".equalsIgnoreCase(table.parameters().get("external.table.purge")));

@@ -38,7 +38,9 @@ public final class ConnectorStore {
 
   /** Returns the sorted names of all connectors. */
   public List<String> names() {
-    return read("list the connectors", c -> c.get_dataconnectors()).stream().sorted().toList();
+    return callReadOnly("list the connectors", c -> c.get_dataconnectors()).stream()
+        .sorted()
+        .toList();
   }
 
   /**
@@ -47,7 +49,7 @@ public final class ConnectorStore {
    * checked for the given name.
    */
   public Optional<ConnectorInfo> find(String name) {
-    return read(
+    return callReadOnly(
         "get connector " + name,
         c -> {
           try {
@@ -60,7 +62,7 @@ public final class ConnectorStore {
   }
 
   public void create(ConnectorInfo connector) {
-    change(
+    callAndInvalidateCache(
         "create " + connector,
         c -> {
           c.create_dataconnector_req(new CreateDataConnectorRequest(toThrift(connector)));
@@ -69,7 +71,7 @@ public final class ConnectorStore {
   }
 
   public void alter(ConnectorInfo connector) {
-    change(
+    callAndInvalidateCache(
         "alter " + connector,
         c -> {
           c.alter_dataconnector_req(
@@ -80,7 +82,7 @@ public final class ConnectorStore {
 
   /** Drops a connector. As in Hive, the remote databases that use the connector are not dropped. */
   public void drop(String name) {
-    change(
+    callAndInvalidateCache(
         "drop connector " + name,
         c -> {
           c.drop_dataconnector_req(new DropDataConnectorRequest(name));
@@ -88,7 +90,7 @@ public final class ConnectorStore {
         });
   }
 
-  private <T> T read(String description, MetastoreCall<T> call) {
+  private <T> T callReadOnly(String description, MetastoreCall<T> call) {
     try {
       return client.callIdempotent(description, call);
     } catch (NyalaException e) {
@@ -104,9 +106,9 @@ public final class ConnectorStore {
     }
   }
 
-  private void change(String description, MetastoreCall<Boolean> call) {
+  private void callAndInvalidateCache(String description, MetastoreCall<Boolean> call) {
     try {
-      boolean unused = client.callOnce(description, call);
+      boolean unused = client.callAtMostOnce(description, call);
     } finally {
       catalog.invalidateAll(); // cached tables hold the URL and the owner of their connector
     }
@@ -120,7 +122,9 @@ public final class ConnectorStore {
         requireNonNullElse(stored.getDescription(), ""),
         requireNonNullElse(stored.getOwnerName(), ""),
         requireNonNullElse(stored.getOwnerType(), PrincipalType.USER).name(),
-        stored.isSetParameters() ? StorageFormats.withoutNulls(stored.getParameters()) : Map.of());
+        stored.isSetParameters()
+            ? StorageFormats.withoutNullEntries(stored.getParameters())
+            : Map.of());
   }
 
   private static DataConnector toThrift(ConnectorInfo info) {

@@ -66,17 +66,17 @@ public final class DatabaseEditor {
    * and removed as this user.
    *
    * @param hdfsUser the user to impersonate; empty for Nyala's service user (see {@link
-   *     HdfsAccess#as})
+   *     HdfsAccess#asUser})
    */
-  public DatabaseEditor as(String hdfsUser) {
+  public DatabaseEditor asUser(String hdfsUser) {
     return hdfsUser.isEmpty()
         ? this
         : new DatabaseEditor(
             client,
             catalog,
-            catalogEditor.as(hdfsUser),
+            catalogEditor.asUser(hdfsUser),
             onLocationDropped,
-            tableDirectories.as(hdfsUser));
+            tableDirectories.asUser(hdfsUser));
   }
 
   /**
@@ -90,11 +90,11 @@ public final class DatabaseEditor {
     if (info.isRemote()) {
       client.externalCatalogs().requireInMetastore(info.name(), "CREATE REMOTE DATABASE");
     }
-    if (client.externalCatalogs().contains(info.name())) {
+    if (client.externalCatalogs().containsDatabase(info.name())) {
       client.externalCatalogs().createDatabase(info);
       return;
     }
-    if (tableDirectories.isHandledByMetastore()) {
+    if (tableDirectories.areDirectoriesManagedByMetastore()) {
       boolean unused = createInMetastore(info, info.location());
       return;
     }
@@ -127,7 +127,7 @@ public final class DatabaseEditor {
       database.setConnector_name(info.connector());
       database.setRemote_dbname(info.remoteName());
     }
-    client.change(
+    client.changeExactlyOnce(
         "create database " + info.name(),
         ChangeStep.of(
             ChangeStep.Kind.DATABASE_CREATED, new TableName(info.name(), ""), info.owner()),
@@ -148,17 +148,17 @@ public final class DatabaseEditor {
    *     Iceberg REST catalog would be deleted
    */
   public void drop(String name, boolean cascade) {
-    if (client.externalCatalogs().contains(name)) {
+    if (client.externalCatalogs().containsDatabase(name)) {
       client.externalCatalogs().dropDatabase(name);
       return;
     }
     Optional<DatabaseInfo> database = catalog.database(name);
     boolean nyalaHandlesFiles =
-        !tableDirectories.isHandledByMetastore()
+        !tableDirectories.areDirectoriesManagedByMetastore()
             // The metastore creates a directory for a remote database too, but never removes it.
             || database.filter(DatabaseInfo::isRemote).isPresent()
             || database.filter(this::containsIcebergTableOfOtherDatabase).isPresent();
-    if (!nyalaHandlesFiles && !client.externalCatalogs().directories().isEmpty()) {
+    if (!nyalaHandlesFiles && !client.externalCatalogs().tableRootDirectories().isEmpty()) {
       // The metastore deletes the directory for managed tables even if the database has no
       // MANAGEDLOCATION.
       database
@@ -175,7 +175,7 @@ public final class DatabaseEditor {
     } else if (cascade) {
       dropManagedTables(name);
     }
-    client.change(
+    client.changeExactlyOnce(
         "drop database " + name,
         ChangeStep.of(ChangeStep.Kind.DATABASE_DROPPED, new TableName(name, "")),
         c -> {
@@ -224,7 +224,7 @@ public final class DatabaseEditor {
   private void dropAllTables(String database) {
     List<TableSummary> dropped = new ArrayList<>(catalog.tableSummaries(database));
     dropped.sort(Comparator.comparing(table -> table.kind() != TableKind.MATERIALIZED_VIEW));
-    if (!tableDirectories.isHandledByMetastore()) {
+    if (!tableDirectories.areDirectoriesManagedByMetastore()) {
       dropped.forEach(table -> catalogEditor.requireRemovable(table.name()));
     }
     dropped.forEach(table -> catalogEditor.dropTable(table.name(), false));
@@ -236,8 +236,8 @@ public final class DatabaseEditor {
    *
    * @throws NyalaException ACCESS_DENIED
    */
-  public void requireWritable(String location) {
-    if (!tableDirectories.isHandledByMetastore()) {
+  public void requireWritableLocation(String location) {
+    if (!tableDirectories.areDirectoriesManagedByMetastore()) {
       tableDirectories.requireCanCreateFiles(location);
     }
   }
@@ -246,7 +246,7 @@ public final class DatabaseEditor {
   public void alter(DatabaseInfo info) {
     client.externalCatalogs().requireInMetastore(info.name(), "ALTER DATABASE");
     try {
-      client.change(
+      client.changeExactlyOnce(
           "alter database " + info.name(),
           ChangeStep.REPEATABLE,
           c -> {
@@ -264,7 +264,7 @@ public final class DatabaseEditor {
           });
     } finally {
       catalog.owners().invalidate(info.name());
-      if (client.remoteDatabases().contains(info.name())) {
+      if (client.remoteDatabases().isRemoteDatabase(info.name())) {
         catalog
             .invalidateAll(); // the cached tables of a remote database contain the database's owner
       }

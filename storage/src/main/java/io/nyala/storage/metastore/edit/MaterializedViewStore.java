@@ -84,7 +84,7 @@ public final class MaterializedViewStore {
     view.setViewExpandedText(definition.expandedText());
     view.setRewriteEnabled(definition.rewriteEnabled());
     view.setCreationMetadata(creationMetadata(newView.name(), definition.sources()));
-    boolean wasCreated = editor.as(hdfsUser).createWithDirectory(view, ifNotExists);
+    boolean wasCreated = editor.asUser(hdfsUser).createWithDirectory(view, ifNotExists);
     catalog.invalidate(newView.name());
     catalog.materializedViewCache().invalidate();
     return wasCreated;
@@ -116,21 +116,21 @@ public final class MaterializedViewStore {
    */
   public void recordRebuild(TableName view, List<TableName> sources, String rebuildDigest) {
     CreationMetadata metadata = creationMetadata(view, sources);
-    client.change(
+    client.changeExactlyOnce(
         "update creation metadata of " + view,
         ChangeStep.REPEATABLE,
         c -> {
           c.update_creation_metadata("hive", view.database(), view.table(), metadata);
           return true;
         });
-    editor.alter(
+    editor.alterTable(
         view, table -> table.putToParameters(Materialization.FILE_DIGEST_PARAMETER, rebuildDigest));
     catalog.materializedViewCache().invalidate();
   }
 
   /** Implements ALTER MATERIALIZED VIEW … ENABLE REWRITE and DISABLE REWRITE. */
   public void setRewriteEnabled(TableName view, boolean enabled) {
-    editor.alter(view, table -> table.setRewriteEnabled(enabled));
+    editor.alterTable(view, table -> table.setRewriteEnabled(enabled));
     catalog.materializedViewCache().invalidate();
   }
 }

@@ -78,7 +78,7 @@ public final class StatisticsWriter {
    * Basic statistics (row count, file count and size) of one partition. For an unpartitioned table,
    * {@code name} is empty.
    *
-   * @param rows the row count; -1 if unknown, or {@link #SAME_ROWS}
+   * @param rows the row count; -1 if unknown, or {@link #KEEP_ROW_COUNT}
    * @param files the number of files; -1 to leave the stored number and size of files unchanged
    * @param bytes the total size of the files; not stored if {@code files} is -1
    * @param rowsChanged whether the rows have changed, so that the stored column statistics are not
@@ -92,7 +92,7 @@ public final class StatisticsWriter {
      * constant must stay -2, because the value is persisted in the files that record pending
      * commits.
      */
-    public static final long SAME_ROWS = -2;
+    public static final long KEEP_ROW_COUNT = -2;
   }
 
   /**
@@ -134,7 +134,7 @@ public final class StatisticsWriter {
 
   private void updateTableOrPartitions(TableName name, List<PartitionStatistics> statistics) {
     if (statistics.size() == 1 && statistics.get(0).name().isEmpty()) {
-      editor.alter(
+      editor.alterTable(
           name,
           table ->
               table.setParameters(withBasicStatistics(table.getParameters(), statistics.get(0))));
@@ -167,7 +167,8 @@ public final class StatisticsWriter {
         }
         List<String> keys = table.getPartitionKeys().stream().map(FieldSchema::getName).toList();
         for (Partition partition : catalog.partitionsByNames(name, List.copyOf(batch.keySet()))) {
-          PartitionStatistics entry = batch.get(PartitionNames.name(keys, partition.getValues()));
+          PartitionStatistics entry =
+              batch.get(PartitionNames.buildName(keys, partition.getValues()));
           if (entry != null) {
             partition.setParameters(withBasicStatistics(partition.getParameters(), entry));
             altered.add(partition);
@@ -196,20 +197,22 @@ public final class StatisticsWriter {
             && AccurateStatistics.of(parameters).isRowCountAccurate()
             && rowCountOrSize.equals(
                 parameters.get(
-                    hasRowCount ? StatisticsStore.ROW_COUNT : StatisticsStore.TOTAL_SIZE));
+                    hasRowCount
+                        ? StatisticsStore.ROW_COUNT_PARAMETER
+                        : StatisticsStore.TOTAL_SIZE_PARAMETER));
     Map<String, String> result = new HashMap<>(parameters);
     if (statistics.files() >= 0) {
-      result.put(StatisticsStore.FILE_COUNT, Long.toString(statistics.files()));
-      result.put(StatisticsStore.TOTAL_SIZE, Long.toString(statistics.bytes()));
+      result.put(StatisticsStore.FILE_COUNT_PARAMETER, Long.toString(statistics.files()));
+      result.put(StatisticsStore.TOTAL_SIZE_PARAMETER, Long.toString(statistics.bytes()));
     }
-    if (statistics.rows() == PartitionStatistics.SAME_ROWS) {
+    if (statistics.rows() == PartitionStatistics.KEEP_ROW_COUNT) {
       return result;
     }
     if (hasRowCount && !isUnchanged) {
-      result.put(StatisticsStore.ROW_COUNT, rowCountOrSize);
+      result.put(StatisticsStore.ROW_COUNT_PARAMETER, rowCountOrSize);
       result.put(StatisticsStore.ACCURACY_PARAMETER, "{\"BASIC_STATS\":\"true\"}");
     } else if (!isUnchanged) {
-      result.remove(StatisticsStore.ROW_COUNT);
+      result.remove(StatisticsStore.ROW_COUNT_PARAMETER);
       result.remove(StatisticsStore.ACCURACY_PARAMETER);
     }
     return result;
@@ -230,7 +233,7 @@ public final class StatisticsWriter {
       Map<String, ColumnSummary> old = before.getOrDefault(change.partition(), Map.of());
       List<ColumnStatisticsObj> objects = new ArrayList<>();
       change
-          .added()
+          .addedRowStatistics()
           .forEach(
               (name, added) -> {
                 Column column = columns.get(name);

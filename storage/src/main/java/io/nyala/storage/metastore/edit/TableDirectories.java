@@ -44,22 +44,22 @@ final class TableDirectories {
   /**
    * Creates an instance for one user.
    *
-   * @param hdfs accesses the file systems {@linkplain HdfsAccess#as on behalf of that user}
+   * @param hdfs accesses the file systems {@linkplain HdfsAccess#asUser on behalf of that user}
    */
   TableDirectories(HdfsAccess hdfs) {
     this.hdfs = hdfs;
   }
 
   /** Returns an instance that creates and removes directories as the given HDFS user. */
-  TableDirectories as(String hdfsUser) {
-    return new TableDirectories(hdfs.as(hdfsUser));
+  TableDirectories asUser(String hdfsUser) {
+    return new TableDirectories(hdfs.asUser(hdfsUser));
   }
 
   /**
    * Returns whether the metastore creates and removes directories itself, that is, whether
    * impersonation is off.
    */
-  boolean isHandledByMetastore() {
+  boolean areDirectoriesManagedByMetastore() {
     return !hdfs.isImpersonating();
   }
 
@@ -210,7 +210,10 @@ final class TableDirectories {
     try {
       return hdfs.fileSystem(directory).delete(directory, false);
     } catch (IOException | NyalaException e) {
-      LOG.debug("Cannot remove directory {}; keeping it: {}", directory, HdfsAccess.firstLine(e));
+      LOG.debug(
+          "Cannot remove directory {}; keeping it: {}",
+          directory,
+          HdfsAccess.firstLineOfMessage(e));
       return false;
     }
   }
@@ -235,9 +238,9 @@ final class TableDirectories {
     DirectorySummary summary = new DirectorySummary(hdfs);
     summary.add(location);
     return Map.of(
-        StatisticsStore.FILE_COUNT,
+        StatisticsStore.FILE_COUNT_PARAMETER,
         Long.toString(summary.fileCount()),
-        StatisticsStore.TOTAL_SIZE,
+        StatisticsStore.TOTAL_SIZE_PARAMETER,
         Long.toString(summary.totalBytes()),
         "numFilesErasureCoded",
         "0");
@@ -288,7 +291,7 @@ final class TableDirectories {
    * @param deferDeletion receives the directories that could only be renamed to a hidden name and
    *     must be removed later
    */
-  void remove(
+  void removeDroppedDirectories(
       List<String> locations,
       boolean purge,
       String tableLocation,
@@ -296,7 +299,7 @@ final class TableDirectories {
     for (String location : locations) {
       Path directory = hdfs.qualify(location);
       try {
-        hdfs.discard(directory, purge).ifPresent(deferDeletion);
+        hdfs.trashOrDelete(directory, purge).ifPresent(deferDeletion);
       } catch (NyalaException e) {
         LOG.warn("Cannot delete directory {} completely: {}", directory, e.getMessage());
         continue;

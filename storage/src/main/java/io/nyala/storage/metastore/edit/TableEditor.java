@@ -2,7 +2,7 @@ package io.nyala.storage.metastore.edit;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -14,7 +14,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.MetastoreCatalog;
-import io.nyala.storage.metastore.client.CatalogEvidence;
+import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.model.MetastoreObjects;
@@ -84,14 +84,14 @@ public final class TableEditor {
    * statement changes a URL. Each change may be permitted alone. Without this check, the two
    * together could give a user access to a URL that only the owner may use.
    */
-  public TableEditor authorizedFor(TableSnapshot table) {
+  public TableEditor withAuthorizedSnapshot(TableSnapshot table) {
     return new TableEditor(client, catalog, clock, table);
   }
 
   private void requireUnchangedSinceAuthorization(Table stored) {
     if (snapshotAtAuthorization == null
         || !stored.isSetParameters()
-        || RemoteKind.ofParameters(stored.getParameters()).isEmpty()) {
+        || RemoteTableKind.ofParameters(stored.getParameters()).isEmpty()) {
       return;
     }
     TableSnapshot current = MetastoreObjects.table(stored, snapshotAtAuthorization.snapshotId());
@@ -114,7 +114,7 @@ public final class TableEditor {
    */
   public void alterParameters(
       TableName name, String user, Map<String, ? extends @Nullable String> changes) {
-    alter(
+    alterTable(
         name,
         user,
         false,
@@ -140,7 +140,7 @@ public final class TableEditor {
    *
    * @param tags the tags to add, by column name; if the map is empty, the table is not altered
    */
-  public void addTags(TableName name, String user, Map<String, Set<String>> tags) {
+  public void addColumnTags(TableName name, String user, Map<String, Set<String>> tags) {
     if (tags.isEmpty()) {
       return;
     }
@@ -183,7 +183,7 @@ public final class TableEditor {
    * describe the rows at the old location.
    */
   public void setLocation(TableName name, String user, String location) {
-    alter(
+    alterTable(
         name,
         user,
         false,
@@ -194,11 +194,12 @@ public final class TableEditor {
   }
 
   private static Map<String, String> withoutAccuracyMark(@Nullable Map<String, String> parameters) {
-    return withChanges(parameters, Collections.singletonMap(AccurateStatistics.PARAMETER, null));
+    return withChanges(
+        parameters, Collections.singletonMap(AccurateStatistics.PARAMETER_NAME, null));
   }
 
   public void setOwner(TableName name, String user, String ownerType, String owner) {
-    alter(
+    alterTable(
         name,
         user,
         false,
@@ -215,7 +216,7 @@ public final class TableEditor {
    *     its own column list
    */
   public void setColumns(TableName name, String user, List<Column> columns, boolean cascade) {
-    alter(
+    alterTable(
         name,
         user,
         cascade,
@@ -224,7 +225,7 @@ public final class TableEditor {
 
   /** Changes the types of partition columns. Their names and order do not change. */
   public void setPartitionColumns(TableName name, String user, List<Column> columns) {
-    alter(
+    alterTable(
         name,
         user,
         false,
@@ -240,7 +241,7 @@ public final class TableEditor {
   public void alterStorage(
       TableName name, String user, List<String> partitions, Consumer<StorageDescriptor> change) {
     if (partitions.isEmpty()) {
-      alter(name, user, false, table -> change.accept(table.getSd()));
+      alterTable(name, user, false, table -> change.accept(table.getSd()));
     } else {
       alterPartitions(name, user, partitions, partition -> change.accept(partition.getSd()));
     }
@@ -249,7 +250,7 @@ public final class TableEditor {
   /** Implements ALTER TABLE … TOUCH: records the time of a change and changes nothing else. */
   public void recordModificationTime(TableName name, String user, List<String> partitions) {
     if (partitions.isEmpty()) {
-      alter(name, user, false, table -> {});
+      alterTable(name, user, false, table -> {});
     } else {
       alterPartitions(name, user, partitions, partition -> {});
     }
@@ -261,7 +262,7 @@ public final class TableEditor {
    */
   public void rename(TableName from, TableName to, String user) {
     try {
-      alter(
+      alterTable(
           from,
           user,
           false,
@@ -286,7 +287,7 @@ public final class TableEditor {
       TableName from, TableName to, String user, Optional<String> location) {
     AtomicBoolean hadTranslatedProperty = new AtomicBoolean();
     try {
-      alter(
+      alterTable(
           from,
           user,
           false,
@@ -317,7 +318,7 @@ public final class TableEditor {
    */
   public void enableDirectoryRename(TableName name, String user) {
     try {
-      alter(
+      alterTable(
           name,
           user,
           false,
@@ -338,9 +339,10 @@ public final class TableEditor {
     }
   }
 
-  private void alter(TableName name, String user, boolean cascade, Consumer<Table> change) {
+  private void alterTable(TableName name, String user, boolean cascade, Consumer<Table> change) {
     catalog.runWithTableUpdateLock(
-        name, () -> loadAndAlter(name, user, cascade, change, CatalogEvidence::stampAlteredTable));
+        name,
+        () -> loadAndAlter(name, user, cascade, change, CatalogChangeTracer::stampAlteredTable));
   }
 
   private void loadAndAlter(
@@ -411,7 +413,8 @@ public final class TableEditor {
       List<Partition> marked =
           catalog.partitionsByNames(name, batch).stream()
               .filter(stored -> stored.getParametersSize() > 0)
-              .filter(stored -> stored.getParameters().containsKey(AccurateStatistics.PARAMETER))
+              .filter(
+                  stored -> stored.getParameters().containsKey(AccurateStatistics.PARAMETER_NAME))
               .toList();
       if (!marked.isEmpty()) {
         marked.forEach(stored -> stored.setParameters(withoutAccuracyMark(stored.getParameters())));
@@ -429,8 +432,9 @@ public final class TableEditor {
   public void makeTransactional(
       TableName name, String user, Map<String, ? extends @Nullable String> changes) {
     ChangeGate.current()
-        .pass(ChangeStep.UNTRACEABLE); // the conversion takes two dependent metastore changes
-    alter(
+        .recordAndAuthorize(
+            ChangeStep.UNTRACEABLE); // the conversion takes two dependent metastore changes
+    alterTable(
         name,
         user,
         false,
@@ -478,7 +482,7 @@ public final class TableEditor {
           stored ->
               stored
                   .getSd()
-                  .setLocation(locations.get(PartitionNames.name(keys, stored.getValues()))));
+                  .setLocation(locations.get(PartitionNames.buildName(keys, stored.getValues()))));
     }
   }
 
@@ -540,7 +544,7 @@ public final class TableEditor {
           return true;
         });
     List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
-    String renamed = PartitionNames.name(keys, values);
+    String renamed = PartitionNames.buildName(keys, values);
     if (!location.equals(partition.location())) {
       alterPartitions(name, "", List.of(renamed), moved -> moved.getSd().setLocation(location));
     }
@@ -578,7 +582,7 @@ public final class TableEditor {
           catalog.runExpectingEvent(
               name,
               () -> {
-                client.change(name, "alter " + name, step, call);
+                client.changeExactlyOnce(name, "alter " + name, step, call);
                 return true;
               });
     } catch (NyalaException e) {
@@ -586,7 +590,7 @@ public final class TableEditor {
       if (cause instanceof InvalidOperationException
           || cause instanceof InvalidObjectException
           || cause instanceof MetaException) {
-        throw HiveErrors.ddlTask(
+        throw HiveErrors.ddlTaskError(
             ErrorCode.ALTER_FAILED, "Unable to alter " + messagePrefix + cause.getMessage(), e);
       }
       throw e;

@@ -10,9 +10,9 @@ import java.util.Optional;
  *
  * @param name empty to let the metastore choose a name
  * @param columns the constrained columns; empty for a CHECK constraint of the whole table
- * @param parent the table that a foreign key refers to
- * @param parentColumns the referenced columns, in the order of {@code columns}; empty unless this
- *     is a foreign key
+ * @param referencedTable the table that a foreign key refers to
+ * @param referencedColumns the referenced columns, in the order of {@code columns}; empty unless
+ *     this is a foreign key
  * @param expression HiveQL text of a DEFAULT or CHECK constraint
  * @param enabled whether INSERT enforces the constraint; always false for primary, foreign and
  *     unique keys
@@ -22,18 +22,19 @@ public record Constraint(
     Kind kind,
     String name,
     List<String> columns,
-    Optional<TableName> parent,
-    List<String> parentColumns,
+    Optional<TableName> referencedTable,
+    List<String> referencedColumns,
     Optional<String> expression,
     boolean enabled,
     boolean rely) {
   public Constraint {
     columns = List.copyOf(columns);
-    parentColumns = List.copyOf(parentColumns);
+    referencedColumns = List.copyOf(referencedColumns);
   }
 
   public Constraint withName(String newName) {
-    return new Constraint(kind, newName, columns, parent, parentColumns, expression, enabled, rely);
+    return new Constraint(
+        kind, newName, columns, referencedTable, referencedColumns, expression, enabled, rely);
   }
 
   /** The kind of a constraint, in the order in which Hive lists constraints. */

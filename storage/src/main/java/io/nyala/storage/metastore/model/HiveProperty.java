@@ -15,16 +15,16 @@ import java.util.function.Predicate;
  *
  * @param name the name of the property; a name that ends with {@code *} stands for all properties
  *     with that prefix
- * @param state how Nyala treats the property
+ * @param treatment how Nyala treats the property
  * @param affectsReading whether the property changes how the contents of files are read
  * @param acceptedValue for a refused property, the one value that is still accepted, because it
  *     leaves the unsupported feature off. Empty if no value is accepted
  * @param note an explanation for users, shown in the reference and in error messages
  */
 public record HiveProperty(
-    String name, State state, boolean affectsReading, String acceptedValue, String note) {
+    String name, Treatment treatment, boolean affectsReading, String acceptedValue, String note) {
   /** How Nyala treats a property. */
-  public enum State {
+  public enum Treatment {
     /** The property works as in Hive. */
     HONOURED,
     /** The property is stored and has no effect on results, files or permissions. */
@@ -114,7 +114,7 @@ public record HiveProperty(
               "text.null.empty.line", "JSON files. true reads an empty line as a row of NULLs."),
           new HiveProperty(
               "text.ignore.extra.fields",
-              State.REFUSED,
+              Treatment.REFUSED,
               true,
               "true",
               "Nyala always ignores JSON fields that match no column."),
@@ -250,25 +250,25 @@ public record HiveProperty(
               "Not needed, because Nyala takes column names from the metastore."));
 
   private static HiveProperty honouredAndAffectsReading(String name, String note) {
-    return new HiveProperty(name, State.HONOURED, true, "", note);
+    return new HiveProperty(name, Treatment.HONOURED, true, "", note);
   }
 
   private static HiveProperty honoured(String name, String note) {
-    return new HiveProperty(name, State.HONOURED, false, "", note);
+    return new HiveProperty(name, Treatment.HONOURED, false, "", note);
   }
 
   private static HiveProperty storedWithoutEffect(String name, String note) {
-    return new HiveProperty(name, State.STORED_WITHOUT_EFFECT, false, "", note);
+    return new HiveProperty(name, Treatment.STORED_WITHOUT_EFFECT, false, "", note);
   }
 
   private static HiveProperty refused(String name, String acceptedValue, String note) {
-    return new HiveProperty(name, State.REFUSED, false, acceptedValue, note);
+    return new HiveProperty(name, Treatment.REFUSED, false, acceptedValue, note);
   }
 
   private static HiveProperty icebergLocationProperty(String name) {
     return new HiveProperty(
         name,
-        State.REFUSED,
+        Treatment.REFUSED,
         true,
         "",
         "Determines the files of an Iceberg table, so users may not set it.");
@@ -286,10 +286,10 @@ public record HiveProperty(
    * Returns whether a property is an ORC or Parquet setting that Nyala honours and that affects
    * only the writing of new files.
    */
-  public static boolean controlsWriting(String name) {
+  public static boolean isOrcOrParquetWriterSetting(String name) {
     return (name.startsWith("orc.") || name.startsWith("parquet."))
         && find(name)
-            .filter(found -> found.state == State.HONOURED && !found.affectsReading)
+            .filter(found -> found.treatment == Treatment.HONOURED && !found.affectsReading)
             .isPresent();
   }
 
@@ -310,7 +310,7 @@ public record HiveProperty(
    * Checks that Nyala can write files to a table. The check fails if the table has a refused
    * property, unless that property is marked as {@code affectsReading}.
    */
-  public static void requireWritable(TableName table, Map<String, String> properties) {
+  public static void requireWritesSupported(TableName table, Map<String, String> properties) {
     requireNoneRefused(table, properties, property -> !property.affectsReading);
   }
 
@@ -319,7 +319,7 @@ public record HiveProperty(
     properties.forEach(
         (key, value) ->
             find(key)
-                .filter(property -> property.state == State.REFUSED)
+                .filter(property -> property.treatment == Treatment.REFUSED)
                 .filter(isRelevant)
                 .filter(
                     property ->

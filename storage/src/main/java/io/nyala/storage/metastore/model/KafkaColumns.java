@@ -25,7 +25,7 @@ public final class KafkaColumns {
    */
   public static Optional<String> avroSchema(Map<String, String> properties) {
     return AVRO_SERDE.equals(properties.getOrDefault(SERDE_KEY, "").strip())
-        ? AvroTableSchema.literal(properties, Map.of())
+        ? AvroTableSchema.findSchemaLiteral(properties, Map.of())
         : Optional.empty();
   }
 

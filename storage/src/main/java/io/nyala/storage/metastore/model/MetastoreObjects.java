@@ -6,7 +6,7 @@ import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
@@ -48,7 +48,7 @@ public final class MetastoreObjects {
   private MetastoreObjects() {}
 
   /** Converts the metastore's database object into a {@link DatabaseInfo}. */
-  public static DatabaseInfo database(Database database) {
+  public static DatabaseInfo toDatabaseInfo(Database database) {
     boolean isRemote = database.getType() == DatabaseType.REMOTE;
     return new DatabaseInfo(
         database.getName(),
@@ -59,7 +59,7 @@ public final class MetastoreObjects {
         database.getOwnerType() == null ? "USER" : database.getOwnerType().name(),
         database.getParameters() == null
             ? Map.of()
-            : StorageFormats.withoutNulls(database.getParameters()),
+            : StorageFormats.withoutNullEntries(database.getParameters()),
         isRemote
             ? requireNonNullElse(database.getConnector_name(), "").toLowerCase(Locale.ROOT)
             : "",
@@ -72,13 +72,14 @@ public final class MetastoreObjects {
     Map<String, String> parameters =
         table.getParameters() == null
             ? Map.of()
-            : StorageFormats.withoutNulls(table.getParameters());
+            : StorageFormats.withoutNullEntries(table.getParameters());
     StorageFormat storage = StorageFormats.of(descriptor, parameters);
-    List<Column> declared = columns(descriptor.getCols(), storage.kind() == StorageFormat.Kind.CSV);
+    List<Column> declared =
+        toColumns(descriptor.getCols(), storage.kind() == StorageFormat.Kind.CSV);
     boolean isView = parseTableKind(table.getTableType()) == TableKind.VIRTUAL_VIEW;
-    Optional<RemoteKind> remoteKind =
-        isView ? Optional.empty() : RemoteKind.ofParameters(parameters);
-    if (remoteKind.equals(Optional.of(RemoteKind.KAFKA))) {
+    Optional<RemoteTableKind> remoteKind =
+        isView ? Optional.empty() : RemoteTableKind.ofParameters(parameters);
+    if (remoteKind.equals(Optional.of(RemoteTableKind.KAFKA))) {
       declared =
           KafkaColumns.deriveOrKeepStored(
               declared, storage.withTableParameters(parameters).serdeProperties());
@@ -90,16 +91,16 @@ public final class MetastoreObjects {
         descriptor.getLocation() == null ? "" : descriptor.getLocation(),
         storage,
         remoteKind.isPresent() ? remoteKind.get().withMetadataColumns(declared) : declared,
-        columns(table.getPartitionKeys(), false),
-        buckets(descriptor, parameters),
+        toColumns(table.getPartitionKeys(), false),
+        toBucketSpec(descriptor, parameters),
         parameters,
         Optional.ofNullable(table.getViewExpandedText()).filter(text -> !text.isEmpty()),
-        materialization(table),
+        materializationOf(table),
         snapshotId);
   }
 
   /** Returns the properties that only a materialized view has; empty for any other table. */
-  public static Optional<Materialization> materialization(Table table) {
+  public static Optional<Materialization> materializationOf(Table table) {
     if (parseTableKind(table.getTableType()) != TableKind.MATERIALIZED_VIEW) {
       return Optional.empty();
     }
@@ -143,7 +144,7 @@ public final class MetastoreObjects {
    * Converts the metastore's columns. If {@code allStrings} is true, every column gets the type
    * STRING, whatever its declared type is.
    */
-  static List<Column> columns(List<FieldSchema> fields, boolean allStrings) {
+  static List<Column> toColumns(List<FieldSchema> fields, boolean allStrings) {
     List<Column> columns = new ArrayList<>();
     if (fields == null) {
       return columns;
@@ -159,7 +160,7 @@ public final class MetastoreObjects {
     return columns;
   }
 
-  private static Optional<BucketSpec> buckets(
+  private static Optional<BucketSpec> toBucketSpec(
       StorageDescriptor descriptor, Map<String, String> parameters) {
     if (descriptor.getNumBuckets() <= 0
         || descriptor.getBucketCols() == null
@@ -193,7 +194,7 @@ public final class MetastoreObjects {
    * @throws NyalaException STALE_SNAPSHOT if partition values are missing. That happens while the
    *     partition is being dropped, because the metastore deletes the values first
    */
-  public static PartitionSnapshot partition(TableSnapshot table, Partition partition) {
+  public static PartitionSnapshot toPartitionSnapshot(TableSnapshot table, Partition partition) {
     if (partition.getValuesSize() < table.partitionColumns().size()) {
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,
@@ -208,11 +209,11 @@ public final class MetastoreObjects {
     }
     StorageFormat storage = StorageFormats.of(partition.getSd(), table.parameters());
     if (RcFileTypeChanges.isBinaryColumnar(storage)) {
-      List<Column> partitionColumns = columns(partition.getSd().getCols(), false);
+      List<Column> partitionColumns = toColumns(partition.getSd().getCols(), false);
       storage = RcFileTypeChanges.markChangedColumns(storage, partitionColumns, table.columns());
     }
     return new PartitionSnapshot(
-        PartitionNames.name(keys, partition.getValues()),
+        PartitionNames.buildName(keys, partition.getValues()),
         literals,
         partition.getSd().getLocation(),
         storage.equals(table.storage()) ? table.storage() : storage,
@@ -227,12 +228,12 @@ public final class MetastoreObjects {
     Map<String, String> parameters =
         partition.getParameters() == null
             ? Map.of()
-            : StorageFormats.withoutNulls(partition.getParameters());
+            : StorageFormats.withoutNullEntries(partition.getParameters());
     if (table.buckets().isEmpty() || hasSameBucketing(table.buckets().get(), partition.getSd())) {
       return parameters;
     }
     Map<String, String> marked = new HashMap<>(parameters);
-    marked.put(BucketFileNames.BUCKETS_ALTERED, "true");
+    marked.put(BucketFileNames.BUCKETS_ALTERED_PARAMETER, "true");
     return marked;
   }
 
@@ -258,7 +259,7 @@ public final class MetastoreObjects {
    */
   public static Table toMetastoreTable(
       NewTable newTable, TableKind kind, Map<String, String> parameters) {
-    StorageDescriptor storage = StorageFormats.descriptor(newTable.storage());
+    StorageDescriptor storage = StorageFormats.toStorageDescriptor(newTable.storage());
     storage.setCols(toFieldSchemas(newTable.columns()));
     newTable.location().ifPresent(storage::setLocation);
     newTable
@@ -279,7 +280,9 @@ public final class MetastoreObjects {
             });
     newTable
         .skew()
-        .ifPresent(skew -> new StorageEdits(storage).setSkew(skew.columns(), skew.values(), false));
+        .ifPresent(
+            skew ->
+                new StorageDescriptorEditor(storage).setSkew(skew.columns(), skew.values(), false));
     return table(
         newTable.name(),
         newTable.owner(),

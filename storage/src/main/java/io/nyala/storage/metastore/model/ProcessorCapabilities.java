@@ -23,7 +23,7 @@ public final class ProcessorCapabilities {
    * The capabilities that Nyala declares. If a client does not declare them, the metastore modifies
    * the table definitions that it returns, or refuses to create tables.
    */
-  public static final List<String> ALL =
+  public static final List<String> DECLARED_CAPABILITIES =
       List.of(
           "EXTREAD",
           "EXTWRITE",

@@ -51,7 +51,7 @@ public final class RcFileTypeChanges {
    *
    * @throws NyalaException NOT_SUPPORTED if existing files cannot be read with the new types
    */
-  public static void requireReadable(
+  public static void requireReadableWithNewTypes(
       TableName table, StorageFormat format, List<Column> before, List<Column> after) {
     for (int i = 0; isBinaryColumnar(format) && i < Math.min(before.size(), after.size()); i++) {
       if (!canBeReadAs(before.get(i).type(), after.get(i).type())) {

@@ -18,7 +18,7 @@ public final class ReadAffectingParameters {
   private ReadAffectingParameters() {}
 
   /** Returns whether a parameter changes how files are read. */
-  public static boolean contains(String name) {
+  public static boolean affectsReadingOfFiles(String name) {
     return PREFIXES.stream().anyMatch(name::startsWith)
         || HiveProperty.find(name).map(HiveProperty::affectsReading).orElse(false);
   }

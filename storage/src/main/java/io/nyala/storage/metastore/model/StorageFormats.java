@@ -34,7 +34,7 @@ public final class StorageFormats {
       "org.apache.hadoop.hive.ql.io.HiveIgnoreKeyTextOutputFormat";
 
   /**
-   * An older class for text output. {@link #descriptor} replaces it with {@link
+   * An older class for text output. {@link #toStorageDescriptor} replaces it with {@link
    * #TEXT_OUTPUT_FORMAT}.
    */
   private static final String OLD_TEXT_OUTPUT_FORMAT =
@@ -89,7 +89,7 @@ public final class StorageFormats {
     Map<String, String> properties =
         serde == null || serde.getParameters() == null
             ? Map.of()
-            : withoutNulls(serde.getParameters());
+            : withoutNullEntries(serde.getParameters());
     String input = descriptor.getInputFormat() == null ? "" : descriptor.getInputFormat();
     String output = descriptor.getOutputFormat() == null ? "" : descriptor.getOutputFormat();
     return new StorageFormat(
@@ -127,7 +127,7 @@ public final class StorageFormats {
    * ORC. The table's own format has the kind UNSUPPORTED on purpose, to prevent statements from
    * writing to the table as if it were non-transactional.
    */
-  public static StorageFormat withFileKind(StorageFormat transactional) {
+  public static StorageFormat withRealFileKind(StorageFormat transactional) {
     return new StorageFormat(
         kindOfFiles(transactional),
         transactional.inputFormat(),
@@ -137,7 +137,7 @@ public final class StorageFormats {
   }
 
   /** Builds the metastore's storage descriptor for a format. */
-  public static StorageDescriptor descriptor(StorageFormat format) {
+  public static StorageDescriptor toStorageDescriptor(StorageFormat format) {
     StorageDescriptor descriptor = new StorageDescriptor();
     descriptor.setInputFormat(format.inputFormat());
     descriptor.setOutputFormat(
@@ -159,7 +159,7 @@ public final class StorageFormats {
    * Returns a copy without the entries whose key or value is null. The metastore may send such
    * entries.
    */
-  public static Map<String, String> withoutNulls(Map<String, String> map) {
+  public static Map<String, String> withoutNullEntries(Map<String, String> map) {
     Map<String, String> clean = new java.util.HashMap<>();
     map.forEach(
         (key, value) -> {

@@ -18,7 +18,7 @@ import java.util.Set;
  */
 public record AccurateStatistics(boolean isRowCountAccurate, Set<String> columns) {
   /** The name of the parameter. The parameter's value is a JSON object. */
-  public static final String PARAMETER = "COLUMN_STATS_ACCURATE";
+  public static final String PARAMETER_NAME = "COLUMN_STATS_ACCURATE";
 
   private static final JsonFactory JSON = new JsonFactory();
   private static final String BASIC_STATS_FIELD = "BASIC_STATS";
@@ -35,7 +35,7 @@ public record AccurateStatistics(boolean isRowCountAccurate, Set<String> columns
   public static AccurateStatistics of(Map<String, String> parameters) {
     boolean basic = false;
     Set<String> columns = new HashSet<>();
-    try (JsonParser in = JSON.createParser(parameters.getOrDefault(PARAMETER, "{}"))) {
+    try (JsonParser in = JSON.createParser(parameters.getOrDefault(PARAMETER_NAME, "{}"))) {
       int depth = 0;
       boolean isInColumnSection = false;
       for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {

@@ -38,16 +38,16 @@ public final class PlannerStatistics {
         Optional.ofNullable(summary.low()),
         Optional.ofNullable(summary.high()),
         Optional.ofNullable(summary.histogram())
-            .filter(sketch -> sketch.count() > 0)
-            .map(sketch -> histogram(type, sketch)));
+            .filter(sketch -> sketch.valueCount() > 0)
+            .map(sketch -> toPlannerHistogram(type, sketch)));
   }
 
   /**
    * Converts a histogram. For dates and timestamps, the unit is seconds in Hive's histograms and
    * days in the planner's histograms.
    */
-  private static Histogram histogram(DataType type, QuantileSketch sketch) {
-    double[] bounds = sketch.quantiles(HISTOGRAM_BUCKETS);
+  private static Histogram toPlannerHistogram(DataType type, QuantileSketch sketch) {
+    double[] bounds = sketch.bucketBoundaries(HISTOGRAM_BUCKETS);
     if (type.kind() == TypeKind.DATE || type.physical() == PhysicalKind.TIMESTAMP) {
       for (int i = 0; i < bounds.length; i++) {
         bounds[i] /= SECONDS_PER_DAY;

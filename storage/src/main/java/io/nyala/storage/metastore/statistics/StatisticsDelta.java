@@ -11,15 +11,15 @@ import java.util.Set;
  * @param rowsBefore number of rows that were in the partition before the write and are still there
  * @param previouslyAccurateColumns names of the columns whose stored statistics were accurate for
  *     the existing rows
- * @param added statistics of the new rows, by column name
+ * @param addedRowStatistics statistics of the new rows, by column name
  */
 public record StatisticsDelta(
     String partition,
     long rowsBefore,
     Set<String> previouslyAccurateColumns,
-    Map<String, ColumnSummary> added) {
+    Map<String, ColumnSummary> addedRowStatistics) {
   public StatisticsDelta {
     previouslyAccurateColumns = Set.copyOf(previouslyAccurateColumns);
-    added = Map.copyOf(added);
+    addedRowStatistics = Map.copyOf(addedRowStatistics);
   }
 }

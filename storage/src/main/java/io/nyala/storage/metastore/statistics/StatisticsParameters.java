@@ -11,10 +11,10 @@ import java.util.Set;
 public final class StatisticsParameters {
   private static final Set<String> DATA_REVEALING_PARAMETERS =
       Set.of(
-          AccurateStatistics.PARAMETER,
-          StatisticsStore.FILE_COUNT,
-          StatisticsStore.ROW_COUNT,
-          StatisticsStore.TOTAL_SIZE,
+          AccurateStatistics.PARAMETER_NAME,
+          StatisticsStore.FILE_COUNT_PARAMETER,
+          StatisticsStore.ROW_COUNT_PARAMETER,
+          StatisticsStore.TOTAL_SIZE_PARAMETER,
           "numFilesErasureCoded",
           "numPartitions",
           "rawDataSize",

@@ -30,13 +30,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class StatisticsStore {
   // Names of the table and partition parameters that hold Hive's basic statistics.
-  public static final String ROW_COUNT = "numRows";
-  public static final String TOTAL_SIZE = "totalSize";
-  public static final String FILE_COUNT = "numFiles";
-  public static final String RAW_DATA_SIZE = "rawDataSize";
+  public static final String ROW_COUNT_PARAMETER = "numRows";
+  public static final String TOTAL_SIZE_PARAMETER = "totalSize";
+  public static final String FILE_COUNT_PARAMETER = "numFiles";
+  public static final String RAW_DATA_SIZE_PARAMETER = "rawDataSize";
 
   /** Name of the parameter that lists which statistics are up to date. */
-  public static final String ACCURACY_PARAMETER = AccurateStatistics.PARAMETER;
+  public static final String ACCURACY_PARAMETER = AccurateStatistics.PARAMETER_NAME;
 
   /** Engine name under which Hive itself stores and looks for column statistics. */
   public static final String HIVE_ENGINE_NAME = "hive";
@@ -66,7 +66,7 @@ public final class StatisticsStore {
     OptionalLong bytes = OptionalLong.of(0);
     for (PartitionSnapshot partition : partitions) {
       rows = addIfKnown(rows, rowCount(partition.parameters()));
-      bytes = addIfKnown(bytes, parseNumber(partition.parameters(), TOTAL_SIZE));
+      bytes = addIfKnown(bytes, parseNumber(partition.parameters(), TOTAL_SIZE_PARAMETER));
     }
     Map<String, ColumnStatistics> columnStatistics = new HashMap<>();
     long totalRows = rows.orElse(-1);
@@ -87,11 +87,11 @@ public final class StatisticsStore {
    * and the count is not marked as accurate.
    */
   private static OptionalLong rowCount(Map<String, String> parameters) {
-    OptionalLong rows = parseNumber(parameters, ROW_COUNT);
+    OptionalLong rows = parseNumber(parameters, ROW_COUNT_PARAMETER);
     boolean uncounted =
         rows.isPresent()
             && rows.getAsLong() == 0
-            && parseNumber(parameters, TOTAL_SIZE).orElse(0) > 0
+            && parseNumber(parameters, TOTAL_SIZE_PARAMETER).orElse(0) > 0
             && !AccurateStatistics.of(parameters).isRowCountAccurate();
     return uncounted ? OptionalLong.empty() : rows;
   }

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * or is missing from the file.
  */
 record AllNullDecoder(FlatVector nullValue) implements ValueDecoder {
-  /** Creates a {@link ColumnValues} that returns only NULLs of the given type. */
-  static ColumnValues createColumnValues(DataType type) {
-    return new ColumnValues(
+  /** Creates a {@link NullableColumnDecoder} that returns only NULLs of the given type. */
+  static NullableColumnDecoder createColumnValues(DataType type) {
+    return new NullableColumnDecoder(
         null,
         new AllNullDecoder(Literals.toVector(new Literal(type, null))),
         group -> new RowIndexPositions(List.of()));

@@ -18,7 +18,7 @@ final class ByteRunDecoder {
   }
 
   private void readRunHeader() {
-    window.require(2);
+    window.requireBytes(2);
     int control = window.data[window.position++];
     inRepeatedRun = control >= 0;
     if (inRepeatedRun) {
@@ -48,7 +48,7 @@ final class ByteRunDecoder {
       } else if (target == null) {
         window.skip(stepCount);
       } else {
-        window.copy(target, at, stepCount);
+        window.readInto(target, at, stepCount);
       }
       valuesLeftInRun -= stepCount;
       at += stepCount;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ByteWindow {
   /**
-   * Largest number of bytes that {@link #require} can make contiguous. Every run of ORC's integer
-   * run-length encoding fits into this size.
+   * Largest number of bytes that {@link #requireBytes} can make contiguous. Every run of ORC's
+   * integer run-length encoding fits into this size.
    */
   static final int MAX_CONTIGUOUS_BYTES = 8 << 10;
 
@@ -54,7 +54,7 @@ final class ByteWindow {
   }
 
   /** Returns the largest heap size of a window, in bytes. */
-  static long maxBytes(int chunkSize) {
+  static long maxHeapBytes(int chunkSize) {
     return (long) chunkSize + MAX_CONTIGUOUS_BYTES + PADDING_BYTES;
   }
 
@@ -80,8 +80,8 @@ final class ByteWindow {
    *
    * @throws CorruptStreamException if the stream has fewer bytes
    */
-  void require(int count) {
-    if (limit - position < count && !fill(count)) {
+  void requireBytes(int count) {
+    if (limit - position < count && !tryBufferBytes(count)) {
       throw new CorruptStreamException("the stream ends too early");
     }
   }
@@ -90,7 +90,7 @@ final class ByteWindow {
    * Tries to make the next {@code count} bytes available as one contiguous range of {@link #data}.
    * If the stream has fewer bytes left, loads all remaining bytes and returns false.
    */
-  boolean fill(int count) {
+  boolean tryBufferBytes(int count) {
     while (limit - position < count) {
       if (!loadNextChunk()) {
         return false;
@@ -119,7 +119,7 @@ final class ByteWindow {
    * Copies the next {@code count} bytes to {@code target}, starting at index {@code from}, and
    * moves past them.
    */
-  void copy(byte[] target, int from, int count) {
+  void readInto(byte[] target, int from, int count) {
     int at = from;
     int remainingBytes = count;
     while (true) {
@@ -175,7 +175,7 @@ final class ByteWindow {
   private void compactAndEnsureCapacity(int remainingBytes, int additionalBytes) {
     int size = remainingBytes + additionalBytes + PADDING_BYTES;
     if (data.length < size) {
-      byte[] larger = new byte[Math.max(size, (int) Math.min(maxBytes(chunkSize), 2L * size))];
+      byte[] larger = new byte[Math.max(size, (int) Math.min(maxHeapBytes(chunkSize), 2L * size))];
       System.arraycopy(data, position, larger, 0, remainingBytes);
       data = larger;
     } else if (position > 0) {

@@ -34,7 +34,7 @@ public interface ChunkDecompressor extends AutoCloseable {
    */
   static ChunkDecompressor of(CompressionKind kind, int chunkSize) {
     return kind == CompressionKind.ZSTD
-        ? new Zstandard(chunkSize)
+        ? new ZstandardDecompressor(chunkSize)
         : new OrcCodecDecompressor(OrcCodecPool.getCodec(kind), chunkSize);
   }
 
@@ -44,12 +44,12 @@ public interface ChunkDecompressor extends AutoCloseable {
    * longer. The methods are synchronized, because one thread may close the file while another
    * thread decodes the file's last batch.
    */
-  final class Zstandard implements ChunkDecompressor {
+  final class ZstandardDecompressor implements ChunkDecompressor {
     private final int chunkSize;
     private ZstdDecompressCtx context = new ZstdDecompressCtx();
     private boolean closed;
 
-    Zstandard(int chunkSize) {
+    ZstandardDecompressor(int chunkSize) {
       this.chunkSize = chunkSize;
     }
 

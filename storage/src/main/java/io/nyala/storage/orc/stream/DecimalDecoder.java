@@ -43,7 +43,7 @@ final class DecimalDecoder implements ValueDecoder {
 
   @Override
   public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
-    int leadingValuesWithTypeScale = scaleDecoder.skipRepeated(typeScale, nonNullCount);
+    int leadingValuesWithTypeScale = scaleDecoder.skipRunsOfValue(typeScale, nonNullCount);
     boolean hasOtherScales =
         leadingValuesWithTypeScale < nonNullCount
             && readScalesAndCheckIfAnyDiffers(leadingValuesWithTypeScale, nonNullCount);
@@ -94,7 +94,7 @@ final class DecimalDecoder implements ValueDecoder {
     long[] values = new long[count];
     int at = 0;
     while (at < nonNullCount) {
-      window.fill(MAX_VARINT_BYTES);
+      window.tryBufferBytes(MAX_VARINT_BYTES);
       // Compute how many varints fit into the buffered bytes even at their maximum length, and
       // decode that many
       // without bounds checks. Near the end of the window, numbers are decoded one by one with
@@ -129,7 +129,7 @@ final class DecimalDecoder implements ValueDecoder {
 
   @Override
   public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
-    int leadingValuesWithTypeScale = scaleDecoder.skipRepeated(typeScale, count);
+    int leadingValuesWithTypeScale = scaleDecoder.skipRunsOfValue(typeScale, count);
     long[] values = new long[selectedCount];
     if (leadingValuesWithTypeScale < count
         && readScalesAndCheckIfAnyDiffers(leadingValuesWithTypeScale, count)) {
@@ -150,7 +150,7 @@ final class DecimalDecoder implements ValueDecoder {
   }
 
   private long readVarint() {
-    if (!window.fill(MAX_VARINT_BYTES)) {
+    if (!window.tryBufferBytes(MAX_VARINT_BYTES)) {
       return readVarintWithBoundsChecks();
     }
     long eightBytes = (long) ByteWindow.LITTLE_ENDIAN_LONGS.get(window.data, window.position);
@@ -168,7 +168,7 @@ final class DecimalDecoder implements ValueDecoder {
   private void skipVarints(long count) {
     long remaining = count;
     while (remaining > 0) {
-      window.require(1);
+      window.requireBytes(1);
       byte[] data = window.data;
       int position = window.position;
       int limit = window.limit;
@@ -301,11 +301,12 @@ final class DecimalDecoder implements ValueDecoder {
     long[] high = new long[count];
     long[] low = new long[count];
     for (int i = 0; i < nonNullCount; i++) {
-      window.fill(MAX_VARINT_BYTES);
+      window.tryBufferBytes(MAX_VARINT_BYTES);
       read128BitVarint(high, low, i);
       int missingDigits = hasOtherScales ? digitsToAppendForTypeScale(i) : 0;
       if (missingDigits < 0) {
-        BigInteger value = BigInteger.valueOf(high[i]).shiftLeft(Long.SIZE).add(unsigned(low[i]));
+        BigInteger value =
+            BigInteger.valueOf(high[i]).shiftLeft(Long.SIZE).add(toUnsignedBigInteger(low[i]));
         BigInteger rounded = roundOffDigits(value, -missingDigits);
         high[i] = rounded.shiftRight(Long.SIZE).longValue();
         low[i] = rounded.longValue();
@@ -327,7 +328,7 @@ final class DecimalDecoder implements ValueDecoder {
     return new BigDecimal(unscaled, digits).setScale(0, RoundingMode.HALF_UP).unscaledValue();
   }
 
-  private static BigInteger unsigned(long value) {
+  private static BigInteger toUnsignedBigInteger(long value) {
     return new BigInteger(Long.toUnsignedString(value));
   }
 

@@ -21,8 +21,8 @@ final class DictionaryStringDecoder implements ValueDecoder {
   private static final int MAX_SHARED_DICTIONARY_ENTRIES = 16 << 10;
 
   private final IntegerRunDecoder entryNumbers;
-  private final Supplier<Entries> dictionaryLoader;
-  private @Nullable Entries entries;
+  private final Supplier<DictionaryEntries> dictionaryLoader;
+  private @Nullable DictionaryEntries entries;
 
   /** The entries as a vector, shared by all batches without NULLs; created on first use. */
   private @Nullable BytesVector dictionaryWithoutNull;
@@ -39,7 +39,7 @@ final class DictionaryStringDecoder implements ValueDecoder {
    *
    * @param loader reads the dictionary; called when the first values are read
    */
-  DictionaryStringDecoder(IntegerRunDecoder entryNumbers, Supplier<Entries> loader) {
+  DictionaryStringDecoder(IntegerRunDecoder entryNumbers, Supplier<DictionaryEntries> loader) {
     this.entryNumbers = entryNumbers;
     this.dictionaryLoader = loader;
   }
@@ -58,7 +58,7 @@ final class DictionaryStringDecoder implements ValueDecoder {
    */
   @SuppressWarnings(
       "ArrayRecordComponent") // Arrays break equals(), but nothing calls equals() on this record.
-  record Entries(int size, byte[] data, int[] starts, int[] lengths) {
+  record DictionaryEntries(int size, byte[] data, int[] starts, int[] lengths) {
     boolean isSmallEnoughToShare() {
       return isShareable(size, data.length);
     }
@@ -67,7 +67,8 @@ final class DictionaryStringDecoder implements ValueDecoder {
      * Reads a dictionary. A damaged file may declare a huge size, so memory is allocated only as
      * entries are read.
      */
-    static Entries read(int size, ByteWindow bytes, IntegerRunDecoder sizes, boolean trim) {
+    static DictionaryEntries read(
+        int size, ByteWindow bytes, IntegerRunDecoder sizes, boolean trim) {
       int[] starts = new int[Math.min(size, 4096) + 1];
       int[] lengths = new int[starts.length];
       long[] block = new long[4096];
@@ -100,12 +101,12 @@ final class DictionaryStringDecoder implements ValueDecoder {
       }
       starts[size] = 0;
       lengths[size] = 0;
-      return new Entries(size, data, starts, lengths);
+      return new DictionaryEntries(size, data, starts, lengths);
     }
   }
 
-  private Entries entries() {
-    Entries dictionary = entries;
+  private DictionaryEntries entries() {
+    DictionaryEntries dictionary = entries;
     if (dictionary == null) {
       dictionary = dictionaryLoader.get();
       entries = dictionary;
@@ -124,7 +125,7 @@ final class DictionaryStringDecoder implements ValueDecoder {
 
   @Override
   public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
-    Entries dictionary = entries();
+    DictionaryEntries dictionary = entries();
     readEntryNumbers(count);
     int[] ids = new int[selectedCount];
     for (int i = 0; i < selectedCount; i++) {
@@ -152,7 +153,7 @@ final class DictionaryStringDecoder implements ValueDecoder {
 
   @Override
   public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
-    Entries dictionary = entries();
+    DictionaryEntries dictionary = entries();
     readEntryNumbers(nonNullCount);
     int[] ids = new int[count];
     int size = dictionary.size();
@@ -169,7 +170,8 @@ final class DictionaryStringDecoder implements ValueDecoder {
    * Returns a dictionary vector. All batches of a stripe share one dictionary object, so that
    * results computed for its entries can be reused.
    */
-  private Vector dictionaryVector(Entries dictionary, int[] ids, boolean @Nullable [] nulls) {
+  private Vector dictionaryVector(
+      DictionaryEntries dictionary, int[] ids, boolean @Nullable [] nulls) {
     BytesVector flat = nulls == null ? dictionaryWithoutNull : dictionaryWithNull;
     if (flat == null) {
       int size = dictionary.size();
@@ -191,7 +193,8 @@ final class DictionaryStringDecoder implements ValueDecoder {
     return new DictionaryVector(ids.length, flat, ids);
   }
 
-  private static Vector copyStrings(Entries dictionary, int[] ids, boolean @Nullable [] nulls) {
+  private static Vector copyStrings(
+      DictionaryEntries dictionary, int[] ids, boolean @Nullable [] nulls) {
     int[] lengths = new int[ids.length];
     long total = 0;
     for (int i = 0; i < ids.length; i++) {

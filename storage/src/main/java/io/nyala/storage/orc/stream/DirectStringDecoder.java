@@ -82,7 +82,7 @@ final class DirectStringDecoder implements ValueDecoder {
     byte[] data = new byte[Math.min(total, MAX_INITIAL_ALLOCATION_BYTES)];
     int read = 0;
     while (true) {
-      window.copy(data, read, data.length - read);
+      window.readInto(data, read, data.length - read);
       read = data.length;
       if (read == total) {
         return data;

@@ -55,7 +55,7 @@ abstract class IntegerRunDecoder {
   abstract int peekRunLength();
 
   /** Decodes the next run. {@code length} must be the result of {@link #peekRunLength}. */
-  abstract void decode(long[] target, int from, int length);
+  abstract void decodeRun(long[] target, int from, int length);
 
   /**
    * An optional fast path that subclasses may implement; the default decodes nothing. The fast path
@@ -88,7 +88,7 @@ abstract class IntegerRunDecoder {
    * @return number of skipped values. Skipping stops at any other kind of run, even if that run
    *     begins with {@code value}
    */
-  final int skipRepeated(long value, int count) {
+  final int skipRunsOfValue(long value, int count) {
     int skipped = 0;
     while (skipped < count && pendingFrom == pendingTo) {
       if (pendingRepeats == 0) {
@@ -131,10 +131,10 @@ abstract class IntegerRunDecoder {
       }
       int length = prepareNextRun();
       if (length <= end - at) {
-        decode(target, at, length);
+        decodeRun(target, at, length);
         at += length;
       } else {
-        decode(pendingValues, 0, length);
+        decodeRun(pendingValues, 0, length);
         pendingFrom = 0;
         pendingTo = length;
       }
@@ -145,7 +145,7 @@ abstract class IntegerRunDecoder {
    * Loads the bytes of the next run into the window, and returns the number of values in that run.
    */
   private int prepareNextRun() {
-    if (!window.fill(MAX_RUN_BYTES) && window.limit == window.position) {
+    if (!window.tryBufferBytes(MAX_RUN_BYTES) && window.limit == window.position) {
       throw new CorruptStreamException("the stream ends too early");
     }
     return peekRunLength();
@@ -167,7 +167,7 @@ abstract class IntegerRunDecoder {
         if (pendingRepeats > 0) {
           continue;
         }
-        decode(pendingValues, 0, length);
+        decodeRun(pendingValues, 0, length);
         pendingFrom = 0;
         pendingTo = length;
       }

@@ -22,7 +22,7 @@ final class IntegerRunsV1 extends IntegerRunDecoder {
   }
 
   @Override
-  void decode(long[] target, int from, int length) {
+  void decodeRun(long[] target, int from, int length) {
     if (window.data[window.position++] >= 0) {
       if (window.position >= window.limit) {
         throw new CorruptStreamException("the stream ends in the middle of a run of integers");

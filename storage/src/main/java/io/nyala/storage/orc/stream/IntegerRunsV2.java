@@ -54,7 +54,7 @@ final class IntegerRunsV2 extends IntegerRunDecoder {
   }
 
   @Override
-  void decode(long[] target, int from, int length) {
+  void decodeRun(long[] target, int from, int length) {
     int headerByte = window.data[window.position++] & 0xff;
     switch (headerByte >>> 6) {
       case SHORT_REPEAT -> decodeShortRepeat(headerByte, target, from, length);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListAndMapDecoder implements ValueDecoder {
   private final IntegerRunDecoder lengths;
-  private final List<ColumnValues> childDecoders;
+  private final List<NullableColumnDecoder> childDecoders;
   private final MemoryContext memory;
   private long[] lengthBuffer = new long[0];
 
@@ -25,7 +25,8 @@ final class ListAndMapDecoder implements ValueDecoder {
    * @param memory the memory account that is charged if a batch has an unusually large number of
    *     elements
    */
-  ListAndMapDecoder(IntegerRunDecoder lengths, List<ColumnValues> elements, MemoryContext memory) {
+  ListAndMapDecoder(
+      IntegerRunDecoder lengths, List<NullableColumnDecoder> elements, MemoryContext memory) {
     this.lengths = lengths;
     this.childDecoders = elements;
     this.memory = memory;
@@ -46,7 +47,7 @@ final class ListAndMapDecoder implements ValueDecoder {
         start += length;
       }
     }
-    ElementRuns runs = new ElementRuns();
+    ElementRangesToDecode runs = new ElementRangesToDecode();
     runs.add(0, totalElements);
     return buildVector(nulls, starts, sizes, runs.finish(), totalElements);
   }
@@ -66,7 +67,7 @@ final class ListAndMapDecoder implements ValueDecoder {
     int[] starts = new int[selectedCount];
     int[] sizes = new int[selectedCount];
     boolean[] selectedNulls = nulls == null ? null : new boolean[selectedCount];
-    ElementRuns runs = new ElementRuns();
+    ElementRangesToDecode runs = new ElementRangesToDecode();
     int start = 0;
     int value = 0;
     int next = 0;
@@ -86,7 +87,11 @@ final class ListAndMapDecoder implements ValueDecoder {
   }
 
   private Vector buildVector(
-      boolean @Nullable [] nulls, int[] starts, int[] sizes, ElementRuns runs, int totalElements) {
+      boolean @Nullable [] nulls,
+      int[] starts,
+      int[] sizes,
+      ElementRangesToDecode runs,
+      int totalElements) {
     Vector first = runs.read(childDecoders.get(0), totalElements, memory);
     return childDecoders.size() == 1
         ? new ArrayVector(starts.length, nulls, starts, sizes, first)

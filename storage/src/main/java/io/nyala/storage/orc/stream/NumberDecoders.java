@@ -18,7 +18,7 @@ final class NumberDecoders {
    * @param toGregorianDay converts a date from the hybrid Julian/Gregorian calendar to the
    *     Gregorian calendar; null if the values need no conversion
    */
-  record Integers(IntegerRunDecoder runs, @Nullable LongUnaryOperator toGregorianDay)
+  record IntegerDecoder(IntegerRunDecoder runs, @Nullable LongUnaryOperator toGregorianDay)
       implements ValueDecoder {
     @Override
     public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
@@ -45,7 +45,7 @@ final class NumberDecoders {
   }
 
   /** Decodes TINYINT. */
-  record Bytes(ByteRunDecoder runs) implements ValueDecoder {
+  record TinyintDecoder(ByteRunDecoder runs) implements ValueDecoder {
     @Override
     public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
       byte[] bytes = new byte[nonNullCount];
@@ -70,7 +70,7 @@ final class NumberDecoders {
   }
 
   /** Decodes BOOLEAN. */
-  record Booleans(BitDecoder bits) implements ValueDecoder {
+  record BooleanDecoder(BitDecoder bits) implements ValueDecoder {
     @Override
     public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
       boolean[] flags = new boolean[nonNullCount];
@@ -98,13 +98,13 @@ final class NumberDecoders {
    * Decodes FLOAT and DOUBLE values, which have a fixed width and are little-endian. Both types are
    * returned as doubles.
    */
-  record FloatingPointNumbers(ByteWindow window, int bytesPerValue) implements ValueDecoder {
+  record FloatingPointDecoder(ByteWindow window, int bytesPerValue) implements ValueDecoder {
     @Override
     public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
       double[] values = new double[count];
       int at = 0;
       while (at < nonNullCount) {
-        window.require(bytesPerValue);
+        window.requireBytes(bytesPerValue);
         int stepCount =
             Math.min((window.limit - window.position) / bytesPerValue, nonNullCount - at);
         byte[] data = window.data;

@@ -1,7 +1,7 @@
 package io.nyala.storage.orc.stream;
 
 import io.nyala.spi.vector.Vector;
-import io.nyala.storage.column.ColumnRows;
+import io.nyala.storage.column.ColumnRowReader;
 
 /**
  * Decodes one column of one stripe, in ascending row order only. The decoder skips rows that are
@@ -9,8 +9,8 @@ import io.nyala.storage.column.ColumnRows;
  * groups. The decoder is not thread-safe, but may be handed over to another thread if the handover
  * is synchronized.
  */
-public final class OrcColumnDecoder implements ColumnRows {
-  private final ColumnValues values;
+public final class OrcColumnDecoder implements ColumnRowReader {
+  private final NullableColumnDecoder values;
   private final int rowsPerGroup;
   private long nextRow;
 
@@ -26,7 +26,7 @@ public final class OrcColumnDecoder implements ColumnRows {
    * @param rowsPerGroup number of rows in a row group; 0 if there is no row index, in which case
    *     values are skipped one by one
    */
-  OrcColumnDecoder(ColumnValues values, int rowsPerGroup) {
+  OrcColumnDecoder(NullableColumnDecoder values, int rowsPerGroup) {
     this.values = values;
     this.rowsPerGroup = rowsPerGroup;
   }

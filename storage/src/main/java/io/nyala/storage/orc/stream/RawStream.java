@@ -34,7 +34,7 @@ public final class RawStream {
    *
    * @param bytes a heap buffer; the part consists of the bytes from its position to its limit
    */
-  public void add(long offset, ByteBuffer bytes) {
+  public void addPart(long offset, ByteBuffer bytes) {
     parts.add(new Part(offset, bytes));
   }
 

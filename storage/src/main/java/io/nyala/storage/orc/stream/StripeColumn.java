@@ -2,7 +2,7 @@ package io.nyala.storage.orc.stream;
 
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.UnionType;
-import io.nyala.storage.orc.stream.DictionaryStringDecoder.Entries;
+import io.nyala.storage.orc.stream.DictionaryStringDecoder.DictionaryEntries;
 import io.nyala.storage.orc.stream.OrcColumnDecoder.RowIndexLookup;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public record StripeColumn(
    * number of streams.
    */
   public static long maxDecompressionBufferBytes(int streamCount, int chunkSize) {
-    return streamCount * ByteWindow.maxBytes(chunkSize);
+    return streamCount * ByteWindow.maxHeapBytes(chunkSize);
   }
 
   /**
@@ -98,7 +98,7 @@ public record StripeColumn(
    *
    * @throws CorruptStreamException if the encoding is not valid in ORC
    */
-  public OrcColumnDecoder decoder() {
+  public OrcColumnDecoder newDecoder() {
     return new OrcColumnDecoder(
         newColumnValues(), hasRowIndexInSubtree() ? fileContext.rowsPerGroup() : 0);
   }
@@ -108,18 +108,18 @@ public record StripeColumn(
         && children.stream().allMatch(child -> child == null || child.hasRowIndexInSubtree());
   }
 
-  private ColumnValues newColumnValues() {
+  private NullableColumnDecoder newColumnValues() {
     BitDecoder present =
         streams.containsKey(Kind.PRESENT) ? new BitDecoder(openWindow(Kind.PRESENT)) : null;
-    return new ColumnValues(present, decoder(column.fileType()), rowIndex);
+    return new NullableColumnDecoder(present, newDecoder(column.fileType()), rowIndex);
   }
 
   /**
    * Returns decoders for the child columns. The decoder of a child that is not read returns only
    * NULLs.
    */
-  private List<ColumnValues> newChildColumnValues(List<DataType> types) {
-    List<ColumnValues> childValues = new ArrayList<>(types.size());
+  private List<NullableColumnDecoder> newChildColumnValues(List<DataType> types) {
+    List<NullableColumnDecoder> childValues = new ArrayList<>(types.size());
     for (int i = 0; i < types.size(); i++) {
       StripeColumn child = children.get(i);
       childValues.add(
@@ -130,17 +130,18 @@ public record StripeColumn(
     return childValues;
   }
 
-  private ValueDecoder decoder(TypeDescription type) {
+  private ValueDecoder newDecoder(TypeDescription type) {
     return switch (type.getCategory()) {
-      case BOOLEAN -> new NumberDecoders.Booleans(new BitDecoder(openWindow(Kind.DATA)));
-      case BYTE -> new NumberDecoders.Bytes(new ByteRunDecoder(openWindow(Kind.DATA)));
-      case SHORT, INT, LONG -> new NumberDecoders.Integers(openIntegerRuns(Kind.DATA, true), null);
+      case BOOLEAN -> new NumberDecoders.BooleanDecoder(new BitDecoder(openWindow(Kind.DATA)));
+      case BYTE -> new NumberDecoders.TinyintDecoder(new ByteRunDecoder(openWindow(Kind.DATA)));
+      case SHORT, INT, LONG ->
+          new NumberDecoders.IntegerDecoder(openIntegerRuns(Kind.DATA, true), null);
       case DATE ->
-          new NumberDecoders.Integers(
+          new NumberDecoders.IntegerDecoder(
               openIntegerRuns(Kind.DATA, true),
               fileContext.hybridCalendar() ? StripeColumn::toGregorianDay : null);
-      case FLOAT -> new NumberDecoders.FloatingPointNumbers(openWindow(Kind.DATA), Float.BYTES);
-      case DOUBLE -> new NumberDecoders.FloatingPointNumbers(openWindow(Kind.DATA), Double.BYTES);
+      case FLOAT -> new NumberDecoders.FloatingPointDecoder(openWindow(Kind.DATA), Float.BYTES);
+      case DOUBLE -> new NumberDecoders.FloatingPointDecoder(openWindow(Kind.DATA), Double.BYTES);
       case DECIMAL ->
           new DecimalDecoder(
               openWindow(Kind.DATA),
@@ -207,7 +208,7 @@ public record StripeColumn(
         yield new DictionaryStringDecoder(
             openIntegerRuns(Kind.DATA, false),
             () ->
-                Entries.read(
+                DictionaryEntries.read(
                     size,
                     openWindow(Kind.DICTIONARY_DATA),
                     openIntegerRuns(Kind.LENGTH, false),

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes structs. A struct column has no data stream; its values are stored in the columns of its
  * fields.
  */
-record StructDecoder(List<ColumnValues> fields) implements ValueDecoder {
+record StructDecoder(List<NullableColumnDecoder> fields) implements ValueDecoder {
   @Override
   public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
     return new StructVector(
@@ -21,7 +21,7 @@ record StructDecoder(List<ColumnValues> fields) implements ValueDecoder {
 
   @Override
   public boolean supportsSelectiveRead(boolean nullable) {
-    return !nullable && fields.stream().anyMatch(ColumnValues::supportsSelectiveRead);
+    return !nullable && fields.stream().anyMatch(NullableColumnDecoder::supportsSelectiveRead);
   }
 
   @Override

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Decodes unions. A stream holds a tag for each value. The tag is the index of a union member, and
  * the value is stored in that member's child column.
  */
-record UnionDecoder(ByteRunDecoder tags, List<ColumnValues> members) implements ValueDecoder {
+record UnionDecoder(ByteRunDecoder tags, List<NullableColumnDecoder> members)
+    implements ValueDecoder {
   @Override
   public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
     byte[] tagValues = new byte[nonNullCount];

@@ -8,8 +8,8 @@
  *
  * <p>Read {@link io.nyala.storage.orc.stream.ByteWindow} first, then {@link
  * io.nyala.storage.orc.stream.OrcColumnDecoder} and {@link
- * io.nyala.storage.orc.stream.ColumnValues}. A nested column is decoded by a tree of such objects,
- * one for each child column.
+ * io.nyala.storage.orc.stream.NullableColumnDecoder}. A nested column is decoded by a tree of such
+ * objects, one for each child column.
  */
 @NullMarked
 package io.nyala.storage.orc.stream;

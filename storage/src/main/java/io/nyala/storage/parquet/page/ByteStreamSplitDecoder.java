@@ -13,15 +13,15 @@ final class ByteStreamSplitDecoder extends PageValueDecoder {
   ByteStreamSplitDecoder(PageCursor in, int bytesPerValue) {
     this.in = in;
     this.bytesPerValue = bytesPerValue;
-    if (bytesPerValue <= 0 || in.available() % bytesPerValue != 0) {
+    if (bytesPerValue <= 0 || in.remainingBytes() % bytesPerValue != 0) {
       throw new CorruptPageException(
           "the values of a BYTE_STREAM_SPLIT page have a total size of "
-              + in.available()
+              + in.remainingBytes()
               + " bytes, which is not a multiple of the value width of "
               + bytesPerValue
               + " bytes");
     }
-    this.valueCount = in.available() / bytesPerValue;
+    this.valueCount = in.remainingBytes() / bytesPerValue;
   }
 
   private void requireRemainingValues(int count) {
@@ -63,7 +63,7 @@ final class ByteStreamSplitDecoder extends PageValueDecoder {
   @Override
   void readBytes(ByteValues target, int count) {
     requireRemainingValues(count);
-    target.reserve((long) count * bytesPerValue);
+    target.ensureCapacityFor((long) count * bytesPerValue);
     for (int i = 0; i < count; i++) {
       for (int stream = 0; stream < bytesPerValue; stream++) {
         target.data[target.usedBytes + stream] =

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * that eight bytes can be loaded from the beginning of any value.
  */
 final class ByteValues {
-  byte[] data = new byte[PageCursor.PADDING];
+  byte[] data = new byte[PageCursor.PADDING_BYTES];
   int usedBytes;
   int valueCount;
   final int[] starts;
@@ -24,8 +24,8 @@ final class ByteValues {
   }
 
   /** Makes room for {@code additionalBytes} bytes after the bytes that are already used. */
-  void reserve(long additionalBytes) {
-    long requiredBytes = usedBytes + additionalBytes + PageCursor.PADDING;
+  void ensureCapacityFor(long additionalBytes) {
+    long requiredBytes = usedBytes + additionalBytes + PageCursor.PADDING_BYTES;
     BatchLimits.checkStringBytes(requiredBytes);
     if (requiredBytes > data.length) {
       int size =

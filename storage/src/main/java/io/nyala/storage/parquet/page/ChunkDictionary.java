@@ -104,6 +104,6 @@ final class ChunkDictionary {
       return new DictionaryVector(
           count, nonNullEntries == null || hasNulls ? entries : nonNullEntries, ids);
     }
-    return SelectedValues.of(entries, ids, count);
+    return SelectedValues.copyOf(entries, ids, count);
   }
 }

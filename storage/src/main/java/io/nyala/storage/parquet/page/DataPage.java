@@ -14,8 +14,8 @@ import org.apache.parquet.format.Encoding;
  *     version 2 page; null for a version 1 page
  * @param compressed whether the page is compressed
  * @param uncompressedSize decompressed size of the page, including the levels
- * @param bytes the page's stored bytes, followed by {@link #PADDING} bytes of padding
- * @param length number of stored bytes, without the padding
+ * @param bytes the page's stored bytes, followed by {@link #PADDING_BYTES} bytes of padding
+ * @param storedLength number of stored bytes, without the padding
  */
 @SuppressWarnings(
     "ArrayRecordComponent") // Arrays break equals(), but nothing calls equals() on this record.
@@ -28,8 +28,8 @@ public record DataPage(
     boolean compressed,
     int uncompressedSize,
     byte[] bytes,
-    int length) {
+    int storedLength) {
 
   /** Number of padding bytes after the page in {@link #bytes}. */
-  public static final int PADDING = PageCursor.PADDING;
+  public static final int PADDING_BYTES = PageCursor.PADDING_BYTES;
 }

@@ -59,9 +59,9 @@ public final class LeafDecoder {
    */
   @SuppressWarnings(
       "ArrayRecordComponent") // Arrays break equals(), but nothing calls equals() on this record.
-  record Entries(int count, int[] repetitions, int[] definitions, Vector values) {}
+  record LevelsAndValues(int count, int[] repetitions, int[] definitions, Vector values) {}
 
-  Entries read(long from, int rows) {
+  LevelsAndValues read(long from, int rows) {
     if (from < nextRow) {
       throw new IllegalStateException(
           "Cannot read row "
@@ -76,7 +76,7 @@ public final class LeafDecoder {
     if (collected.valuePieces.isEmpty()) {
       throw new CorruptPageException("no page of the column chunk contains row " + from);
     }
-    return new Entries(
+    return new LevelsAndValues(
         collected.entryCount,
         collected.repetitionLevels,
         collected.definitionLevels,

@@ -6,8 +6,8 @@ import io.nyala.spi.vector.ArrayVector;
 import io.nyala.spi.vector.MapVector;
 import io.nyala.spi.vector.StructVector;
 import io.nyala.spi.vector.Vector;
-import io.nyala.storage.column.ColumnRows;
-import io.nyala.storage.parquet.page.LeafDecoder.Entries;
+import io.nyala.storage.column.ColumnRowReader;
+import io.nyala.storage.parquet.page.LeafDecoder.LevelsAndValues;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Decodes a Parquet column of type ARRAY, MAP or STRUCT. Decodes the leaf columns first, and then
  * computes the lengths of lists and maps from the repetition and definition levels of the leaves.
  */
-public final class NestedDecoder implements ColumnRows {
-  private final Nesting typeTreeRoot;
+public final class NestedDecoder implements ColumnRowReader {
+  private final NestedTypeNode typeTreeRoot;
   private final List<LeafDecoder> leaves;
 
   /**
@@ -26,21 +26,21 @@ public final class NestedDecoder implements ColumnRows {
    * @param typeTreeRoot the root of the column's type tree. Each node has its Parquet repetition
    *     and definition levels
    * @param leaves the decoders of the leaf columns. Each node of the tree is assembled from the
-   *     levels of one leaf column; {@link Nesting#levelsLeaf} gives the index of that column in
-   *     this list
+   *     levels of one leaf column; {@link NestedTypeNode#levelsLeaf} gives the index of that column
+   *     in this list
    */
-  public NestedDecoder(Nesting typeTreeRoot, List<LeafDecoder> leaves) {
+  public NestedDecoder(NestedTypeNode typeTreeRoot, List<LeafDecoder> leaves) {
     this.typeTreeRoot = typeTreeRoot;
     this.leaves = leaves;
   }
 
   @Override
   public Vector read(long from, int count) {
-    List<Entries> entries = new ArrayList<>(leaves.size());
+    List<LevelsAndValues> entries = new ArrayList<>(leaves.size());
     for (LeafDecoder leaf : leaves) {
       entries.add(leaf.read(from, count));
     }
-    Vector vector = build(typeTreeRoot, entries);
+    Vector vector = assembleVector(typeTreeRoot, entries);
     if (vector.size() != count) {
       throw new CorruptPageException(
           "a nested column has " + vector.size() + " values for " + count + " rows");
@@ -48,22 +48,22 @@ public final class NestedDecoder implements ColumnRows {
     return vector;
   }
 
-  private static Vector build(Nesting node, List<Entries> leaves) {
-    Entries entries = leaves.get(node.levelsLeaf());
-    if (node instanceof Nesting.Leaf) {
+  private static Vector assembleVector(NestedTypeNode node, List<LevelsAndValues> leaves) {
+    LevelsAndValues entries = leaves.get(node.levelsLeaf());
+    if (node instanceof NestedTypeNode.Leaf) {
       return entries.values();
     }
     int size = countNodeValues(entries, node.repetition(), node.definition());
-    if (node instanceof Nesting.Absent absent) {
+    if (node instanceof NestedTypeNode.Absent absent) {
       return Literals.toVector(new Literal(absent.type(), null), size);
     }
-    if (node instanceof Nesting.Struct struct) {
+    if (node instanceof NestedTypeNode.Struct struct) {
       return assembleStruct(struct, entries, size, leaves);
     }
-    return assembleListOrMap((Nesting.ListOrMap) node, entries, size, leaves);
+    return assembleListOrMap((NestedTypeNode.ListOrMap) node, entries, size, leaves);
   }
 
-  private static int countNodeValues(Entries entries, int repetition, int definition) {
+  private static int countNodeValues(LevelsAndValues entries, int repetition, int definition) {
     int positions = 0;
     for (int i = 0; i < entries.count(); i++) {
       positions +=
@@ -73,7 +73,7 @@ public final class NestedDecoder implements ColumnRows {
   }
 
   private static Vector assembleStruct(
-      Nesting.Struct node, Entries entries, int size, List<Entries> leaves) {
+      NestedTypeNode.Struct node, LevelsAndValues entries, int size, List<LevelsAndValues> leaves) {
     boolean[] nulls = new boolean[size];
     int position = 0;
     for (int i = 0; i < entries.count(); i++) {
@@ -83,8 +83,8 @@ public final class NestedDecoder implements ColumnRows {
       }
     }
     List<Vector> fields = new ArrayList<>(node.fields().size());
-    for (Nesting field : node.fields()) {
-      fields.add(requireSize(build(field, leaves), size));
+    for (NestedTypeNode field : node.fields()) {
+      fields.add(requireSize(assembleVector(field, leaves), size));
     }
     return new StructVector(size, discardFlagsIfNoRowIsNull(nulls), fields);
   }
@@ -106,7 +106,10 @@ public final class NestedDecoder implements ColumnRows {
   }
 
   private static Vector assembleListOrMap(
-      Nesting.ListOrMap node, Entries entries, int size, List<Entries> leaves) {
+      NestedTypeNode.ListOrMap node,
+      LevelsAndValues entries,
+      int size,
+      List<LevelsAndValues> leaves) {
     boolean[] nulls = new boolean[size];
     int[] starts = new int[size];
     int[] lengths = new int[size];
@@ -127,11 +130,11 @@ public final class NestedDecoder implements ColumnRows {
         items++;
       }
     }
-    Vector first = requireSize(build(node.children().get(0), leaves), items);
+    Vector first = requireSize(assembleVector(node.children().get(0), leaves), items);
     if (node.children().size() == 1) {
       return new ArrayVector(size, discardFlagsIfNoRowIsNull(nulls), starts, lengths, first);
     }
-    Vector second = requireSize(build(node.children().get(1), leaves), items);
+    Vector second = requireSize(assembleVector(node.children().get(1), leaves), items);
     return new MapVector(size, discardFlagsIfNoRowIsNull(nulls), starts, lengths, first, second);
   }
 

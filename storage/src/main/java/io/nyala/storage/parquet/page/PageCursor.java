@@ -6,12 +6,12 @@ import java.nio.ByteOrder;
 
 /**
  * A cursor over the bytes of a Parquet page. The page ends at the index {@code limit}. The array
- * has {@link #PADDING} extra bytes after that index, so that decoders can load whole 8-byte words
- * near the end. Decoders must ignore these extra bytes. Not thread-safe.
+ * has {@link #PADDING_BYTES} extra bytes after that index, so that decoders can load whole 8-byte
+ * words near the end. Decoders must ignore these extra bytes. Not thread-safe.
  */
 final class PageCursor {
   /** Number of padding bytes that an array must have after the last byte of a page. */
-  static final int PADDING = 16;
+  static final int PADDING_BYTES = 16;
 
   static final VarHandle LITTLE_ENDIAN_LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -26,7 +26,7 @@ final class PageCursor {
   int position;
 
   PageCursor(byte[] data, int position, int limit) {
-    if (position < 0 || position > limit || limit > data.length - PADDING) {
+    if (position < 0 || position > limit || limit > data.length - PADDING_BYTES) {
       throw new IllegalArgumentException(
           "The page's byte range from "
               + position
@@ -41,7 +41,7 @@ final class PageCursor {
     this.limit = limit;
   }
 
-  int available() {
+  int remainingBytes() {
     return limit - position;
   }
 

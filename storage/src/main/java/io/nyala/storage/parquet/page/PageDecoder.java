@@ -54,17 +54,19 @@ final class PageDecoder {
    *
    * @param pages all pages of the column chunk. Earlier pages are needed because the first string
    *     of a page can share a prefix with the last string of the previous page; see {@link
-   *     DeltaStrings.Prefixed#continuesPreviousPage}
+   *     DeltaStringDecoders.SharedPrefixDecoder#continuesPreviousPage}
    * @param pageIndex position of the page in the list
    */
   void open(List<DataPage> pages, int pageIndex) {
-    DeltaStrings.Prefixed previousPage =
-        pageIndex == openPageIndex + 1 && valueDecoder instanceof DeltaStrings.Prefixed last
+    DeltaStringDecoders.SharedPrefixDecoder previousPage =
+        pageIndex == openPageIndex + 1
+                && valueDecoder instanceof DeltaStringDecoders.SharedPrefixDecoder last
             ? last
             : null;
     open(pages.get(pageIndex));
     openPageIndex = pageIndex;
-    if (valueDecoder instanceof DeltaStrings.Prefixed strings && strings.continuesPreviousPage()) {
+    if (valueDecoder instanceof DeltaStringDecoders.SharedPrefixDecoder strings
+        && strings.continuesPreviousPage()) {
       strings.continueFrom(
           previousPage == null ? findPreviousStringDecoder(pages, pageIndex) : previousPage);
     }
@@ -74,11 +76,12 @@ final class PageDecoder {
    * Searches backwards for the nearest page whose strings share prefixes (the encoding
    * DELTA_BYTE_ARRAY), and returns a decoder for that page.
    */
-  private DeltaStrings.Prefixed findPreviousStringDecoder(List<DataPage> pages, int pageIndex) {
+  private DeltaStringDecoders.SharedPrefixDecoder findPreviousStringDecoder(
+      List<DataPage> pages, int pageIndex) {
     for (int i = pageIndex - 1; i >= 0; i--) {
       PageDecoder previousPage = new PageDecoder(columnFormat, decompressor, dictionaryPage);
       previousPage.open(pages, i);
-      if (previousPage.valueDecoder instanceof DeltaStrings.Prefixed strings) {
+      if (previousPage.valueDecoder instanceof DeltaStringDecoders.SharedPrefixDecoder strings) {
         return strings;
       }
     }
@@ -89,10 +92,10 @@ final class PageDecoder {
 
   private void open(DataPage page) {
     byte[] data = page.bytes();
-    int length = page.length();
+    int length = page.storedLength();
     int levels = totalLevelBytes(page);
     if (page.compressed()) {
-      data = new byte[Math.addExact(page.uncompressedSize(), PageCursor.PADDING)];
+      data = new byte[Math.addExact(page.uncompressedSize(), PageCursor.PADDING_BYTES)];
       System.arraycopy(page.bytes(), 0, data, 0, levels);
       // A page with only NULLs has no compressed values, so the codec is not called.
       if (length > levels || page.uncompressedSize() > levels) {
@@ -109,7 +112,7 @@ final class PageDecoder {
         openLevels(in, columnFormat.maxDefinitionLevel(), sizes == null ? -1 : sizes[1]);
     dictionaryIds = null;
     valueDecoder = null;
-    if (in.available() == 0) {
+    if (in.remainingBytes() == 0) {
       return; // the page has only nulls
     }
     if (PageEncodings.isDictionary(page.encoding())) {
@@ -146,7 +149,7 @@ final class PageDecoder {
     long levels = (long) sizes[0] + sizes[1];
     if (sizes[0] < 0
         || sizes[1] < 0
-        || levels > page.length()
+        || levels > page.storedLength()
         || levels > page.uncompressedSize()) {
       throw new CorruptPageException(
           "the levels of a page have an invalid length: " + levels + " bytes");
@@ -211,7 +214,7 @@ final class PageDecoder {
     if (nonNullCount > 0) {
       throw new CorruptPageException("the page ends too early");
     }
-    return NoValues.INSTANCE;
+    return AllNullPageDecoder.INSTANCE;
   }
 
   /**
@@ -238,7 +241,7 @@ final class PageDecoder {
       case BINARY, FIXED_LEN_BYTE_ARRAY, INT96 ->
           columnFormat.conversion().apply(readSelectedBytes(pageValues, nulls, selectedPositions));
       case BOOLEAN, INT32, INT64, FLOAT, DOUBLE ->
-          SelectedValues.of(
+          SelectedValues.copyOf(
               columnFormat.conversion().apply(decode(pageValues, count, nonNullCount, nulls)),
               selectedPositions,
               selectedPositions.length);
@@ -279,8 +282,8 @@ final class PageDecoder {
   }
 
   /** The decoder for a page that has only NULLs. It reads nothing. */
-  private static final class NoValues extends PageValueDecoder {
-    private static final NoValues INSTANCE = new NoValues();
+  private static final class AllNullPageDecoder extends PageValueDecoder {
+    private static final AllNullPageDecoder INSTANCE = new AllNullPageDecoder();
 
     @Override
     void readLongs(long[] target, int count) {}
@@ -328,9 +331,9 @@ final class PageDecoder {
       throw new CorruptPageException("a page refers to a missing dictionary");
     }
     byte[] data = page.bytes();
-    int length = page.length();
+    int length = page.storedLength();
     if (page.compressed()) {
-      data = new byte[Math.addExact(page.uncompressedSize(), PageCursor.PADDING)];
+      data = new byte[Math.addExact(page.uncompressedSize(), PageCursor.PADDING_BYTES)];
       decompressor.decompress(page.bytes(), 0, length, data, 0, page.uncompressedSize());
       length = page.uncompressedSize();
     }

@@ -12,12 +12,12 @@ final class PageEncodings {
 
   static PageValueDecoder plainDecoder(LeafColumnFormat columnFormat, PageCursor in) {
     return switch (columnFormat.type()) {
-      case BOOLEAN -> new PlainValues.Booleans(in);
-      case INT32, FLOAT -> new PlainValues.Numbers(in, Integer.BYTES);
-      case INT64, DOUBLE -> new PlainValues.Numbers(in, Long.BYTES);
-      case BINARY -> new PlainValues.Strings(in);
+      case BOOLEAN -> new PlainDecoders.Booleans(in);
+      case INT32, FLOAT -> new PlainDecoders.NumberDecoder(in, Integer.BYTES);
+      case INT64, DOUBLE -> new PlainDecoders.NumberDecoder(in, Long.BYTES);
+      case BINARY -> new PlainDecoders.StringDecoder(in);
       case FIXED_LEN_BYTE_ARRAY, INT96 ->
-          new PlainValues.FixedStrings(in, bytesPerValue(columnFormat));
+          new PlainDecoders.FixedLengthStringDecoder(in, bytesPerValue(columnFormat));
     };
   }
 
@@ -34,14 +34,14 @@ final class PageEncodings {
       Encoding encoding, LeafColumnFormat columnFormat, PageCursor in) {
     return switch (encoding) {
       case PLAIN -> plainDecoder(columnFormat, in);
-      case RLE -> new PlainValues.RleBooleans(in);
+      case RLE -> new PlainDecoders.RleBooleanDecoder(in);
       case DELTA_BINARY_PACKED ->
           new DeltaIntegerDecoder(
               in,
               columnFormat.type()
                   == org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.INT32);
-      case DELTA_LENGTH_BYTE_ARRAY -> new DeltaStrings.LengthsFirst(in);
-      case DELTA_BYTE_ARRAY -> new DeltaStrings.Prefixed(in);
+      case DELTA_LENGTH_BYTE_ARRAY -> new DeltaStringDecoders.DeltaLengthDecoder(in);
+      case DELTA_BYTE_ARRAY -> new DeltaStringDecoders.SharedPrefixDecoder(in);
       case BYTE_STREAM_SPLIT -> new ByteStreamSplitDecoder(in, bytesPerValue(columnFormat));
       default ->
           throw new CorruptPageException(

@@ -1,7 +1,7 @@
 package io.nyala.storage.parquet.page;
 
 import io.nyala.spi.vector.Vector;
-import io.nyala.storage.column.ColumnRows;
+import io.nyala.storage.column.ColumnRowReader;
 import io.nyala.storage.column.VectorPieces;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * decompressed when one of its rows is requested; pages without requested rows are never
  * decompressed.
  */
-public final class ParquetColumnDecoder implements ColumnRows {
+public final class ParquetColumnDecoder implements ColumnRowReader {
   private final int maxDefinitionLevel;
   private final List<DataPage> pages;
   private final PageDecoder pageDecoder;
@@ -112,7 +112,8 @@ public final class ParquetColumnDecoder implements ColumnRows {
       pageDecoder.skip(
           levels == null
               ? consumedRows
-              : levels.readNulls(new boolean[consumedRows], 0, consumedRows, maxDefinitionLevel));
+              : levels.readLevelsAsNullFlags(
+                  new boolean[consumedRows], 0, consumedRows, maxDefinitionLevel));
       nextRow = target;
     }
   }
@@ -126,7 +127,7 @@ public final class ParquetColumnDecoder implements ColumnRows {
     RleBitPackedDecoder levels = pageDecoder.definitionLevels();
     boolean[] nulls = levels == null ? null : new boolean[count];
     int nonNullCount =
-        nulls == null ? count : levels.readNulls(nulls, 0, count, maxDefinitionLevel);
+        nulls == null ? count : levels.readLevelsAsNullFlags(nulls, 0, count, maxDefinitionLevel);
     boolean[] nullsIfAny = nonNullCount == count ? null : nulls;
     return selected == null
         ? pageDecoder.read(count, nonNullCount, nullsIfAny)

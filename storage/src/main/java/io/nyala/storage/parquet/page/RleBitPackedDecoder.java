@@ -39,7 +39,7 @@ final class RleBitPackedDecoder {
     this.mask = bitWidth == MAX_BIT_WIDTH ? -1 : (1 << bitWidth) - 1;
   }
 
-  private void nextRun() {
+  private void readRunHeader() {
     long header = in.readVarint();
     long count = header >>> 1;
     inRepeatedRun = (header & 1) == 0;
@@ -53,7 +53,7 @@ final class RleBitPackedDecoder {
       // In a bit-packed run, the header's count is the number of groups, each with 8 values. The
       // last run may be truncated, because writers can omit the bytes of the values that only pad
       // the last group.
-      long bytes = Math.min(in.available(), Math.min(count, Integer.MAX_VALUE) * bitWidth);
+      long bytes = Math.min(in.remainingBytes(), Math.min(count, Integer.MAX_VALUE) * bitWidth);
       long values = bitWidth == 0 ? count << 3 : (bytes << 3) / bitWidth;
       valuesLeftInRun = (int) Math.min(Integer.MAX_VALUE, Math.min(values, count << 3));
       packedRunStart = in.position;
@@ -67,7 +67,7 @@ final class RleBitPackedDecoder {
     int end = from + count;
     while (at < end) {
       while (valuesLeftInRun == 0) {
-        nextRun();
+        readRunHeader();
       }
       int stepCount = Math.min(valuesLeftInRun, end - at);
       if (inRepeatedRun) {
@@ -98,13 +98,13 @@ final class RleBitPackedDecoder {
    * @param nulls set to true where the level is below {@code maxDefinitionLevel}
    * @return number of non-NULL values, whose levels equal {@code maxDefinitionLevel}
    */
-  int readNulls(boolean[] nulls, int from, int count, int maxDefinitionLevel) {
+  int readLevelsAsNullFlags(boolean[] nulls, int from, int count, int maxDefinitionLevel) {
     int at = from;
     int end = from + count;
     int nonNullCount = 0;
     while (at < end) {
       while (valuesLeftInRun == 0) {
-        nextRun();
+        readRunHeader();
       }
       if (inRepeatedRun) {
         int stepCount = Math.min(valuesLeftInRun, end - at);
@@ -131,7 +131,7 @@ final class RleBitPackedDecoder {
     int rest = count;
     while (rest > 0) {
       while (valuesLeftInRun == 0) {
-        nextRun();
+        readRunHeader();
       }
       int stepCount = Math.min(valuesLeftInRun, rest);
       packedBitOffset += (long) stepCount * bitWidth;

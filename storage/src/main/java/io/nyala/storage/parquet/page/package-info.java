@@ -8,7 +8,7 @@
  *
  * <p>Read {@link io.nyala.storage.parquet.page.ParquetColumnDecoder} first, then {@link
  * io.nyala.storage.parquet.page.PageValueDecoder}. For nested columns, begin with {@link
- * io.nyala.storage.parquet.page.Nesting}.
+ * io.nyala.storage.parquet.page.NestedTypeNode}.
  */
 @NullMarked
 package io.nyala.storage.parquet.page;

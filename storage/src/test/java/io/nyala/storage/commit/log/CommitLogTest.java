@@ -106,7 +106,7 @@ class CommitLogTest {
     Files.setLastModifiedTime(temporary, FileTime.fromMillis(1000));
 
     log.deleteAbandonedTemporaryFiles();
-    nanos.addAndGet(AbandonedFiles.MINIMUM_AGE.toNanos() - 1);
+    nanos.addAndGet(AbandonedFileDetector.MINIMUM_AGE.toNanos() - 1);
     log.deleteAbandonedTemporaryFiles();
     assertThat(temporary).exists();
 
@@ -115,7 +115,7 @@ class CommitLogTest {
     log.deleteAbandonedTemporaryFiles();
     assertThat(temporary).as("a file that was written again").exists();
 
-    nanos.addAndGet(AbandonedFiles.MINIMUM_AGE.toNanos());
+    nanos.addAndGet(AbandonedFileDetector.MINIMUM_AGE.toNanos());
     log.deleteAbandonedTemporaryFiles();
     assertThat(temporary).doesNotExist();
     assertThat(log.entries()).extracting(CommitLog.Entry::record).containsExactly(intent("db"));
@@ -132,7 +132,7 @@ class CommitLogTest {
     Files.writeString(directory.resolve("_query.move"), "not a record");
 
     log.deleteAbandonedTemporaryFiles();
-    nanos.addAndGet(AbandonedFiles.MINIMUM_AGE.toNanos());
+    nanos.addAndGet(AbandonedFileDetector.MINIMUM_AGE.toNanos());
     log.deleteAbandonedTemporaryFiles();
 
     assertThat(directory.toFile().listFiles()).containsExactly(oldRecord.toFile());
@@ -145,7 +145,7 @@ class CommitLogTest {
     log.begin(intent("_db"));
 
     log.deleteAbandonedTemporaryFiles();
-    nanos.addAndGet(AbandonedFiles.MINIMUM_AGE.toNanos());
+    nanos.addAndGet(AbandonedFileDetector.MINIMUM_AGE.toNanos());
     log.deleteAbandonedTemporaryFiles();
 
     assertThat(log.entries()).extracting(CommitLog.Entry::record).containsExactly(intent("_db"));

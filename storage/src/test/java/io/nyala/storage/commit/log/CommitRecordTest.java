@@ -67,6 +67,6 @@ class CommitRecordTest {
     byte[] stored = record("", new Move("a", "b"), new ReplacedFile("r"), -2).encode();
 
     assertThat(CommitRecord.decode(stored).tables().get(0).partitions().get(0).rows())
-        .isEqualTo(PartitionStatistics.SAME_ROWS);
+        .isEqualTo(PartitionStatistics.KEEP_ROW_COUNT);
   }
 }

@@ -16,7 +16,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.GuardedFiles;
-import io.nyala.storage.commit.WriteTransactions;
+import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.CatalogEditor.NewPartition;
@@ -86,7 +86,7 @@ class DirectoryMovesTest {
     boolean unused =
         storage
             .catalogEditor()
-            .as("ann")
+            .asUser("ann")
             .createTable(
                 orcTable(OLD, "ann", Optional.empty(), columns("a", DataType.BIGINT), keys), false);
   }
@@ -283,7 +283,7 @@ class DirectoryMovesTest {
   }
 
   private void createPartitioned() {
-    storage.catalogEditor().as("ann").dropTable(OLD, true);
+    storage.catalogEditor().asUser("ann").dropTable(OLD, true);
     create(columns("k", DataType.STRING));
     addPartition("a");
   }
@@ -292,7 +292,7 @@ class DirectoryMovesTest {
     TableSnapshot table = storage.catalog().metastore().table(OLD).orElseThrow();
     storage
         .catalogEditor()
-        .as("ann")
+        .asUser("ann")
         .addPartitions(table, List.of(new NewPartition(List.of(value), Optional.empty())), false);
   }
 
@@ -352,7 +352,7 @@ class DirectoryMovesTest {
             storage
                 .writeTransactions()
                 .begin(
-                    List.of(new WriteTransactions.Target(table, "w", false)),
+                    List.of(new WriteTransactionService.Target(table, "w", false)),
                     "ann",
                     new CancellationToken(),
                     1_000));

@@ -23,7 +23,7 @@ import io.nyala.storage.jdbc.dialect.DatabaseColumn;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn.Kind;
 import io.nyala.storage.jdbc.dialect.SqlDialect;
 import io.nyala.storage.jdbc.dialect.SqlDialects;
-import io.nyala.storage.jdbc.dialect.TextRules;
+import io.nyala.storage.jdbc.dialect.TextComparisonSupport;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,10 @@ class SelectTranslatorTest {
 
   private static String sql(String type, PushedQuery query) {
     return SelectTranslator.translate(
-            query, dialect(type), TextRules.UNKNOWN, table -> new SourceTable("t", REAL))
+            query,
+            dialect(type),
+            TextComparisonSupport.UNKNOWN,
+            table -> new SourceTable("t", REAL))
         .map(select -> select.sql().text())
         .orElse(NOT_SENT);
   }
@@ -82,13 +85,16 @@ class SelectTranslatorTest {
     PushedQuery first = new PushedQuery.Limit(IDS, List.of(new SortKey(0, true, false)), 5);
     assertThat(sql("MYSQL", first))
         .isEqualTo(
-            "SELECT t0.`id` AS c0 FROM t t0 ORDER BY CASE WHEN t0.`id` IS NULL THEN 1 ELSE 0 END, t0.`id` LIMIT 5");
+            "SELECT t0.`id` AS c0 FROM t t0 ORDER BY CASE WHEN t0.`id` IS NULL THEN 1 ELSE 0 END,"
+                + " t0.`id` LIMIT 5");
     assertThat(sql("MSSQL", first))
         .isEqualTo(
-            "SELECT TOP (5) t0.[id] AS c0 FROM t t0 ORDER BY CASE WHEN t0.[id] IS NULL THEN 1 ELSE 0 END, t0.[id]");
+            "SELECT TOP (5) t0.[id] AS c0 FROM t t0 ORDER BY CASE WHEN t0.[id] IS NULL THEN 1"
+                + " ELSE 0 END, t0.[id]");
     assertThat(sql("ORACLE", first))
         .isEqualTo(
-            "SELECT t0.\"id\" AS c0 FROM t t0 ORDER BY t0.\"id\" NULLS LAST FETCH FIRST 5 ROWS ONLY");
+            "SELECT t0.\"id\" AS c0 FROM t t0 ORDER BY t0.\"id\" NULLS LAST FETCH FIRST 5 ROWS"
+                + " ONLY");
   }
 
   @Test

@@ -60,7 +60,7 @@ class UserTemporaryTablesTest {
     boolean unused =
         storage
             .catalogEditor()
-            .as("ann")
+            .asUser("ann")
             .createTable(
                 orcTable(name, "ann", location, columns("a", DataType.INT), columns()), false);
     return name;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.metastore.model.HiveProperty.State;
+import io.nyala.storage.metastore.model.HiveProperty.Treatment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class HivePropertyTest {
   void refusedPropertiesAreNamed() {
     for (HiveProperty property : HiveProperty.ALL) {
       Map<String, String> properties = Map.of(example(property), "wanted");
-      if (property.state() != State.REFUSED) {
+      if (property.treatment() != Treatment.REFUSED) {
         HiveProperty.requireSupported(TABLE, properties);
         continue;
       }
@@ -51,17 +51,19 @@ class HivePropertyTest {
   @Test
   void filesThatShouldBeEncryptedAreNotWritten() {
     assertThatThrownBy(
-            () -> HiveProperty.requireWritable(TABLE, Map.of("orc.encrypt", "hr:name,ssn")))
+            () -> HiveProperty.requireWritesSupported(TABLE, Map.of("orc.encrypt", "hr:name,ssn")))
         .hasMessageContaining("orc.encrypt");
     assertThatCode(
-            () -> HiveProperty.requireWritable(TABLE, Map.of("text.ignore.extra.fields", "false")))
+            () ->
+                HiveProperty.requireWritesSupported(
+                    TABLE, Map.of("text.ignore.extra.fields", "false")))
         .doesNotThrowAnyException();
   }
 
   @Test
   void propertiesOfUsersAreFree() {
     assertThat(HiveProperty.find("owner.department")).isEmpty();
-    assertThat(ReadAffectingParameters.contains("owner.department")).isFalse();
+    assertThat(ReadAffectingParameters.affectsReadingOfFiles("owner.department")).isFalse();
   }
 
   /** Or who may alter a table could look behind its masks. */
@@ -70,7 +72,7 @@ class HivePropertyTest {
     assertThat(
             HiveProperty.ALL.stream().filter(HiveProperty::affectsReading).map(HiveProperty::name))
         .contains("field.delim", "separatorChar", "escape.delim", "json.binary.format")
-        .allMatch(ReadAffectingParameters::contains);
+        .allMatch(ReadAffectingParameters::affectsReadingOfFiles);
   }
 
   @Test
@@ -98,7 +100,7 @@ class HivePropertyTest {
             """);
     for (HiveProperty property : HiveProperty.ALL) {
       String state =
-          switch (property.state()) {
+          switch (property.treatment()) {
             case HONOURED -> "works";
             case STORED_WITHOUT_EFFECT -> "without effect";
             case REFUSED ->

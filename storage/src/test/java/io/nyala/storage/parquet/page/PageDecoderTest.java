@@ -48,7 +48,7 @@ class PageDecoderTest {
         levels,
         compressed,
         bytes.length,
-        Arrays.copyOf(bytes, bytes.length + DataPage.PADDING),
+        Arrays.copyOf(bytes, bytes.length + DataPage.PADDING_BYTES),
         bytes.length);
   }
 
@@ -94,7 +94,7 @@ class PageDecoderTest {
         null,
         false,
         bytes.length,
-        Arrays.copyOf(bytes, bytes.length + DataPage.PADDING),
+        Arrays.copyOf(bytes, bytes.length + DataPage.PADDING_BYTES),
         bytes.length);
   }
 

@@ -88,7 +88,7 @@ public final class ClusterConnections {
     // Hive's driver finds some of its classes through the thread.
     Thread.currentThread().setContextClassLoader(driver.getClass().getClassLoader());
     return KerberosUser.login(cluster.sandbox(), user)
-        .run(() -> driver.connect(url, new Properties()));
+        .runAsUser(() -> driver.connect(url, new Properties()));
   }
 
   private synchronized Driver hiveDriver() throws IOException, ReflectiveOperationException {

@@ -30,7 +30,7 @@ public final class AggregateCollector {
   private final RelNode input;
   private final boolean hasGroupingKeys;
   private final boolean hasGroupingSets;
-  private final List<Call> calls = new ArrayList<>();
+  private final List<CollectedAggregateCall> calls = new ArrayList<>();
   private final Map<List<Object>, Integer> callIndexByEqualityKey = new HashMap<>();
 
   /** The argument list of each call of the SQL function GROUPING. */
@@ -85,8 +85,9 @@ public final class AggregateCollector {
   }
 
   /** An aggregate call; an empty argument list means COUNT(*). */
-  public record Call(ResolvedFunction function, boolean distinct, List<RexNode> arguments) {
-    public Call {
+  public record CollectedAggregateCall(
+      ResolvedFunction function, boolean distinct, List<RexNode> arguments) {
+    public CollectedAggregateCall {
       arguments = List.copyOf(arguments);
     }
 
@@ -100,7 +101,7 @@ public final class AggregateCollector {
    * Registers an aggregate call, unless the query block already has an equal call, and returns the
    * call's placeholder.
    */
-  RexNode add(Call call) {
+  RexNode addAggregateCall(CollectedAggregateCall call) {
     int index = callIndexByEqualityKey.computeIfAbsent(call.equalityKey(), key -> calls.size());
     if (index == calls.size()) {
       calls.add(call);
@@ -115,7 +116,7 @@ public final class AggregateCollector {
     return input.getRowType().getFieldCount();
   }
 
-  public List<Call> calls() {
+  public List<CollectedAggregateCall> calls() {
     return calls;
   }
 }

@@ -110,7 +110,7 @@ public final class CallBuilder {
     return SemanticErrors.at(
         ErrorCode.INVALID_FUNCTION,
         location,
-        "Invalid function " + name + SemanticErrors.didYouMean(name, names));
+        "Invalid function " + name + SemanticErrors.didYouMeanSuffix(name, names));
   }
 
   ResolvedFunction resolveOverload(
@@ -186,7 +186,7 @@ public final class CallBuilder {
     ResolvedFunction function = resolveOverload(definition, arguments, location);
     SqlOperator calciteOperator = CALCITE_OPERATORS.get(name);
     if (calciteOperator != null && arguments.size() == 2) {
-      return comparisonBuilder.compare(
+      return comparisonBuilder.buildComparison(
           calciteOperator, arguments.get(0), arguments.get(1), location);
     }
     List<RexNode> converted = convert(arguments, function.parameterTypes());
@@ -239,7 +239,7 @@ public final class CallBuilder {
   }
 
   /** Returns the common type of a column of UNION, INTERSECT or EXCEPT. */
-  public DataType setOperationType(List<DataType> types, Location location) {
+  public DataType commonSetOperationType(List<DataType> types, Location location) {
     return TypeCoercion.setOperationType(types)
         .orElseThrow(() -> noCommonTypeError(types, location));
   }

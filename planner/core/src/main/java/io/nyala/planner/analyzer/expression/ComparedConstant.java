@@ -101,7 +101,7 @@ final class ComparedConstant {
       case FLOAT -> toFloatingLiteral(columnType, number.floatValue());
       case DECIMAL ->
           LiteralConversion.convertExactly(number, columnType)
-              .or(() -> LiteralConversion.smallestDecimal(number));
+              .or(() -> LiteralConversion.toSmallestDecimalLiteral(number));
       default -> LiteralConversion.convertExactly(number, columnType);
     };
   }

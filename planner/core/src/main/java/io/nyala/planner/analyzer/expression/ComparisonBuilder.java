@@ -43,17 +43,17 @@ final class ComparisonBuilder {
   }
 
   /** Builds a binary comparison such as {@code a = b}. */
-  RexNode compare(SqlOperator operator, RexNode a, RexNode b, Location location) {
+  RexNode buildComparison(SqlOperator operator, RexNode a, RexNode b, Location location) {
     RexNode left = isColumn(b) ? convertForComparison(b, a).orElse(a) : a;
     RexNode right = isColumn(a) ? convertForComparison(a, b).orElse(b) : b;
-    return compareConverted(operator, left, right, location);
+    return buildComparisonInCommonType(operator, left, right, location);
   }
 
   /**
    * Builds a comparison, and converts both sides to their common type. The caller has already
    * converted a constant side to the type of the other side where possible.
    */
-  private RexNode compareConverted(
+  private RexNode buildComparisonInCommonType(
       SqlOperator operator, RexNode left, RexNode right, Location location) {
     DataType type = commonType(List.of(left, right), location);
     if (type.kind() == TypeKind.VOID) {
@@ -68,10 +68,10 @@ final class ComparisonBuilder {
     }
     List<RexNode> conditions = new ArrayList<>(List.of(compared));
     if (conversionCanYieldNull(left, type)) {
-      conditions.add(callBuilder.andOr(false, List.of(isNull(left), isNotNull(right))));
+      conditions.add(callBuilder.andOr(false, List.of(buildIsNull(left), buildIsNotNull(right))));
     }
     if (conversionCanYieldNull(right, type)) {
-      conditions.add(callBuilder.andOr(false, List.of(isNull(right), isNotNull(left))));
+      conditions.add(callBuilder.andOr(false, List.of(buildIsNull(right), buildIsNotNull(left))));
     }
     return callBuilder.andOr(true, conditions);
   }
@@ -91,15 +91,15 @@ final class ComparisonBuilder {
    * Builds {@code value IS NULL OR converted IS NOT NULL}, which is false only if converting a
    * non-NULL value has failed.
    */
-  RexNode isNullOrConvertible(RexNode value, RexNode converted) {
-    return callBuilder.andOr(false, List.of(isNull(value), isNotNull(converted)));
+  RexNode buildIsNullOrConvertible(RexNode value, RexNode converted) {
+    return callBuilder.andOr(false, List.of(buildIsNull(value), buildIsNotNull(converted)));
   }
 
-  RexNode isNull(RexNode value) {
+  RexNode buildIsNull(RexNode value) {
     return rexBuilder.makeCall(SqlStdOperatorTable.IS_NULL, value);
   }
 
-  private RexNode isNotNull(RexNode value) {
+  private RexNode buildIsNotNull(RexNode value) {
     return rexBuilder.makeCall(SqlStdOperatorTable.IS_NOT_NULL, value);
   }
 
@@ -131,12 +131,12 @@ final class ComparisonBuilder {
    * converted to the operand's type even if the operand is not a column. If the operand is a
    * string, a numeric or date constant is converted to a string.
    */
-  RexNode compareCaseOperand(RexNode operand, RexNode when, Location location) {
+  RexNode buildCaseEqualityTest(RexNode operand, RexNode when, Location location) {
     RexNode compared = when;
     if (CallBuilder.typeOf(operand).isCharacter() && when instanceof RexLiteral literal) {
       compared = toTextLiteral(literal).orElse(when);
     }
-    return compareConverted(
+    return buildComparisonInCommonType(
         SqlStdOperatorTable.EQUALS,
         operand,
         convertForComparison(operand, compared).orElse(when),
@@ -160,7 +160,7 @@ final class ComparisonBuilder {
     return Optional.ofNullable(text).map(it -> rexBuilder.literal(it, DataType.STRING));
   }
 
-  RexNode between(RexNode value, RexNode low, RexNode high, Location location) {
+  RexNode buildBetween(RexNode value, RexNode low, RexNode high, Location location) {
     RexNode lowerBound = convertBetweenBound(value, low);
     RexNode upperBound = convertBetweenBound(value, high);
     DataType type = commonType(List.of(value, lowerBound, upperBound), location);
@@ -195,7 +195,7 @@ final class ComparisonBuilder {
    * compare it. Constants with the same comparison type become one IN call. The other elements
    * become equalities. The IN calls and the equalities are joined by OR.
    */
-  RexNode in(RexNode value, List<RexNode> elements, Location location) {
+  RexNode buildInList(RexNode value, List<RexNode> elements, Location location) {
     boolean valueIsColumn = isColumn(value);
     Map<DataType, List<RexNode>> byType = new LinkedHashMap<>();
     for (RexNode element : elements) {

@@ -30,12 +30,14 @@ final class DateFormatterArgument {
 
   DateFormatterArgument(AnalysisContext analysisContext) {
     boolean usesSimpleDateFormat =
-        analysisContext.setting("hive.datetime.formatter", "DATETIME").equalsIgnoreCase("SIMPLE");
+        analysisContext
+            .sqlSemanticsSetting("hive.datetime.formatter", "DATETIME")
+            .equalsIgnoreCase("SIMPLE");
     this.formatterStyle =
         usesSimpleDateFormat
             ? "simple"
             : analysisContext
-                .setting("hive.datetime.formatter.resolver.style", "SMART")
+                .sqlSemanticsSetting("hive.datetime.formatter.resolver.style", "SMART")
                 .toLowerCase(Locale.ROOT);
   }
 
@@ -51,7 +53,7 @@ final class DateFormatterArgument {
     }
     List<DataType> types = arguments.stream().map(CallBuilder::typeOf).toList();
     try {
-      Arguments.checkCount(function, types, 0, 2);
+      Arguments.checkArgumentCount(function, types, 0, 2);
     } catch (NyalaException e) {
       throw SemanticErrors.withLocation(e, location);
     }

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Translates parsed SQL expressions to Calcite expressions. Resolves names against the columns of a
  * {@link Scope}, chooses function overloads and adds implicit casts. The caller creates one
  * instance for each SQL clause. The instance records which table columns the expressions read; see
- * {@link #columnUses()}. The user's privileges are checked against these columns.
+ * {@link #readTableColumns()}. The user's privileges are checked against these columns.
  */
 public final class ExpressionAnalyzer {
   private static final Set<String> CURRENT_DATE_AND_TIME_FUNCTIONS =
@@ -62,12 +62,12 @@ public final class ExpressionAnalyzer {
   private final UserFunctionAnalyzer userFunctionAnalyzer;
   private final SubqueryAnalyzer subqueryAnalyzer;
   private final ExpressionSizeLimit sizeLimit = new ExpressionSizeLimit();
-  private final Set<ColumnUse> columnUses = new LinkedHashSet<>();
+  private final Set<ColumnUse> readTableColumns = new LinkedHashSet<>();
   private final Map<Integer, SqlExpression.ColumnName> columnReferencesByFieldPosition =
       new HashMap<>();
   private @Nullable AggregateCollector aggregateCollector;
   private @Nullable WindowAnalyzer windowAnalyzer;
-  private Aliases aliases = Aliases.NONE;
+  private SelectListAliases aliases = SelectListAliases.NONE;
   private MacroExpander macroExpander;
 
   public ExpressionAnalyzer(AnalysisContext analysisContext, Scope scope) {
@@ -88,7 +88,7 @@ public final class ExpressionAnalyzer {
   /**
    * Allows expressions to refer to the given aliases of the SELECT list, and returns this analyzer.
    */
-  public ExpressionAnalyzer withAliases(Aliases newAliases) {
+  public ExpressionAnalyzer withAliases(SelectListAliases newAliases) {
     aliases = newAliases;
     return this;
   }
@@ -106,7 +106,7 @@ public final class ExpressionAnalyzer {
    * Sets the collector for calls of aggregate functions, and returns this analyzer. If the
    * collector is null, aggregate functions are not allowed.
    */
-  public ExpressionAnalyzer withAggregates(@Nullable AggregateCollector collector) {
+  public ExpressionAnalyzer withAggregateCollector(@Nullable AggregateCollector collector) {
     aggregateCollector = collector;
     return this;
   }
@@ -115,7 +115,8 @@ public final class ExpressionAnalyzer {
    * Allows window functions, and returns this analyzer. {@code definitions} holds the windows of
    * the WINDOW clause, by name.
    */
-  public ExpressionAnalyzer withWindows(Map<String, SqlExpression.Window> definitions) {
+  public ExpressionAnalyzer withWindowFunctionsAllowed(
+      Map<String, SqlExpression.Window> definitions) {
     windowAnalyzer =
         new WindowAnalyzer(this, callBuilder, userFunctionAnalyzer, rexBuilder, definitions);
     return this;
@@ -130,8 +131,8 @@ public final class ExpressionAnalyzer {
   }
 
   /** Returns the table columns that are read by the expressions analysed so far. */
-  public Set<ColumnUse> columnUses() {
-    return columnUses;
+  public Set<ColumnUse> readTableColumns() {
+    return readTableColumns;
   }
 
   /**
@@ -143,11 +144,11 @@ public final class ExpressionAnalyzer {
   }
 
   /**
-   * Marks the table columns of {@link #columnUses()} as affecting the result. The user needs the
-   * SELECT privilege on the marked columns.
+   * Marks the table columns of {@link #readTableColumns()} as affecting the result. The user needs
+   * the SELECT privilege on the marked columns.
    */
-  public void markColumnsUsed() {
-    columnUses.forEach(ColumnUse::markAffectsResult);
+  public void markColumnsAffectResult() {
+    readTableColumns.forEach(ColumnUse::markAffectsResult);
   }
 
   public RexNode analyzeCondition(SqlExpression expression) {
@@ -355,18 +356,18 @@ public final class ExpressionAnalyzer {
     if (hasGroupingSets() && name.parts().equals(List.of("grouping__id"))) {
       return aggregateCollector.addGroupingCall(List.of());
     }
-    RexNode alias = aliases.findBeforeColumns(name, columnUses);
+    RexNode alias = aliases.findBeforeColumns(name, readTableColumns);
     if (alias != null) {
       return alias;
     }
     if (aliases.columnsTakePrecedence() && nameResolver.find(name, scope) == null) {
-      RexNode fallback = aliases.findAfterColumns(name, columnUses);
+      RexNode fallback = aliases.findAfterColumns(name, readTableColumns);
       if (fallback != null) {
         return fallback;
       }
     }
     NameResolver.ResolvedColumn resolved = nameResolver.resolve(name, scope);
-    columnUses.addAll(resolved.field().columnUses());
+    readTableColumns.addAll(resolved.field().sourceTableColumns());
     String relation = resolved.field().qualifier();
     if (isUnqualified && !relation.isEmpty()) {
       analysisContext.replaceInViewText(
@@ -403,7 +404,7 @@ public final class ExpressionAnalyzer {
     }
     if (call.name().equals("current_groups") && call.arguments().isEmpty()) {
       accessTracker.markSessionDependent();
-      return groupsOfCurrentUser(call);
+      return buildGroupsOfCurrentUser(call);
     }
     if (authorizationMode == AuthorizationMode.POLICY
         && CURRENT_DATE_AND_TIME_FUNCTIONS.contains(call.name())
@@ -426,11 +427,11 @@ public final class ExpressionAnalyzer {
     }
     TableFunctionAnalyzer.requireNotTableFunction(call);
     if (!callBuilder.isBuiltIn(call.name())) {
-      Optional<Macro> macro = macroExpander.find(call);
+      Optional<Macro> macro = macroExpander.findCalledMacro(call);
       if (macro.isPresent()) {
         return macroExpander.expand(macro.get(), call, analyze(call.arguments()), callBuilder);
       }
-      Optional<UserFunction> function = userFunctionAnalyzer.find(call);
+      Optional<UserFunction> function = userFunctionAnalyzer.findFunction(call);
       if (function.isPresent()) {
         return analyzeUserFunctionCall(function.get(), call);
       }
@@ -490,7 +491,7 @@ public final class ExpressionAnalyzer {
             new TimestampValue(now.getEpochSecond(), now.getNano()), DataType.TIMESTAMP);
   }
 
-  private RexNode groupsOfCurrentUser(SqlExpression.Call call) {
+  private RexNode buildGroupsOfCurrentUser(SqlExpression.Call call) {
     List<RexNode> groups = new ArrayList<>();
     for (String group : new TreeSet<>(plannerContext.accessContext().identity().groups())) {
       groups.add(rexBuilder.literal(group, DataType.STRING));
@@ -499,7 +500,7 @@ public final class ExpressionAnalyzer {
   }
 
   private RexNode analyzeUserFunctionCall(UserFunction function, SqlExpression.Call call) {
-    return switch (userFunctionAnalyzer.kind(function, call)) {
+    return switch (userFunctionAnalyzer.functionKindOf(function, call)) {
       case SCALAR ->
           userFunctionAnalyzer.buildScalarCall(function, call, analyze(call.arguments()));
       case AGGREGATE, DISTINCT_AGGREGATE, EMPTY_AGGREGATE, FRAME_AGGREGATE -> {
@@ -507,7 +508,7 @@ public final class ExpressionAnalyzer {
         yield userFunctionAnalyzer.buildAggregateCall(
             function, call, analyzeAggregateArguments(call, collector), collector);
       }
-      case TABLE -> throw TableFunctionAnalyzer.nestedCallError(call);
+      case TABLE -> throw TableFunctionAnalyzer.callInExpressionError(call);
     };
   }
 
@@ -545,8 +546,8 @@ public final class ExpressionAnalyzer {
     }
     List<RexNode> arguments = analyzeAggregateArguments(call, collector);
     var function = callBuilder.resolveOverload(definition, arguments, call.location());
-    return collector.add(
-        new AggregateCollector.Call(
+    return collector.addAggregateCall(
+        new AggregateCollector.CollectedAggregateCall(
             function, call.distinct(), callBuilder.convertAggregateArguments(function, arguments)));
   }
 
@@ -601,7 +602,7 @@ public final class ExpressionAnalyzer {
       conditions.add(
           callBuilder
               .comparisonBuilder()
-              .compareCaseOperand(operand, analyze(branch.when()), branch.when().location()));
+              .buildCaseEqualityTest(operand, analyze(branch.when()), branch.when().location()));
     }
     return buildCase(
         conditions, simple.branches(), simple.otherwise().orElse(null), simple.location());
@@ -636,7 +637,8 @@ public final class ExpressionAnalyzer {
     RexNode value = analyze(between.value());
     RexNode low = analyze(between.low());
     RexNode high = analyze(between.high());
-    RexNode range = callBuilder.comparisonBuilder().between(value, low, high, between.location());
+    RexNode range =
+        callBuilder.comparisonBuilder().buildBetween(value, low, high, between.location());
     return between.negated() ? callBuilder.not(range) : range;
   }
 
@@ -646,7 +648,7 @@ public final class ExpressionAnalyzer {
     }
     return callBuilder
         .comparisonBuilder()
-        .in(analyze(in.value()), analyze(in.elements()), in.location());
+        .buildInList(analyze(in.value()), analyze(in.elements()), in.location());
   }
 
   private RexNode analyzeRowInList(SqlExpression.Row row, SqlExpression.InList in) {

@@ -88,7 +88,7 @@ final class LiteralConversion {
    * Returns the number as a decimal with the smallest sufficient precision and scale; empty if it
    * has too many digits.
    */
-  static Optional<Literal> smallestDecimal(BigDecimal value) {
+  static Optional<Literal> toSmallestDecimalLiteral(BigDecimal value) {
     BigDecimal stripped = value.stripTrailingZeros();
     long scale = Math.max(0, stripped.scale());
     long digits = Math.max(0, (long) stripped.precision() - stripped.scale());

@@ -261,10 +261,10 @@ final class LiteralParser {
         yield new Literal(
             DataType.INTERVAL_YEAR_MONTH, "-".equals(matcher.group(1)) ? -months : months);
       }
-      case DAY -> parseTimeInterval(location, value, 86_400);
-      case HOUR -> parseTimeInterval(location, value, 3_600);
-      case MINUTE -> parseTimeInterval(location, value, 60);
-      case SECOND -> parseTimeInterval(location, value, 1);
+      case DAY -> parseDayTimeInterval(location, value, 86_400);
+      case HOUR -> parseDayTimeInterval(location, value, 3_600);
+      case MINUTE -> parseDayTimeInterval(location, value, 60);
+      case SECOND -> parseDayTimeInterval(location, value, 1);
       case DAY_TO_SECOND -> {
         Matcher matcher = DAY_TO_SECOND_PATTERN.matcher(value);
         if (!matcher.matches()
@@ -293,7 +293,7 @@ final class LiteralParser {
     }
   }
 
-  private static Literal parseTimeInterval(Location location, String text, int factor) {
+  private static Literal parseDayTimeInterval(Location location, String text, int factor) {
     Matcher matcher = SECONDS_PATTERN.matcher(text);
     if (!matcher.matches() || (factor > 1 && matcher.group(3) != null)) {
       throw invalidLiteralError(location, "interval", text, null);

@@ -48,7 +48,7 @@ public final class MacroExpander {
    * column masks cannot refer to macros. Otherwise the querying user could define a macro that
    * changes the meaning of a view, filter or mask.
    */
-  Optional<Macro> find(SqlExpression.Call call) {
+  Optional<Macro> findCalledMacro(SqlExpression.Call call) {
     if (analysisContext.authorizationMode() != AuthorizationMode.USER) {
       return Optional.empty();
     }
@@ -88,7 +88,7 @@ public final class MacroExpander {
               + "' calls itself. Macros cannot be recursive; change its name or its body");
     }
     arguments.forEach(analysisContext::countMacroNodes);
-    Map<String, Aliases.AliasedExpression> values = new HashMap<>();
+    Map<String, SelectListAliases.AliasedExpression> values = new HashMap<>();
     for (int i = 0; i < parameters.size(); i++) {
       DataType from = CallBuilder.typeOf(arguments.get(i));
       DataType to = parameters.get(i).type();
@@ -110,21 +110,22 @@ public final class MacroExpander {
       // because the caller recorded the argument's columns when it analysed the argument.
       values.put(
           parameters.get(i).name(),
-          new Aliases.AliasedExpression(calls.convert(arguments.get(i), to), Set.of()));
+          new SelectListAliases.AliasedExpression(calls.convert(arguments.get(i), to), Set.of()));
     }
     RexNode value = analyzeBody(macro, values);
     analysisContext.countMacroNodes(value);
     return value;
   }
 
-  private RexNode analyzeBody(Macro macro, Map<String, Aliases.AliasedExpression> values) {
+  private RexNode analyzeBody(
+      Macro macro, Map<String, SelectListAliases.AliasedExpression> values) {
     Set<String> macrosInExpansion = new HashSet<>(enclosingMacros);
     macrosInExpansion.add(macro.name());
     Scope emptyScope =
         new Scope(LogicalValues.createOneRow(analysisContext.cluster()), List.of(), null);
     return new ExpressionAnalyzer(analysisContext, emptyScope)
         .withMacroExpander(new MacroExpander(analysisContext, macrosInExpansion))
-        .withAliases(new Aliases(values, Aliases.Precedence.ALIASES_FIRST))
+        .withAliases(new SelectListAliases(values, SelectListAliases.Precedence.ALIASES_FIRST))
         .analyze(macro.body());
   }
 

@@ -6,7 +6,7 @@ import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.logical.AggregateBuilder;
 import io.nyala.planner.logical.RelTypes;
-import io.nyala.planner.logical.SingleValue;
+import io.nyala.planner.logical.SingleValueAggregate;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
@@ -79,9 +79,11 @@ final class SubqueryAnalyzer {
     if (hasAtMostOneRow(rel)) {
       return rel;
     }
-    SingleValue value = new SingleValue(analysisContext.origin());
+    SingleValueAggregate value = new SingleValueAggregate(analysisContext.origin());
     return AggregateBuilder.of(
-        rel, 0, List.of(AggregateBuilder.call(rel, 0, value, false, List.of(0), "single_value")));
+        rel,
+        0,
+        List.of(AggregateBuilder.createCall(rel, 0, value, false, List.of(0), "single_value")));
   }
 
   private static boolean hasAtMostOneRow(RelNode rel) {
@@ -100,7 +102,9 @@ final class SubqueryAnalyzer {
   private AnalyzedQuery analyzeSubquery(Query query) {
     AnalyzedQuery subquery =
         analysisContext.analyze(query.withoutDistributeAndSort(), expressionAnalyzer.scope());
-    subquery.fields().forEach(field -> expressionAnalyzer.columnUses().addAll(field.columnUses()));
+    subquery
+        .fields()
+        .forEach(field -> expressionAnalyzer.readTableColumns().addAll(field.sourceTableColumns()));
     return subquery;
   }
 
@@ -149,11 +153,11 @@ final class SubqueryAnalyzer {
   }
 
   private RexNode analyzeIn(SqlExpression value, Query query, Location location) {
-    ComparisonSides sides = analyzeSides(flattenRowConstructor(value), query, true, location);
+    ComparisonSides sides = analyzeComparisonSides(toValueList(value), query, true, location);
     return RexSubQuery.in(sides.convertedSubquery(), ImmutableList.copyOf(sides.convertedLeft()));
   }
 
-  private static List<SqlExpression> flattenRowConstructor(SqlExpression value) {
+  private static List<SqlExpression> toValueList(SqlExpression value) {
     return value instanceof SqlExpression.Row row ? row.fields() : List.of(value);
   }
 
@@ -165,7 +169,7 @@ final class SubqueryAnalyzer {
    */
   RexNode analyzeNotIn(SqlExpression.InSubquery in) {
     ComparisonSides sides =
-        analyzeSides(flattenRowConstructor(in.value()), in.query(), true, in.location());
+        analyzeComparisonSides(toValueList(in.value()), in.query(), true, in.location());
     RexNode inSubquery =
         RexSubQuery.in(sides.convertedSubquery(), ImmutableList.copyOf(sides.convertedLeft()));
     RexNode value = sides.originalLeft().get(0);
@@ -176,7 +180,7 @@ final class SubqueryAnalyzer {
     }
     RelNode rel = sides.convertedSubquery();
     RexNode isNullValue =
-        callBuilder.comparisonBuilder().isNull(RexInputRef.of(0, rel.getRowType()));
+        callBuilder.comparisonBuilder().buildIsNull(RexInputRef.of(0, rel.getRowType()));
     RexNode subqueryHasNull = RexSubQuery.exists(LogicalFilter.create(rel, isNullValue));
     return callBuilder.not(
         callBuilder.andOr(
@@ -186,7 +190,7 @@ final class SubqueryAnalyzer {
                 callBuilder.andOr(
                     false,
                     List.of(
-                        callBuilder.comparisonBuilder().isNullOrConvertible(value, converted),
+                        callBuilder.comparisonBuilder().buildIsNullOrConvertible(value, converted),
                         subqueryHasNull)))));
   }
 
@@ -196,7 +200,7 @@ final class SubqueryAnalyzer {
             ? negateComparisonOperator(quantified.operator())
             : quantified.operator();
     ComparisonSides sides =
-        analyzeSides(
+        analyzeComparisonSides(
             List.of(quantified.value()),
             quantified.query(),
             operator.equals("="),
@@ -246,7 +250,7 @@ final class SubqueryAnalyzer {
    *     string must count as different from every value, whereas NULL would count as unknown. Rows
    *     with such strings are therefore removed from the subquery
    */
-  private ComparisonSides analyzeSides(
+  private ComparisonSides analyzeComparisonSides(
       List<SqlExpression> values, Query query, boolean isEquality, Location location) {
     List<RexNode> left = expressionAnalyzer.analyze(values);
     AnalyzedQuery subquery = analyzeSubquery(query);
@@ -270,7 +274,7 @@ final class SubqueryAnalyzer {
       typesUnchanged &= RelTypes.toDataType(projected.get(i).getType()).equals(right);
       if (isEquality && ComparisonBuilder.conversionCanYieldNull(column, type)) {
         conditions.add(
-            callBuilder.comparisonBuilder().isNullOrConvertible(column, projected.get(i)));
+            callBuilder.comparisonBuilder().buildIsNullOrConvertible(column, projected.get(i)));
       }
     }
     RelNode rel = subquery.rel();

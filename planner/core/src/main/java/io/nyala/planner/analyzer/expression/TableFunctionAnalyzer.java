@@ -69,12 +69,12 @@ public final class TableFunctionAnalyzer {
    */
   static void requireNotTableFunction(SqlExpression.Call call) {
     if (isBuiltInTableFunction(call)) {
-      throw misplacedCallError(call);
+      throw misplacedOrMissingCallError(call);
     }
   }
 
   /** Returns the error for a table function that is called where a single value is expected. */
-  static NyalaException nestedCallError(SqlExpression function) {
+  static NyalaException callInExpressionError(SqlExpression function) {
     return SemanticErrors.at(
         ErrorCode.TABLE_FUNCTION_PLACE,
         function.location(),
@@ -88,9 +88,9 @@ public final class TableFunctionAnalyzer {
    * table function, the error says that the call is not allowed in this place. Otherwise the error
    * says that LATERAL VIEW and {@code AS (a, b)} require a table function.
    */
-  public static NyalaException misplacedCallError(SqlExpression expression) {
+  public static NyalaException misplacedOrMissingCallError(SqlExpression expression) {
     return isBuiltInTableFunction(expression)
-        ? nestedCallError(expression)
+        ? callInExpressionError(expression)
         : SemanticErrors.at(
             ErrorCode.SEMANTIC_ERROR,
             expression.location(),
@@ -163,7 +163,7 @@ public final class TableFunctionAnalyzer {
    */
   public AnalyzedQuery analyzeLateralView(AnalyzedQuery input, Query.Relation.LateralView view) {
     if (!(view.function() instanceof SqlExpression.Call call) || !isTableFunction(call)) {
-      throw misplacedCallError(new SqlExpression.NullLiteral(view.alias().location()));
+      throw misplacedOrMissingCallError(new SqlExpression.NullLiteral(view.alias().location()));
     }
     Scope scope = new Scope(input.rel(), input.fields(), enclosingQueryScope);
     return buildRows(
@@ -193,7 +193,7 @@ public final class TableFunctionAnalyzer {
             .findTableFunction(call)
             .map(function -> functions.planTableFunction(function, call, values))
             .orElseGet(() -> TableFunctionPlan.of(call, values, analyzer.callBuilder()));
-    analyzer.markColumnsUsed();
+    analyzer.markColumnsAffectResult();
     int width = keptFields.isEmpty() ? 0 : input.rel().getRowType().getFieldCount();
     List<RexNode> row = new ArrayList<>();
     for (int i = 0; i < width; i++) {
@@ -209,7 +209,7 @@ public final class TableFunctionAnalyzer {
       functionInputs.add(RexInputRef.of(i, rel.getRowType()));
     }
     List<RexNode> functionColumns =
-        functionPlan.outputColumns(functionInputs, analyzer.callBuilder());
+        functionPlan.buildOutputColumns(functionInputs, analyzer.callBuilder());
     requireAliasCount(columnAliases, functionColumns.size(), call.location());
     List<RexNode> output = new ArrayList<>();
     for (int i = 0; i < width; i++) {
@@ -223,7 +223,7 @@ public final class TableFunctionAnalyzer {
               ? functionPlan.defaultColumnNames().get(i)
               : columnAliases.get(i).name();
       DataType type = RelTypes.toDataType(functionColumns.get(i).getType());
-      Set<ColumnUse> uses = Set.copyOf(analyzer.columnUses());
+      Set<ColumnUse> uses = Set.copyOf(analyzer.readTableColumns());
       fields.add(new Field(alias, Optional.empty(), name, type, width + i, null, uses));
     }
     return new AnalyzedQuery(Projection.of(rel, output), fields);

@@ -45,7 +45,7 @@ record TableFunctionPlan(
   private static final int MAX_STACK_PADDING_ROWS = 10_000;
 
   private enum ColumnSource {
-    /** The output columns are the columns that unnesting adds, as for {@code explode}. */
+    /** The output columns are the columns that unnesting adds, as for {@code planExplode}. */
     UNNESTED_COLUMNS,
     /**
      * The unnested elements are structs, and the output columns are their fields, as for {@code
@@ -69,7 +69,7 @@ record TableFunctionPlan(
    *
    * @param row the input expressions, followed by the fields that unnesting added
    */
-  List<RexNode> outputColumns(List<RexNode> row, CallBuilder calls) {
+  List<RexNode> buildOutputColumns(List<RexNode> row, CallBuilder calls) {
     List<RexNode> unnestedFields = row.subList(inputExpressions.size(), row.size());
     return switch (columnSource) {
       case UNNESTED_COLUMNS -> unnestedFields;
@@ -96,7 +96,7 @@ record TableFunctionPlan(
 
   static TableFunctionPlan of(SqlExpression.Call call, List<RexNode> arguments, CallBuilder calls) {
     return switch (call.name()) {
-      case "explode" -> explode(call, arguments);
+      case "explode" -> planExplode(call, arguments);
       case "posexplode" -> {
         requireSingleArgument(
             call, arguments, ArrayType.class, "posexplode() takes an array as a parameter");
@@ -119,7 +119,7 @@ record TableFunctionPlan(
             struct.fields().stream().map(StructType.Field::name).toList(),
             ColumnSource.STRUCT_FIELDS);
       }
-      case "stack" -> stack(call, arguments, calls);
+      case "stack" -> planStack(call, arguments, calls);
       case "json_tuple", "parse_url_tuple" -> {
         if (arguments.size() < 2) {
           throw invalidCallError(call, call.name() + "() takes at least two arguments");
@@ -131,7 +131,7 @@ record TableFunctionPlan(
             numberedNames("c", arguments.size() - 1),
             ColumnSource.ONE_COLUMN_PER_ELEMENT);
       }
-      default -> replicateRows(call, arguments, calls);
+      default -> planReplicateRows(call, arguments, calls);
     };
   }
 
@@ -168,7 +168,7 @@ record TableFunctionPlan(
     }
   }
 
-  private static TableFunctionPlan explode(SqlExpression.Call call, List<RexNode> arguments) {
+  private static TableFunctionPlan planExplode(SqlExpression.Call call, List<RexNode> arguments) {
     boolean isMap =
         arguments.size() == 1 && CallBuilder.typeOf(arguments.get(0)) instanceof MapType;
     if (!isMap) {
@@ -185,7 +185,7 @@ record TableFunctionPlan(
    * of structs and unnests it. There are always n rows, as in Hive's {@code GenericUDTFStack}.
    * Missing values are NULL.
    */
-  private static TableFunctionPlan stack(
+  private static TableFunctionPlan planStack(
       SqlExpression.Call call, List<RexNode> arguments, CallBuilder calls) {
     boolean hasRowCount =
         arguments.size() > 1
@@ -242,7 +242,7 @@ record TableFunctionPlan(
    * Returns the plan of {@code replicate_rows(n, values)}. For example, {@code replicate_rows(2,
    * a)} returns the row (2, a) twice.
    */
-  private static TableFunctionPlan replicateRows(
+  private static TableFunctionPlan planReplicateRows(
       SqlExpression.Call call, List<RexNode> arguments, CallBuilder calls) {
     if (arguments.isEmpty() || !CallBuilder.typeOf(arguments.get(0)).equals(DataType.BIGINT)) {
       throw invalidCallError(

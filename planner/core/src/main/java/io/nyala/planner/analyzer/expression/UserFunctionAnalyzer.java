@@ -47,7 +47,7 @@ final class UserFunctionAnalyzer {
    *
    * @throws NyalaException ACCESS_DENIED if the user lacks the SELECT privilege on the function
    */
-  Optional<UserFunction> find(SqlExpression.Call call) {
+  Optional<UserFunction> findFunction(SqlExpression.Call call) {
     int dot = call.name().lastIndexOf('.');
     if (analysisContext.authorizationMode() == AuthorizationMode.POLICY) {
       return Optional.empty();
@@ -75,7 +75,7 @@ final class UserFunctionAnalyzer {
         return library;
       }
     }
-    String database = dot < 0 ? analysisContext.database() : call.name().substring(0, dot);
+    String database = dot < 0 ? analysisContext.defaultDatabase() : call.name().substring(0, dot);
     String name = call.name().substring(dot + 1);
     boolean mayLookUp =
         analysisContext.accessTracker().checkFunctionAccess(database, name, dot >= 0);
@@ -91,9 +91,9 @@ final class UserFunctionAnalyzer {
   }
 
   /** Returns whether the function is a scalar, aggregate or table function. */
-  UserFunctionKind kind(UserFunction function, SqlExpression.Call call) {
+  UserFunctionKind functionKindOf(UserFunction function, SqlExpression.Call call) {
     try {
-      return functionCatalog.kind(function);
+      return functionCatalog.kindOf(function);
     } catch (NyalaException e) {
       throw SemanticErrors.withLocation(e, call.location());
     }
@@ -111,7 +111,7 @@ final class UserFunctionAnalyzer {
               + "'");
     }
     return buildCall(
-        function, UserFunctionKind.SCALAR, signature(function, call, arguments), arguments);
+        function, UserFunctionKind.SCALAR, resolveSignature(function, call, arguments), arguments);
   }
 
   /**
@@ -135,7 +135,7 @@ final class UserFunctionAnalyzer {
           call.location(),
           "'*' as the argument of the user-defined aggregate function '" + call.name() + "'");
     }
-    Signature signature = signature(function, call, arguments);
+    Signature signature = resolveSignature(function, call, arguments);
     UserFunctionKind kind =
         call.distinct() ? UserFunctionKind.DISTINCT_AGGREGATE : UserFunctionKind.AGGREGATE;
     RexNode groupResult =
@@ -157,7 +157,7 @@ final class UserFunctionAnalyzer {
         List.of(
             builder.makeCall(
                 SqlStdOperatorTable.EQUALS,
-                collector.add(builtInAggregate("count", List.of())),
+                collector.addAggregateCall(builtInAggregate("count", List.of())),
                 builder.literal(new Literal(DataType.BIGINT, 0L))),
             buildCall(function, UserFunctionKind.EMPTY_AGGREGATE, signature, emptyGroupArguments),
             groupResult));
@@ -170,13 +170,13 @@ final class UserFunctionAnalyzer {
    */
   private RexNode pickNonNullValueOfGroup(RexNode perRowValue, AggregateCollector collector) {
     if (!CallBuilder.typeOf(perRowValue).isNested()) {
-      return collector.add(builtInAggregate("max", List.of(perRowValue)));
+      return collector.addAggregateCall(builtInAggregate("max", List.of(perRowValue)));
     }
     CallBuilder calls = new CallBuilder(analysisContext);
     return calls.call(
         "index",
         List.of(
-            collector.add(builtInAggregate("collect_list", List.of(perRowValue))),
+            collector.addAggregateCall(builtInAggregate("collect_list", List.of(perRowValue))),
             calls.literal(0L, DataType.INT)),
         Location.NONE);
   }
@@ -194,7 +194,7 @@ final class UserFunctionAnalyzer {
       SqlExpression.Call call,
       List<RexNode> arguments,
       BiFunction<String, List<RexNode>, RexNode> frameAggregateBuilder) {
-    UserFunctionKind kind = kind(function, call);
+    UserFunctionKind kind = functionKindOf(function, call);
     if (!kind.isAggregate() || call.star() || arguments.isEmpty()) {
       throw SemanticErrors.at(
           ErrorCode.SEMANTIC_ERROR,
@@ -214,7 +214,7 @@ final class UserFunctionAnalyzer {
               ? argument
               : analysisContext.rexBuilder().literal(null, DataType.VOID));
     }
-    Signature signature = signature(function, call, arguments);
+    Signature signature = resolveSignature(function, call, arguments);
     return buildCall(function, UserFunctionKind.FRAME_AGGREGATE, signature, operands);
   }
 
@@ -222,7 +222,8 @@ final class UserFunctionAnalyzer {
   Optional<UserFunction> findTableFunction(SqlExpression.Call call) {
     return analysisContext.functions().find(call.name()).isPresent()
         ? Optional.empty()
-        : find(call).filter(function -> kind(function, call) == UserFunctionKind.TABLE);
+        : findFunction(call)
+            .filter(function -> functionKindOf(function, call) == UserFunctionKind.TABLE);
   }
 
   /**
@@ -231,13 +232,14 @@ final class UserFunctionAnalyzer {
    */
   TableFunctionPlan planTableFunction(
       UserFunction function, SqlExpression.Call call, List<RexNode> arguments) {
-    Signature signature = signature(function, call, arguments);
+    Signature signature = resolveSignature(function, call, arguments);
     return TableFunctionPlan.ofUserFunction(
         buildCall(function, UserFunctionKind.TABLE, signature, arguments), signature.columnNames());
   }
 
-  private AggregateCollector.Call builtInAggregate(String name, List<RexNode> arguments) {
-    return new AggregateCollector.Call(
+  private AggregateCollector.CollectedAggregateCall builtInAggregate(
+      String name, List<RexNode> arguments) {
+    return new AggregateCollector.CollectedAggregateCall(
         analysisContext
             .functions()
             .resolve(name, arguments.stream().map(CallBuilder::typeOf).toList()),
@@ -253,16 +255,16 @@ final class UserFunctionAnalyzer {
             new UserSqlFunction(
                 function,
                 kind,
-                signature.type(),
+                signature.resultColumnType(),
                 kind == UserFunctionKind.SCALAR && signature.deterministic(),
                 analysisContext.origin()),
             arguments);
   }
 
-  private Signature signature(
+  private Signature resolveSignature(
       UserFunction function, SqlExpression.Call call, List<RexNode> arguments) {
     try {
-      return functionCatalog.signature(
+      return functionCatalog.signatureOf(
           function,
           call.distinct() ? UserFunctionKind.DISTINCT_AGGREGATE : UserFunctionKind.AGGREGATE,
           arguments.stream().map(UserFunctionAnalyzer::describeArgument).toList());

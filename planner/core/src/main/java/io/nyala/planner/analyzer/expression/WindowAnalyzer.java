@@ -102,7 +102,7 @@ public final class WindowAnalyzer {
   }
 
   /** Builds {@code ROW_NUMBER() OVER (PARTITION BY …)} without an order. */
-  public static RexNode rowNumber(HiveRexBuilder builder, List<RexNode> partition) {
+  public static RexNode buildUnorderedRowNumber(HiveRexBuilder builder, List<RexNode> partition) {
     return builder.makeOver(
         RelTypes.nullable(builder.getTypeFactory(), DataType.INT),
         new NyalaWindowFunction("row_number", DataType.INT),
@@ -131,7 +131,7 @@ public final class WindowAnalyzer {
     List<RexNode> partition = expressionAnalyzer.analyze(window.partitionBy());
     List<RexFieldCollation> order = new ArrayList<>();
     for (Query.SortItem item : window.orderBy()) {
-      order.add(collation(expressionAnalyzer.analyze(item.expression()), item));
+      order.add(toCollation(expressionAnalyzer.analyze(item.expression()), item));
     }
     AnalyzedWindow analyzedWindow =
         new AnalyzedWindow(window, partition, ImmutableList.copyOf(order));
@@ -151,7 +151,7 @@ public final class WindowAnalyzer {
       return buildLagLeadOrFirstLastValueCall(call, arguments, analyzedWindow);
     }
     Optional<UserFunction> function =
-        callBuilder.isBuiltIn(name) ? Optional.empty() : userFunctionAnalyzer.find(call);
+        callBuilder.isBuiltIn(name) ? Optional.empty() : userFunctionAnalyzer.findFunction(call);
     return function.isPresent()
         ? userFunctionAnalyzer.buildWindowCall(
             function.get(),
@@ -162,7 +162,7 @@ public final class WindowAnalyzer {
   }
 
   private record AnalyzedWindow(
-      Window window, List<RexNode> partition, ImmutableList<RexFieldCollation> order) {}
+      Window window, List<RexNode> partitionKeys, ImmutableList<RexFieldCollation> orderKeys) {}
 
   /**
    * Resolves the reference to a named window, such as w in {@code OVER (w ORDER BY x)}. The parts
@@ -206,7 +206,7 @@ public final class WindowAnalyzer {
         window.ignoreNulls() || base.ignoreNulls());
   }
 
-  private static RexFieldCollation collation(RexNode key, Query.SortItem item) {
+  private static RexFieldCollation toCollation(RexNode key, Query.SortItem item) {
     Set<SqlKind> directions = EnumSet.noneOf(SqlKind.class);
     if (item.descending()) {
       directions.add(SqlKind.DESCENDING);
@@ -307,7 +307,7 @@ public final class WindowAnalyzer {
     }
     var function = callBuilder.resolveOverload(definition, arguments, call.location());
     return buildOver(
-        NyalaAggregate.operator(function, callBuilder.enclosingViewOrPolicy()),
+        NyalaAggregate.operatorFor(function, callBuilder.enclosingViewOrPolicy()),
         function.returnType(),
         callBuilder.convertAggregateArguments(function, arguments),
         analyzedWindow,
@@ -382,15 +382,15 @@ public final class WindowAnalyzer {
       requireStartNotAfterEnd(bounds);
       start = analyzeFrameBound(bounds, bounds.start(), analyzedWindow);
       end = analyzeFrameBound(bounds, bounds.end(), analyzedWindow);
-    } else if (usesFrame && !analyzedWindow.order().isEmpty()) {
+    } else if (usesFrame && !analyzedWindow.orderKeys().isEmpty()) {
       end = RexWindowBounds.CURRENT_ROW;
     }
     return rexBuilder.makeOver(
         RelTypes.nullable(rexBuilder.getTypeFactory(), type),
         function,
         arguments,
-        analyzedWindow.partition(),
-        analyzedWindow.order(),
+        analyzedWindow.partitionKeys(),
+        analyzedWindow.orderKeys(),
         start,
         end,
         rows,
@@ -436,8 +436,8 @@ public final class WindowAnalyzer {
           DataType.BIGINT);
     }
     DataType key =
-        analyzedWindow.order().size() == 1
-            ? CallBuilder.typeOf(analyzedWindow.order().get(0).getKey())
+        analyzedWindow.orderKeys().size() == 1
+            ? CallBuilder.typeOf(analyzedWindow.orderKeys().get(0).getKey())
             : DataType.VOID;
     Optional<DataType> type = rangeOffsetType(key);
     if (type.isEmpty()) {

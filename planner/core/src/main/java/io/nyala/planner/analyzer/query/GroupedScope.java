@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the aggregation of a query block, and provides the columns that are available after GROUP
  * BY: the keys, then the results of the aggregate calls. The caller first analyses each expression
- * against the ungrouped input. {@link #rewrite} then replaces the grouping keys and aggregate calls
- * in an expression by references to the columns after grouping. That method throws an error if the
- * expression uses an input column anywhere else than in a grouping key or an aggregate call.
+ * against the ungrouped input. {@link #rewriteForGroupedRow} then replaces the grouping keys and
+ * aggregate calls in an expression by references to the columns after grouping. That method throws
+ * an error if the expression uses an input column anywhere else than in a grouping key or an
+ * aggregate call.
  *
  * <pre>
  *   Aggregate(keys, calls)
@@ -99,14 +100,14 @@ final class GroupedScope {
                 groupingSets.stream()
                     .map(set -> set.stream().map(i -> keyPositions.get(groupBy.get(i))).toList())
                     .toList());
-    this.groupedScope = new Scope(buildAggregate(), List.of(), ungroupedScope.outer());
+    this.groupedScope = new Scope(buildAggregate(), List.of(), ungroupedScope.outerScope());
   }
 
   /**
    * Returns the scope of the columns after grouping. Clauses that are evaluated after GROUP BY use
    * this scope.
    */
-  Scope scope() {
+  Scope scopeAfterGrouping() {
     return groupedScope;
   }
 
@@ -116,7 +117,7 @@ final class GroupedScope {
     keyPositions.forEach((key, position) -> keysInOrder[position] = key);
     List.of(keysInOrder).forEach(projectedColumns::append);
     List<List<Integer>> arguments = new ArrayList<>();
-    for (AggregateCollector.Call call : aggregateCollector.calls()) {
+    for (AggregateCollector.CollectedAggregateCall call : aggregateCollector.calls()) {
       arguments.add(call.arguments().stream().map(projectedColumns::addIfAbsent).toList());
     }
     List<RexNode> columns = projectedColumns.values();
@@ -133,19 +134,19 @@ final class GroupedScope {
     int groupKeyCount = firstAggregateResultPosition();
     List<AggregateCall> aggregates = new ArrayList<>();
     for (int i = 0; i < arguments.size(); i++) {
-      AggregateCollector.Call call = aggregateCollector.calls().get(i);
+      AggregateCollector.CollectedAggregateCall call = aggregateCollector.calls().get(i);
       aggregates.add(
-          AggregateBuilder.call(
+          AggregateBuilder.createCall(
               input,
               groupKeyCount,
-              NyalaAggregate.operator(call.function(), enclosingViewOrPolicy),
+              NyalaAggregate.operatorFor(call.function(), enclosingViewOrPolicy),
               call.distinct(),
               arguments.get(i),
               "a" + i));
     }
     if (aggregates.isEmpty() && groupKeyCount == 0) {
       aggregates.add(
-          AggregateBuilder.call(input, 0, SqlStdOperatorTable.COUNT, false, List.of(), "a0"));
+          AggregateBuilder.createCall(input, 0, SqlStdOperatorTable.COUNT, false, List.of(), "a0"));
     }
     RelNode rows = AggregateBuilder.of(input, groupKeyCount, aggregates);
     return groupingExpansion == null ? rows : groupingExpansion.withGrandTotal(rows);
@@ -167,7 +168,7 @@ final class GroupedScope {
     List<RexNode> columnsAfterCopy = new ArrayList<>();
     int firstColumnPosition = keyPositions.size() + 1;
     for (RexNode column : columns) {
-      if (UserSqlFunction.isAggregate(column)) {
+      if (UserSqlFunction.isUserAggregateCall(column)) {
         List<RexNode> operands = new ArrayList<>();
         for (RexNode operand : ((RexCall) column).getOperands()) {
           boolean constant = operand instanceof RexLiteral;
@@ -191,10 +192,10 @@ final class GroupedScope {
       }
     }
     RelNode copies =
-        expansion.expand(
+        expansion.copyRowsPerGroupingSet(
             Projection.of(
                 ungroupedScope.rel(), columnsBeforeCopy, ungroupedScope.correlationVariables()));
-    if (columns.stream().noneMatch(UserSqlFunction::isAggregate)) {
+    if (columns.stream().noneMatch(UserSqlFunction::isUserAggregateCall)) {
       return copies;
     }
     List<RexNode> all = new ArrayList<>();
@@ -217,8 +218,8 @@ final class GroupedScope {
    * Rewrites an expression that refers to the ungrouped input, so that it refers to the columns
    * after grouping.
    */
-  RexNode rewrite(RexNode node) {
-    return node.accept(new Rewriter());
+  RexNode rewriteForGroupedRow(RexNode node) {
+    return node.accept(new GroupedReferenceRewriter());
   }
 
   private RexNode buildGroupingFunctionResult(List<RexNode> arguments) {
@@ -246,7 +247,7 @@ final class GroupedScope {
     return RexInputRef.of(position, groupedScope.rel().getRowType());
   }
 
-  private final class Rewriter extends RexShuttle {
+  private final class GroupedReferenceRewriter extends RexShuttle {
     @Override
     public RexNode visitInputRef(RexInputRef reference) {
       Integer position = keyPositions.get(reference);

@@ -56,7 +56,7 @@ final class GroupingExpansion {
    * get that value. COUNT is not listed, because its result for an empty input is known to be the
    * constant 0.
    */
-  private static final Set<String> NON_NULL_ON_EMPTY_INPUT =
+  private static final Set<String> FUNCTIONS_NON_NULL_ON_EMPTY_INPUT =
       Set.of(
           "regr_count",
           "approx_distinct",
@@ -99,9 +99,9 @@ final class GroupingExpansion {
    * @return a relation with these fields: the keys (NULL if not in the set), the id of the set,
    *     then all fields of the input
    */
-  RelNode expand(RelNode input) {
+  RelNode copyRowsPerGroupingSet(RelNode input) {
     HiveRexBuilder builder = RelClusters.rexBuilder(input.getCluster());
-    RelNode values = groupingSetValues(input);
+    RelNode values = buildGroupingSetValues(input);
     RelNode joined =
         LogicalJoin.create(
             input, values, List.of(), builder.makeLiteral(true), Set.of(), JoinRelType.INNER);
@@ -126,7 +126,7 @@ final class GroupingExpansion {
     return Projection.of(joined, columns);
   }
 
-  private RelNode groupingSetValues(RelNode input) {
+  private RelNode buildGroupingSetValues(RelNode input) {
     HiveRexBuilder builder = RelClusters.rexBuilder(input.getCluster());
     RelDataTypeFactory.Builder type = builder.getTypeFactory().builder();
     type.add("id", RelTypes.notNull(builder.getTypeFactory(), DataType.BIGINT));
@@ -158,7 +158,7 @@ final class GroupingExpansion {
         grouped instanceof Aggregate aggregate ? aggregate.getAggCallList() : List.of();
     List<AggregateCall> nonNullOnEmptyCalls =
         calls.stream()
-            .filter(call -> NON_NULL_ON_EMPTY_INPUT.contains(functionName(call)))
+            .filter(call -> FUNCTIONS_NON_NULL_ON_EMPTY_INPUT.contains(functionName(call)))
             .toList();
     RelNode grandTotal = grandTotalOfEmptyInput(grouped, nonNullOnEmptyCalls);
     int fieldCount = grouped.getRowType().getFieldCount();

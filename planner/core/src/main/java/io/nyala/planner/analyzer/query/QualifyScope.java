@@ -36,16 +36,16 @@ final class QualifyScope {
    */
   QualifyScope(Scope inputScope, List<RexNode> items, List<RexNode> orderKeys) {
     this.inputScope = inputScope;
-    items.forEach(this::rewrite);
-    orderKeys.forEach(this::rewrite);
+    items.forEach(this::replaceWindowCalls);
+    orderKeys.forEach(this::replaceWindowCalls);
   }
 
   /**
    * Returns the scope of the rows that satisfy the condition of QUALIFY. The results of {@link
-   * #rewrite} are expressions over these rows.
+   * #replaceWindowCalls} are expressions over these rows.
    */
   Scope applyFilter(RexNode condition) {
-    RexNode rewritten = rewrite(condition);
+    RexNode rewritten = replaceWindowCalls(condition);
     RelNode input = inputScope.rel();
     List<RexNode> columns = new ArrayList<>();
     for (int i = 0; i < input.getRowType().getFieldCount(); i++) {
@@ -57,12 +57,12 @@ final class QualifyScope {
             Projection.of(input, columns, inputScope.correlationVariables()),
             rewritten,
             com.google.common.collect.ImmutableSet.copyOf(inputScope.correlationVariables()));
-    return new Scope(filtered, inputScope.fields(), inputScope.outer())
+    return new Scope(filtered, inputScope.fields(), inputScope.outerScope())
         .withCorrelationOf(inputScope);
   }
 
   /** Replaces the window functions of an expression by references to their computed columns. */
-  RexNode rewrite(RexNode node) {
+  RexNode replaceWindowCalls(RexNode node) {
     return node.accept(
         new RexShuttle() {
           @Override

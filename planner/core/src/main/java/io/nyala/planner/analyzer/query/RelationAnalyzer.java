@@ -118,7 +118,7 @@ public final class RelationAnalyzer {
               field.type(),
               field.position(),
               null,
-              field.columnUses()));
+              field.sourceTableColumns()));
     }
     return new AnalyzedQuery(query.rel(), fields);
   }
@@ -129,7 +129,7 @@ public final class RelationAnalyzer {
     requireDistinctAliases(left, right, join);
     List<Field> fields = new ArrayList<>(left.fields());
     int offset = left.rel().getRowType().getFieldCount();
-    right.fields().forEach(field -> fields.add(field.shifted(offset)));
+    right.fields().forEach(field -> fields.add(field.withPositionShifted(offset)));
     // The names in the join condition are resolved against a cross join, because the condition can
     // refer to both sides even if the actual join returns only the left side, as LEFT SEMI does.
     RelNode crossJoin = createLogicalJoin(left, right, trueCondition(), JoinRelType.INNER);
@@ -141,10 +141,10 @@ public final class RelationAnalyzer {
     if (join.condition() instanceof JoinCondition.On on) {
       ExpressionAnalyzer analyzer = new ExpressionAnalyzer(analysisContext, scope);
       condition = analyzer.analyzeCondition(on.condition());
-      analyzer.markColumnsUsed();
+      analyzer.markColumnsAffectResult();
       if (RexUtil.SubQueryFinder.find(condition) != null) {
         RelNode joined =
-            new JoinSubqueries(left.rel(), right.rel(), toJoinRelType(join.type()), scope)
+            new JoinSubqueryPlanner(left.rel(), right.rel(), toJoinRelType(join.type()), scope)
                 .buildJoin(condition, on.condition().location());
         return new AnalyzedQuery(
             joined, join.type() == JoinType.LEFT_SEMI ? left.fields() : fields);
@@ -161,7 +161,7 @@ public final class RelationAnalyzer {
     for (Field field : right.fields()) {
       if (!field.qualifier().isEmpty()
           && aliases.contains(field.qualifier())
-          && hasSameAliasAndDatabase(left, field)) {
+          && hasFieldWithSameAliasAndDatabase(left, field)) {
         throw SemanticErrors.at(
             ErrorCode.AMBIGUOUS_ALIAS,
             join.right().location(),
@@ -170,7 +170,7 @@ public final class RelationAnalyzer {
     }
   }
 
-  private static boolean hasSameAliasAndDatabase(AnalyzedQuery left, Field right) {
+  private static boolean hasFieldWithSameAliasAndDatabase(AnalyzedQuery left, Field right) {
     return left.fields().stream()
         .anyMatch(
             field ->
@@ -222,9 +222,9 @@ public final class RelationAnalyzer {
     Scope rightScope = new Scope(right.rel(), right.fields(), null);
     for (Identifier column : columns) {
       Field leftKey = resolveUsingColumn(leftScope, column);
-      Field rightKey = resolveUsingColumn(rightScope, column).shifted(offset);
-      leftKey.columnUses().forEach(ColumnUse::markAffectsResult);
-      rightKey.columnUses().forEach(ColumnUse::markAffectsResult);
+      Field rightKey = resolveUsingColumn(rightScope, column).withPositionShifted(offset);
+      leftKey.sourceTableColumns().forEach(ColumnUse::markAffectsResult);
+      rightKey.sourceTableColumns().forEach(ColumnUse::markAffectsResult);
       leftKeys.add(leftKey);
       rightKeys.add(rightKey);
       conditions.add(
@@ -272,8 +272,8 @@ public final class RelationAnalyzer {
             default -> leftValue;
           };
       int index = row.addIfAbsent(value);
-      Set<ColumnUse> uses = new LinkedHashSet<>(leftKeys.get(i).columnUses());
-      uses.addAll(rightKeys.get(i).columnUses());
+      Set<ColumnUse> uses = new LinkedHashSet<>(leftKeys.get(i).sourceTableColumns());
+      uses.addAll(rightKeys.get(i).sourceTableColumns());
       fields.add(
           new Field(
               "",

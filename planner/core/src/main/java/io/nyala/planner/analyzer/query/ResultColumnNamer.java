@@ -22,7 +22,7 @@ final class ResultColumnNamer {
    * Records an output column. The names of later columns depend on the names already taken and on
    * the number of window calls so far.
    */
-  void add(String name, RexNode node) {
+  void recordOutputColumn(String name, RexNode node) {
     usedNames.add(name);
     node.accept(
         new RexVisitorImpl<@Nullable Void>(true) {

@@ -42,7 +42,7 @@ record ResultOrder(
   }
 
   /** Returns the expressions of the sort keys, followed by the keys of DISTRIBUTE BY. */
-  List<SqlExpression> keys() {
+  List<SqlExpression> sortAndDistributionKeys() {
     List<SqlExpression> keys = new ArrayList<>();
     sortBy.forEach(item -> keys.add(item.expression()));
     keys.addAll(distributeBy);

@@ -43,7 +43,7 @@ final class RowOrderAnalyzer {
    * or an expression over output columns.
    */
   AnalyzedQuery applyToQueryResult(AnalyzedQuery rows, ResultOrder resultOrder) {
-    List<SqlExpression> expressions = resultOrder.keys();
+    List<SqlExpression> expressions = resultOrder.sortAndDistributionKeys();
     if (expressions.isEmpty()) {
       return new AnalyzedQuery(
           sortAndLimit(rows.rel(), List.of(), resultOrder.limit()), rows.fields());
@@ -55,12 +55,15 @@ final class RowOrderAnalyzer {
     for (int i = 0; i < expressions.size(); i++) {
       OptionalInt ordinal = resolveSortOrdinal(resultOrder, i, rows.fields().size());
       if (ordinal.isPresent()) {
-        rows.fields().get(ordinal.getAsInt()).columnUses().forEach(ColumnUse::markAffectsResult);
+        rows.fields()
+            .get(ordinal.getAsInt())
+            .sourceTableColumns()
+            .forEach(ColumnUse::markAffectsResult);
         keys.add(RexInputRef.of(ordinal.getAsInt(), rows.rel().getRowType()));
       } else {
         ExpressionAnalyzer analyzer = new ExpressionAnalyzer(analysisContext, scope);
         keys.add(analyzer.analyze(expressions.get(i)));
-        analyzer.markColumnsUsed();
+        analyzer.markColumnsAffectResult();
       }
     }
     List<RexNode> columns = new ArrayList<>();
@@ -76,12 +79,13 @@ final class RowOrderAnalyzer {
    * zero-based index of the output column, or empty if the key is not a column position. A number
    * in DISTRIBUTE BY is a constant, not a column position.
    *
-   * @param keyIndex the index of the key in {@link ResultOrder#keys}
+   * @param keyIndex the index of the key in {@link ResultOrder#sortAndDistributionKeys}
    * @param columns the number of output columns
    */
   OptionalInt resolveSortOrdinal(ResultOrder resultOrder, int keyIndex, int columns) {
     return keyIndex < resultOrder.sortBy().size()
-            && Boolean.parseBoolean(analysisContext.setting("hive.orderby.position.alias", "true"))
+            && Boolean.parseBoolean(
+                analysisContext.sqlSemanticsSetting("hive.orderby.position.alias", "true"))
         ? resolveOrdinal(
             resultOrder.sortBy().get(keyIndex).expression(),
             columns,
@@ -97,7 +101,7 @@ final class RowOrderAnalyzer {
         field.type(),
         field.position(),
         null,
-        field.columnUses());
+        field.sourceTableColumns());
   }
 
   /**
@@ -106,8 +110,8 @@ final class RowOrderAnalyzer {
    * computed keys.
    *
    * @param columns the output columns, as expressions over {@code input}
-   * @param keys the keys in the order of {@link ResultOrder#keys}, as expressions over {@code
-   *     input}
+   * @param keys the keys in the order of {@link ResultOrder#sortAndDistributionKeys}, as
+   *     expressions over {@code input}
    */
   RelNode applyOrdering(
       RelNode input,
@@ -120,7 +124,7 @@ final class RowOrderAnalyzer {
     List<Integer> positions = keys.stream().map(columnsAndKeys::addIfAbsent).toList();
     List<RelFieldCollation> collations = new ArrayList<>();
     for (int i = 0; i < resultOrder.sortBy().size(); i++) {
-      collations.add(collation(positions.get(i), resultOrder.sortBy().get(i)));
+      collations.add(toCollation(positions.get(i), resultOrder.sortBy().get(i)));
     }
     RelNode projected = Projection.of(input, columnsAndKeys.values(), scope.correlationVariables());
     RelNode sorted =
@@ -140,7 +144,7 @@ final class RowOrderAnalyzer {
     return Projection.of(sorted, outputColumns);
   }
 
-  private static RelFieldCollation collation(int position, Query.SortItem item) {
+  private static RelFieldCollation toCollation(int position, Query.SortItem item) {
     return new RelFieldCollation(
         position,
         item.descending()

@@ -2,9 +2,9 @@ package io.nyala.planner.analyzer.query;
 
 import com.google.common.collect.ImmutableSet;
 import io.nyala.planner.analyzer.expression.AggregateCollector;
-import io.nyala.planner.analyzer.expression.Aliases;
 import io.nyala.planner.analyzer.expression.CallBuilder;
 import io.nyala.planner.analyzer.expression.ExpressionAnalyzer;
+import io.nyala.planner.analyzer.expression.SelectListAliases;
 import io.nyala.planner.analyzer.expression.TableFunctionAnalyzer;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
@@ -77,10 +77,10 @@ final class SelectAnalyzer {
    *     t.a}; empty if the label has none
    * @param columnUses the table columns from which the item is computed; needed for access checks
    */
-  private record Item(
+  private record AnalyzedSelectItem(
       String qualifier, String name, RexNode expression, Set<ColumnUse> columnUses) {
-    Item withExpression(RexNode newNode) {
-      return new Item(qualifier, name, newNode, columnUses);
+    AnalyzedSelectItem withExpression(RexNode newNode) {
+      return new AnalyzedSelectItem(qualifier, name, newNode, columnUses);
     }
   }
 
@@ -94,7 +94,7 @@ final class SelectAnalyzer {
         new AggregateCollector(
             scope.rel(), !select.groupBy().isEmpty(), !select.groupingSets().isEmpty());
     Map<Integer, SqlExpression.ColumnName> columnNames = new HashMap<>();
-    List<Item> items = analyzeSelectItems(select, scope, aggregates, columnNames);
+    List<AnalyzedSelectItem> items = analyzeSelectItems(select, scope, aggregates, columnNames);
     List<RexNode> groupBy = analyzeGroupBy(select, scope, items, aggregates, columnNames);
     RexNode having = analyzeHaving(select, scope, items, aggregates, columnNames);
     List<RexNode> keys =
@@ -114,29 +114,31 @@ final class SelectAnalyzer {
               analysisContext.origin());
       items =
           items.stream()
-              .map(item -> item.withExpression(groupedScope.rewrite(item.expression())))
+              .map(
+                  item -> item.withExpression(groupedScope.rewriteForGroupedRow(item.expression())))
               .toList();
-      keys = keys.stream().map(groupedScope::rewrite).toList();
-      qualify = qualify == null ? null : groupedScope.rewrite(qualify);
-      currentScope = groupedScope.scope();
+      keys = keys.stream().map(groupedScope::rewriteForGroupedRow).toList();
+      qualify = qualify == null ? null : groupedScope.rewriteForGroupedRow(qualify);
+      currentScope = groupedScope.scopeAfterGrouping();
       if (having != null) {
-        RexNode condition = groupedScope.rewrite(having);
+        RexNode condition = groupedScope.rewriteForGroupedRow(having);
         currentScope = applyFilter(currentScope, condition, List.of());
         // Correlated subqueries in SELECT and ORDER BY refer to the grouped row through a
         // correlation variable. These subqueries are evaluated after HAVING, so the filtered scope
         // must keep the same variable.
-        currentScope = currentScope.withCorrelationOf(groupedScope.scope());
+        currentScope = currentScope.withCorrelationOf(groupedScope.scopeAfterGrouping());
       }
     }
     if (qualify != null) {
       QualifyScope qualifyScope =
-          new QualifyScope(currentScope, items.stream().map(Item::expression).toList(), keys);
+          new QualifyScope(
+              currentScope, items.stream().map(AnalyzedSelectItem::expression).toList(), keys);
       currentScope = qualifyScope.applyFilter(qualify);
       items =
           items.stream()
-              .map(item -> item.withExpression(qualifyScope.rewrite(item.expression())))
+              .map(item -> item.withExpression(qualifyScope.replaceWindowCalls(item.expression())))
               .toList();
-      keys = keys.stream().map(qualifyScope::rewrite).toList();
+      keys = keys.stream().map(qualifyScope::replaceWindowCalls).toList();
     }
     RelNode rel = applyProjectionDistinctAndOrder(select, currentScope, items, keys, resultOrder);
     return new AnalyzedQuery(rel, outputFields(items));
@@ -151,7 +153,7 @@ final class SelectAnalyzer {
     Scope scope = new Scope(rows.rel(), rows.fields(), enclosingQueryScope);
     List<RexNode> columns = rows.fields().stream().map(scope::localReference).toList();
     List<RexNode> keys = new ArrayList<>();
-    for (SqlExpression expression : resultOrder.keys()) {
+    for (SqlExpression expression : resultOrder.sortAndDistributionKeys()) {
       OptionalInt ordinal =
           new RowOrderAnalyzer(analysisContext)
               .resolveSortOrdinal(resultOrder, keys.size(), columns.size());
@@ -160,7 +162,7 @@ final class SelectAnalyzer {
       } else {
         ExpressionAnalyzer analyzer = new ExpressionAnalyzer(analysisContext, scope);
         keys.add(analyzer.analyze(expression));
-        analyzer.markColumnsUsed();
+        analyzer.markColumnsAffectResult();
       }
     }
     RelNode rel =
@@ -183,7 +185,7 @@ final class SelectAnalyzer {
     }
     ExpressionAnalyzer analyzer = new ExpressionAnalyzer(analysisContext, scope);
     RexNode condition = analyzer.analyzeCondition(select.where().get());
-    analyzer.markColumnsUsed();
+    analyzer.markColumnsAffectResult();
     return applyFilter(scope, condition, from.fields());
   }
 
@@ -194,12 +196,12 @@ final class SelectAnalyzer {
     return new Scope(filter, fields, enclosingQueryScope);
   }
 
-  private List<Item> analyzeSelectItems(
+  private List<AnalyzedSelectItem> analyzeSelectItems(
       Query.Select select,
       Scope scope,
       AggregateCollector aggregates,
       Map<Integer, SqlExpression.ColumnName> columnNames) {
-    List<Item> items = new ArrayList<>();
+    List<AnalyzedSelectItem> items = new ArrayList<>();
     ResultColumnNamer selectedNames = new ResultColumnNamer();
     int position = 0;
     for (Query.SelectItem item : select.items()) {
@@ -224,7 +226,7 @@ final class SelectAnalyzer {
                   .orElse("Cannot expand '*' without a FROM clause"));
         }
       } else if (item instanceof Query.SelectItem.TableFunctionWithAliases columns) {
-        throw TableFunctionAnalyzer.misplacedCallError(columns.expression());
+        throw TableFunctionAnalyzer.misplacedOrMissingCallError(columns.expression());
       } else if (item instanceof Query.SelectItem.Expression expression
           && expression.alias().isEmpty()
           && expression.expression() instanceof SqlExpression.ColumnName pattern
@@ -243,26 +245,26 @@ final class SelectAnalyzer {
       } else if (item instanceof Query.SelectItem.Expression expression) {
         ExpressionAnalyzer analyzer =
             new ExpressionAnalyzer(analysisContext, scope)
-                .withAggregates(aggregates)
-                .withWindows(select.windows());
+                .withAggregateCollector(aggregates)
+                .withWindowFunctionsAllowed(select.windows());
         RexNode node = analyzer.analyze(expression.expression());
         if (!(expression.expression() instanceof SqlExpression.ColumnName)) {
           // The user needs the SELECT privilege on the expression's columns even if no outer query
           // reads the result. The expression may still be evaluated, and its errors could reveal
           // column values.
-          analyzer.markColumnsUsed();
+          analyzer.markColumnsAffectResult();
         }
         columnNames.putAll(analyzer.columnReferencesByField());
         items.add(
-            new Item(
+            new AnalyzedSelectItem(
                 tableAliasForLabel(expression, scope),
                 selectedNames.deriveName(expression, position),
                 node,
-                analyzer.columnUses()));
+                analyzer.readTableColumns()));
       }
       items
           .subList(itemCountBefore, items.size())
-          .forEach(each -> selectedNames.add(each.name(), each.expression()));
+          .forEach(each -> selectedNames.recordOutputColumn(each.name(), each.expression()));
       position++;
     }
     if (select.distinct()) {
@@ -324,7 +326,7 @@ final class SelectAnalyzer {
       Location location,
       Predicate<Field> isSelected,
       Scope scope,
-      List<Item> items,
+      List<AnalyzedSelectItem> items,
       Map<Integer, SqlExpression.ColumnName> columnNames) {
     List<String> quotedNames = new ArrayList<>();
     for (Field field : scope.fields()) {
@@ -344,8 +346,11 @@ final class SelectAnalyzer {
       columnNames.put(
           field.position(), new SqlExpression.ColumnName(location, List.of(field.name())));
       items.add(
-          new Item(
-              field.qualifier(), field.name(), scope.localReference(field), field.columnUses()));
+          new AnalyzedSelectItem(
+              field.qualifier(),
+              field.name(),
+              scope.localReference(field),
+              field.sourceTableColumns()));
       String name = TextReplacements.quoteIdentifier(field.name());
       quotedNames.add(
           field.qualifier().isEmpty()
@@ -365,44 +370,46 @@ final class SelectAnalyzer {
         && (name.database().isEmpty() || name.database().equals(field.database()));
   }
 
-  private static Aliases aliases(List<Item> items, Aliases.Precedence order) {
-    Map<String, Aliases.AliasedExpression> columnNames = new HashMap<>();
+  private static SelectListAliases buildAliasesOfItems(
+      List<AnalyzedSelectItem> items, SelectListAliases.Precedence order) {
+    Map<String, SelectListAliases.AliasedExpression> columnNames = new HashMap<>();
     Set<String> ambiguous = new HashSet<>();
-    for (Item item : items) {
-      Aliases.AliasedExpression previous =
+    for (AnalyzedSelectItem item : items) {
+      SelectListAliases.AliasedExpression previous =
           columnNames.put(
-              item.name(), new Aliases.AliasedExpression(item.expression(), item.columnUses()));
+              item.name(),
+              new SelectListAliases.AliasedExpression(item.expression(), item.columnUses()));
       if (previous != null && !previous.node().equals(item.expression())) {
         ambiguous.add(item.name());
       }
     }
     columnNames.keySet().removeAll(ambiguous);
-    return new Aliases(columnNames, order);
+    return new SelectListAliases(columnNames, order);
   }
 
   private List<RexNode> analyzeGroupBy(
       Query.Select select,
       Scope scope,
-      List<Item> items,
+      List<AnalyzedSelectItem> items,
       AggregateCollector aggregates,
       Map<Integer, SqlExpression.ColumnName> columnNames) {
     List<RexNode> keys = new ArrayList<>();
-    Aliases aliases =
+    SelectListAliases aliases =
         select.groupBy().isEmpty()
-            ? Aliases.NONE
-            : aliases(items, Aliases.Precedence.COLUMNS_FIRST);
+            ? SelectListAliases.NONE
+            : buildAliasesOfItems(items, SelectListAliases.Precedence.COLUMNS_FIRST);
     for (SqlExpression expression : select.groupBy()) {
       OptionalInt ordinal = resolveGroupByOrdinal(expression, items, aggregates);
       RexNode key;
       if (ordinal.isPresent()) {
-        Item item = items.get(ordinal.getAsInt());
+        AnalyzedSelectItem item = items.get(ordinal.getAsInt());
         item.columnUses().forEach(ColumnUse::markAffectsResult);
         key = item.expression();
       } else {
         ExpressionAnalyzer analyzer =
             new ExpressionAnalyzer(analysisContext, scope).withAliases(aliases);
         key = analyzer.analyze(expression);
-        analyzer.markColumnsUsed();
+        analyzer.markColumnsAffectResult();
         columnNames.putAll(analyzer.columnReferencesByField());
       }
       if (RexOver.containsOver(key)) {
@@ -425,7 +432,7 @@ final class SelectAnalyzer {
       // Without qualifiers, these keys would not match the qualified GROUP BY keys in the stored
       // text.
       new ExpressionAnalyzer(analysisContext, scope)
-          .withAliases(aliases(items, Aliases.Precedence.COLUMNS_FIRST))
+          .withAliases(buildAliasesOfItems(items, SelectListAliases.Precedence.COLUMNS_FIRST))
           .analyze(select.keysInGroupingSets());
     }
     return keys;
@@ -439,8 +446,9 @@ final class SelectAnalyzer {
    * Nyala and false in Hive.
    */
   private OptionalInt resolveGroupByOrdinal(
-      SqlExpression expression, List<Item> items, AggregateCollector aggregates) {
-    if (!Boolean.parseBoolean(analysisContext.setting("hive.groupby.position.alias", "true"))) {
+      SqlExpression expression, List<AnalyzedSelectItem> items, AggregateCollector aggregates) {
+    if (!Boolean.parseBoolean(
+        analysisContext.sqlSemanticsSetting("hive.groupby.position.alias", "true"))) {
       return OptionalInt.empty();
     }
     OptionalInt ordinal = RowOrderAnalyzer.resolveOrdinal(expression, items.size(), "GROUP BY");
@@ -468,7 +476,7 @@ final class SelectAnalyzer {
   private @Nullable RexNode analyzeHaving(
       Query.Select select,
       Scope scope,
-      List<Item> items,
+      List<AnalyzedSelectItem> items,
       AggregateCollector aggregates,
       Map<Integer, SqlExpression.ColumnName> columnNames) {
     if (select.having().isEmpty()) {
@@ -477,8 +485,8 @@ final class SelectAnalyzer {
     boolean isAggregated = !select.groupBy().isEmpty() || !aggregates.calls().isEmpty();
     ExpressionAnalyzer analyzer =
         new ExpressionAnalyzer(analysisContext, scope)
-            .withAliases(aliases(items, Aliases.Precedence.COLUMNS_FIRST))
-            .withAggregates(aggregates);
+            .withAliases(buildAliasesOfItems(items, SelectListAliases.Precedence.COLUMNS_FIRST))
+            .withAggregateCollector(aggregates);
     RexNode condition = analyzer.analyzeCondition(select.having().get());
     if (!isAggregated && aggregates.calls().isEmpty()) {
       throw SemanticErrors.at(
@@ -486,7 +494,7 @@ final class SelectAnalyzer {
           select.having().get().location(),
           "HAVING specified without GROUP BY");
     }
-    analyzer.markColumnsUsed();
+    analyzer.markColumnsAffectResult();
     columnNames.putAll(analyzer.columnReferencesByField());
     return condition;
   }
@@ -494,7 +502,7 @@ final class SelectAnalyzer {
   private @Nullable RexNode analyzeQualify(
       Query.Select select,
       Scope scope,
-      List<Item> items,
+      List<AnalyzedSelectItem> items,
       AggregateCollector aggregates,
       Map<Integer, SqlExpression.ColumnName> columnNames) {
     if (select.qualify().isEmpty()) {
@@ -502,11 +510,11 @@ final class SelectAnalyzer {
     }
     ExpressionAnalyzer analyzer =
         new ExpressionAnalyzer(analysisContext, scope)
-            .withAliases(aliases(items, Aliases.Precedence.COLUMNS_FIRST))
-            .withAggregates(aggregates)
-            .withWindows(select.windows());
+            .withAliases(buildAliasesOfItems(items, SelectListAliases.Precedence.COLUMNS_FIRST))
+            .withAggregateCollector(aggregates)
+            .withWindowFunctionsAllowed(select.windows());
     RexNode condition = analyzer.analyzeCondition(select.qualify().get());
-    analyzer.markColumnsUsed();
+    analyzer.markColumnsAffectResult();
     columnNames.putAll(analyzer.columnReferencesByField());
     return condition;
   }
@@ -516,18 +524,20 @@ final class SelectAnalyzer {
       Query.Select select,
       ResultOrder resultOrder,
       Scope scope,
-      List<Item> items,
+      List<AnalyzedSelectItem> items,
       AggregateCollector aggregates,
       Map<Integer, SqlExpression.ColumnName> columnNames) {
     List<RexNode> keys = new ArrayList<>();
-    List<SqlExpression> expressions = resultOrder.keys();
-    Aliases aliases =
-        expressions.isEmpty() ? Aliases.NONE : aliases(items, Aliases.Precedence.ALIASES_FIRST);
+    List<SqlExpression> expressions = resultOrder.sortAndDistributionKeys();
+    SelectListAliases aliases =
+        expressions.isEmpty()
+            ? SelectListAliases.NONE
+            : buildAliasesOfItems(items, SelectListAliases.Precedence.ALIASES_FIRST);
     RowOrderAnalyzer order = new RowOrderAnalyzer(analysisContext);
     for (SqlExpression expression : expressions) {
       OptionalInt ordinal = order.resolveSortOrdinal(resultOrder, keys.size(), items.size());
       if (ordinal.isPresent()) {
-        Item item = items.get(ordinal.getAsInt());
+        AnalyzedSelectItem item = items.get(ordinal.getAsInt());
         item.columnUses().forEach(ColumnUse::markAffectsResult);
         keys.add(item.expression());
         continue;
@@ -535,10 +545,10 @@ final class SelectAnalyzer {
       ExpressionAnalyzer analyzer =
           new ExpressionAnalyzer(analysisContext, scope)
               .withAliases(aliases)
-              .withAggregates(aggregates)
-              .withWindows(select.windows());
+              .withAggregateCollector(aggregates)
+              .withWindowFunctionsAllowed(select.windows());
       keys.add(analyzer.analyze(expression));
-      analyzer.markColumnsUsed();
+      analyzer.markColumnsAffectResult();
       columnNames.putAll(analyzer.columnReferencesByField());
     }
     return keys;
@@ -547,10 +557,10 @@ final class SelectAnalyzer {
   private RelNode applyProjectionDistinctAndOrder(
       Query.Select select,
       Scope currentScope,
-      List<Item> items,
+      List<AnalyzedSelectItem> items,
       List<RexNode> keys,
       ResultOrder resultOrder) {
-    List<RexNode> columns = items.stream().map(Item::expression).toList();
+    List<RexNode> columns = items.stream().map(AnalyzedSelectItem::expression).toList();
     RowOrderAnalyzer order = new RowOrderAnalyzer(analysisContext);
     if (!select.distinct()) {
       return order.applyOrdering(currentScope.rel(), columns, keys, resultOrder, currentScope);
@@ -572,7 +582,7 @@ final class SelectAnalyzer {
       if (position < 0 && !RexUtil.isConstant(keys.get(i))) {
         throw SemanticErrors.at(
             ErrorCode.SEMANTIC_ERROR,
-            resultOrder.keys().get(i).location(),
+            resultOrder.sortAndDistributionKeys().get(i).location(),
             "With SELECT DISTINCT, each key of ORDER BY, SORT BY or DISTRIBUTE BY must be an"
                 + " expression of the SELECT list");
       }
@@ -582,9 +592,9 @@ final class SelectAnalyzer {
     return order.applyOrdering(distinct, outputs, distinctKeys, resultOrder, scope);
   }
 
-  private static List<Field> outputFields(List<Item> items) {
+  private static List<Field> outputFields(List<AnalyzedSelectItem> items) {
     List<Field> fields = new ArrayList<>();
-    for (Item item : items) {
+    for (AnalyzedSelectItem item : items) {
       DataType type = CallBuilder.typeOf(item.expression());
       fields.add(
           new Field(

@@ -67,15 +67,16 @@ final class SetOperationAnalyzer {
           input ->
               input
                   .fields()
-                  .forEach(field -> field.columnUses().forEach(ColumnUse::markAffectsResult)));
+                  .forEach(
+                      field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult)));
     }
     RelNode rel =
         convertedInputs.size() == 1 && all
             ? convertedInputs.get(0)
             : switch (operation.kind()) {
               case UNION -> LogicalUnion.create(convertedInputs, all);
-              case INTERSECT -> intersect(convertedInputs, all);
-              case EXCEPT -> except(convertedInputs, all);
+              case INTERSECT -> planIntersect(convertedInputs, all);
+              case EXCEPT -> planExcept(convertedInputs, all);
             };
     return new AnalyzedQuery(rel, outputFields(inputs, types));
   }
@@ -97,12 +98,12 @@ final class SetOperationAnalyzer {
    *       UnionAll(each input with column i)
    * </pre>
    */
-  private RelNode intersect(List<RelNode> inputs, boolean all) {
+  private RelNode planIntersect(List<RelNode> inputs, boolean all) {
     int columns = inputs.get(0).getRowType().getFieldCount();
     List<RelNode> copies = new ArrayList<>();
     for (RelNode input : inputs) {
       if (all) {
-        copies.add(numberDuplicates(input));
+        copies.add(addCopyNumberColumn(input));
       } else {
         copies.add(isDistinct(input) ? input : AggregateBuilder.of(input, columns, List.of()));
       }
@@ -110,7 +111,7 @@ final class SetOperationAnalyzer {
     RelNode union = LogicalUnion.create(copies, true);
     int keys = union.getRowType().getFieldCount();
     AggregateCall count =
-        AggregateBuilder.call(union, keys, SqlStdOperatorTable.COUNT, false, List.of(), "n");
+        AggregateBuilder.createCall(union, keys, SqlStdOperatorTable.COUNT, false, List.of(), "n");
     return filterOnLastColumn(
         AggregateBuilder.of(union, keys, List.of(count)), columns, inputs.size());
   }
@@ -146,13 +147,13 @@ final class SetOperationAnalyzer {
    *       UnionAll(first with tag 0, others with tag 1)
    * </pre>
    */
-  private RelNode except(List<RelNode> inputs, boolean all) {
+  private RelNode planExcept(List<RelNode> inputs, boolean all) {
     List<RelNode> sides = inputs;
     if (all) {
       List<RelNode> others = inputs.subList(1, inputs.size());
       RelNode subtractedRows =
           others.size() == 1 ? others.get(0) : LogicalUnion.create(others, true);
-      sides = List.of(numberDuplicates(inputs.get(0)), numberDuplicates(subtractedRows));
+      sides = List.of(addCopyNumberColumn(inputs.get(0)), addCopyNumberColumn(subtractedRows));
     }
     int keys = sides.get(0).getRowType().getFieldCount();
     List<RelNode> taggedInputs = new ArrayList<>();
@@ -164,7 +165,8 @@ final class SetOperationAnalyzer {
     }
     RelNode union = LogicalUnion.create(taggedInputs, true);
     AggregateCall maxTag =
-        AggregateBuilder.call(union, keys, SqlStdOperatorTable.MAX, false, List.of(keys), "m");
+        AggregateBuilder.createCall(
+            union, keys, SqlStdOperatorTable.MAX, false, List.of(keys), "m");
     return filterOnLastColumn(
         AggregateBuilder.of(union, keys, List.of(maxTag)),
         inputs.get(0).getRowType().getFieldCount(),
@@ -175,10 +177,10 @@ final class SetOperationAnalyzer {
    * Adds a column that numbers the copies of each row: 1 for the first copy, 2 for the second, and
    * so on.
    */
-  private RelNode numberDuplicates(RelNode input) {
+  private RelNode addCopyNumberColumn(RelNode input) {
     List<RexNode> columns = referencesToAllColumns(input);
     List<RexNode> numbered = new ArrayList<>(columns);
-    numbered.add(WindowAnalyzer.rowNumber(analysisContext.rexBuilder(), columns));
+    numbered.add(WindowAnalyzer.buildUnorderedRowNumber(analysisContext.rexBuilder(), columns));
     return Projection.of(input, numbered);
   }
 
@@ -227,7 +229,7 @@ final class SetOperationAnalyzer {
     for (int i = 0; i < columns; i++) {
       int column = i;
       types.add(
-          callBuilder.setOperationType(
+          callBuilder.commonSetOperationType(
               inputs.stream().map(input -> input.fields().get(column).type()).toList(), location));
     }
     return types;
@@ -251,7 +253,7 @@ final class SetOperationAnalyzer {
     for (int i = 0; i < types.size(); i++) {
       Set<ColumnUse> uses = new LinkedHashSet<>();
       for (AnalyzedQuery input : inputs) {
-        uses.addAll(input.fields().get(i).columnUses());
+        uses.addAll(input.fields().get(i).sourceTableColumns());
       }
       fields.add(
           new Field(

@@ -53,7 +53,7 @@ final class ValuesAnalyzer {
       }
       rows.add(analyzer.analyze(row));
     }
-    analyzer.markColumnsUsed();
+    analyzer.markColumnsAffectResult();
     List<DataType> types =
         commonColumnTypes(rows, columnCount, values.location(), analyzer.callBuilder());
     convertToColumnTypes(rows, types, analyzer.callBuilder());

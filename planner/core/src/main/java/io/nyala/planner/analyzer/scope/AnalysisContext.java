@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * The context in which a query is analysed. It holds the shared services, the authorization mode
  * for table reads, and the common tables (named queries of WITH clauses) in scope. The
  * authorization mode says whether the SQL text belongs to the user's statement, to a view or to a
- * policy (a row filter or column mask). Immutable, except for the counters in {@link TextCounters}
- * and the state of {@link CommonTables}.
+ * policy (a row filter or column mask). Immutable, except for the counters in {@link
+ * SqlTextCounters} and the state of {@link CommonTables}.
  */
 public final class AnalysisContext {
   private final Services services;
@@ -44,7 +44,7 @@ public final class AnalysisContext {
   private static final int MAX_MACRO_NODES = 200_000;
 
   /** The database in which unqualified table names are looked up. */
-  private final String database;
+  private final String defaultDatabase;
 
   /** The common tables of the innermost WITH clause in scope; null if there is none. */
   private final @Nullable CommonTables commonTables;
@@ -59,7 +59,7 @@ public final class AnalysisContext {
    * Counters for the SQL text that is being analysed. The counters give each table reference a
    * number, and count the queries in the text and the syntax nodes that its macros expand to.
    */
-  private final TextCounters textCounters;
+  private final SqlTextCounters textCounters;
 
   /** The number of nested views that enclose the SQL text being analysed. */
   private final int viewDepth;
@@ -112,13 +112,13 @@ public final class AnalysisContext {
    * expanding views, common tables and macros. There is one instance for the statement, and a
    * separate instance for each row filter and column mask.
    */
-  private static final class TextCounters {
+  private static final class SqlTextCounters {
     private final String tableReferenceKeyPrefix;
     private int nextTableReferenceNumber;
     private int queryCount;
     private long macroNodeCount;
 
-    TextCounters(String tableReferenceKeyPrefix) {
+    SqlTextCounters(String tableReferenceKeyPrefix) {
       this.tableReferenceKeyPrefix = tableReferenceKeyPrefix;
     }
 
@@ -130,17 +130,17 @@ public final class AnalysisContext {
   private AnalysisContext(
       Services services,
       AuthorizationMode mode,
-      String database,
+      String defaultDatabase,
       @Nullable CommonTables commonTables,
       String currentCommonTableName,
-      TextCounters textCounters,
+      SqlTextCounters textCounters,
       int viewDepth,
       @Nullable TextReplacements textReplacements,
       String policyEditorName,
       String origin) {
     this.services = services;
     this.authorizationMode = mode;
-    this.database = database;
+    this.defaultDatabase = defaultDatabase;
     this.commonTables = commonTables;
     this.currentCommonTableName = currentCommonTableName;
     this.textCounters = textCounters;
@@ -157,11 +157,11 @@ public final class AnalysisContext {
         services.context().currentDatabase(),
         null,
         "",
-        new TextCounters("t"),
+        new SqlTextCounters("t"),
         0,
         null,
         "",
-        TextOrigin.STATEMENT);
+        TextOrigin.STATEMENT_ORIGIN);
   }
 
   /**
@@ -202,7 +202,7 @@ public final class AnalysisContext {
         table.database(),
         null,
         "",
-        new TextCounters(key + "/" + policyPart + "/"),
+        new SqlTextCounters(key + "/" + policyPart + "/"),
         viewDepth,
         null,
         textEditor,
@@ -224,7 +224,7 @@ public final class AnalysisContext {
     return new AnalysisContext(
         services,
         authorizationMode,
-        database,
+        defaultDatabase,
         tables,
         enclosingCommonTable,
         textCounters,
@@ -242,7 +242,7 @@ public final class AnalysisContext {
     return new AnalysisContext(
         services,
         authorizationMode,
-        database,
+        defaultDatabase,
         commonTables,
         currentCommonTableName,
         textCounters,
@@ -302,7 +302,7 @@ public final class AnalysisContext {
    *
    * @param defaultValue the value that applies if the setting is ignored or not set
    */
-  public String setting(String key, String defaultValue) {
+  public String sqlSemanticsSetting(String key, String defaultValue) {
     return authorizationMode == AuthorizationMode.USER && !isViewDefinition()
         ? plannerContext().setting(key, defaultValue)
         : defaultValue;
@@ -336,7 +336,7 @@ public final class AnalysisContext {
    * Returns the user who last edited the row filter or mask being analysed; empty if there is none
    * or the user is unknown.
    */
-  public String policyEditor() {
+  public String lastEditorOfPolicy() {
     return policyEditorName;
   }
 
@@ -349,8 +349,8 @@ public final class AnalysisContext {
   }
 
   /** Returns the database in which unqualified table names are looked up. */
-  public String database() {
-    return database;
+  public String defaultDatabase() {
+    return defaultDatabase;
   }
 
   public int viewDepth() {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param tableColumn the table column, if the field comes directly from a table or view in FROM;
  *     otherwise null. {@link #markReferenced} adds this column to the columns that the table's scan
  *     must read.
- * @param columnUses all table columns from which the value is computed; for {@code a + b}, both
- *     {@code a} and {@code b}
+ * @param sourceTableColumns all table columns from which the value is computed; for {@code a + b},
+ *     both {@code a} and {@code b}
  * @param visibility whether the column is reachable by {@code *}, by its name, or only by its
  *     qualified name
  */
@@ -33,7 +33,7 @@ public record Field(
     DataType type,
     int position,
     @Nullable ColumnUse tableColumn,
-    Set<ColumnUse> columnUses,
+    Set<ColumnUse> sourceTableColumns,
     Visibility visibility) {
   /** Defines how SQL text can refer to a column. */
   public enum Visibility {
@@ -56,12 +56,20 @@ public record Field(
       DataType type,
       int position,
       @Nullable ColumnUse tableColumn,
-      Set<ColumnUse> columnUses) {
-    this(qualifier, database, name, type, position, tableColumn, columnUses, Visibility.ORDINARY);
+      Set<ColumnUse> sourceTableColumns) {
+    this(
+        qualifier,
+        database,
+        name,
+        type,
+        position,
+        tableColumn,
+        sourceTableColumns,
+        Visibility.ORDINARY);
   }
 
   /** Returns a copy of the field whose position is increased by {@code offset}. */
-  public Field shifted(int offset) {
+  public Field withPositionShifted(int offset) {
     return new Field(
         qualifier,
         database,
@@ -69,7 +77,7 @@ public record Field(
         type,
         position < 0 ? position : position + offset,
         tableColumn,
-        columnUses,
+        sourceTableColumns,
         visibility);
   }
 
@@ -82,7 +90,7 @@ public record Field(
         type,
         position,
         tableColumn,
-        columnUses,
+        sourceTableColumns,
         Visibility.QUALIFIED_ONLY);
   }
 

@@ -62,7 +62,7 @@ public final class NameResolver {
    * block has such a field. Unlike {@link #resolve}, this method does not record the reference.
    */
   public @Nullable ResolvedColumn find(ColumnName name, Scope scope) {
-    for (Scope current = scope; current != null; current = current.outer()) {
+    for (Scope current = scope; current != null; current = current.outerScope()) {
       List<Field> matches = matchingFields(name, current);
       if (matches.size() > 1) {
         throw SemanticErrors.at(
@@ -112,10 +112,10 @@ public final class NameResolver {
               + "': (possible column names are: "
               + String.join(", ", columnNamesVisibleToUser(scope.fields()))
               + ")"
-              + SemanticErrors.didYouMean(name.lastPart(), columnNamesVisibleToUser(scope)));
+              + SemanticErrors.didYouMeanSuffix(name.lastPart(), columnNamesVisibleToUser(scope)));
     }
     String qualifier = parts.get(parts.size() - 2);
-    for (Scope current = scope; current != null; current = current.outer()) {
+    for (Scope current = scope; current != null; current = current.outerScope()) {
       List<Field> relation =
           current.fields().stream().filter(field -> field.qualifier().equals(qualifier)).toList();
       if (!relation.isEmpty()) {
@@ -126,7 +126,8 @@ public final class NameResolver {
             "Invalid column reference '"
                 + name.lastPart()
                 + "'"
-                + SemanticErrors.didYouMean(name.lastPart(), columnNamesVisibleToUser(relation)));
+                + SemanticErrors.didYouMeanSuffix(
+                    name.lastPart(), columnNamesVisibleToUser(relation)));
       }
     }
     return SemanticErrors.at(
@@ -137,7 +138,7 @@ public final class NameResolver {
             + "': (possible column names are: "
             + String.join(", ", columnNamesVisibleToUser(scope.fields()))
             + ")"
-            + SemanticErrors.didYouMean(qualifier, tableAliases(scope)));
+            + SemanticErrors.didYouMeanSuffix(qualifier, tableAliases(scope)));
   }
 
   private static Location lastPartLocation(ColumnName name) {
@@ -181,7 +182,7 @@ public final class NameResolver {
    */
   private List<String> columnNamesVisibleToUser(Scope scope) {
     List<String> names = new ArrayList<>();
-    for (Scope current = scope; current != null; current = current.outer()) {
+    for (Scope current = scope; current != null; current = current.outerScope()) {
       names.addAll(columnNamesVisibleToUser(current.fields()));
     }
     return names;
@@ -189,7 +190,7 @@ public final class NameResolver {
 
   private static List<String> tableAliases(Scope scope) {
     List<String> names = new ArrayList<>();
-    for (Scope current = scope; current != null; current = current.outer()) {
+    for (Scope current = scope; current != null; current = current.outerScope()) {
       current.fields().stream()
           .map(Field::qualifier)
           .filter(alias -> !alias.isEmpty())

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Scope {
   private final RelNode rel;
   private final List<Field> fields;
-  private final @Nullable Scope outer;
+  private final @Nullable Scope outerScope;
 
   /**
    * Calcite's variable for this scope's current row. It is null until a subquery first refers to a
@@ -34,10 +34,10 @@ public final class Scope {
   private @Nullable Map<String, List<Field>> fieldsByName;
   private @Nullable Set<String> qualifiers;
 
-  public Scope(RelNode rel, List<Field> fields, @Nullable Scope outer) {
+  public Scope(RelNode rel, List<Field> fields, @Nullable Scope outerScope) {
     this.rel = rel;
     this.fields = List.copyOf(fields);
-    this.outer = outer;
+    this.outerScope = outerScope;
   }
 
   /**
@@ -46,7 +46,7 @@ public final class Scope {
    * fields.
    */
   public Scope withCorrelationOf(Scope other) {
-    Scope copy = new Scope(rel, fields, outer);
+    Scope copy = new Scope(rel, fields, outerScope);
     copy.correlationVariable = other.correlationVariable;
     return copy;
   }
@@ -75,8 +75,8 @@ public final class Scope {
     return qualifiers.contains(alias);
   }
 
-  public @Nullable Scope outer() {
-    return outer;
+  public @Nullable Scope outerScope() {
+    return outerScope;
   }
 
   public HiveRexBuilder rexBuilder() {

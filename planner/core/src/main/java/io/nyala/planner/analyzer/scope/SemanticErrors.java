@@ -13,12 +13,12 @@ public final class SemanticErrors {
 
   /** Creates an error in the format {@code SemanticException [Error n]: Line l:c message}. */
   public static NyalaException at(ErrorCode code, Location location, String message) {
-    return HiveErrors.semantic(code, linePrefix(location) + message);
+    return HiveErrors.semanticError(code, linePrefix(location) + message);
   }
 
   /** Creates an error without a line and column. */
   public static NyalaException withoutLocation(ErrorCode code, String message) {
-    return HiveErrors.semantic(code, message);
+    return HiveErrors.semanticError(code, message);
   }
 
   /**
@@ -29,7 +29,7 @@ public final class SemanticErrors {
     if (cause.code() == ErrorCode.INTERNAL_ERROR) {
       return cause;
     }
-    return HiveErrors.semantic(cause.code(), linePrefix(location) + cause.getMessage(), cause);
+    return HiveErrors.semanticError(cause.code(), linePrefix(location) + cause.getMessage(), cause);
   }
 
   public static NyalaException notSupported(Location location, String feature) {
@@ -42,8 +42,8 @@ public final class SemanticErrors {
    * @param candidates the names to choose from; must contain only names that the user is permitted
    *     to see
    */
-  public static String didYouMean(String name, Collection<String> candidates) {
-    return SimilarNames.nearest(name, candidates)
+  public static String didYouMeanSuffix(String name, Collection<String> candidates) {
+    return SimilarNames.findMostSimilar(name, candidates)
         .map(nearest -> "; did you mean '" + nearest + "'?")
         .orElse("");
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public record TextOrigin(boolean isView, TableName name) {
   /** The origin of expressions in the statement itself. */
-  static final String STATEMENT = "";
+  static final String STATEMENT_ORIGIN = "";
 
   private static final String VIEW_PREFIX = "view ";
   private static final String POLICY_PREFIX = "policy ";

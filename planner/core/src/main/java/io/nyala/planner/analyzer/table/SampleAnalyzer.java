@@ -57,7 +57,7 @@ final class SampleAnalyzer {
     this.analysisContext = analysisContext;
   }
 
-  AnalyzedQuery sample(AnalyzedQuery rows, TableSnapshot table, Sample sample) {
+  AnalyzedQuery applySample(AnalyzedQuery rows, TableSnapshot table, Sample sample) {
     if (sample instanceof Sample.Rows first) {
       RexNode count = analysisContext.rexBuilder().literal(first.count(), DataType.BIGINT);
       return new AnalyzedQuery(
@@ -154,7 +154,7 @@ final class SampleAnalyzer {
         new ExpressionAnalyzer(analysisContext, new Scope(rows.rel(), rows.fields(), null));
     String alias = rows.fields().get(0).qualifier();
     List<RexNode> values = analyzer.analyze(bucketExpressions(table, alias, sample));
-    analyzer.markColumnsUsed();
+    analyzer.markColumnsAffectResult();
     CallBuilder callBuilder = analyzer.callBuilder();
     boolean usesBucketingVersion2 = "2".equals(table.parameters().get("bucketing_version"));
     RexNode hash =

@@ -54,10 +54,11 @@ public final class SecureScanBuilder {
 
   public AnalyzedQuery build(TableSnapshot table, TableUse use, String tableReferenceKey) {
     boolean readsForPolicy = analysisContext.authorizationMode() == AuthorizationMode.POLICY;
-    TablePolicy policy = readsForPolicy ? NO_POLICY : analysisContext.accessTracker().policy(table);
+    TablePolicy policy =
+        readsForPolicy ? NO_POLICY : analysisContext.accessTracker().rowFilterAndMasksOf(table);
     Optional<TableUse> firstPassUse =
         analysisContext.accessTracker().firstPassUse(tableReferenceKey);
-    Set<String> output = outputColumns(table, firstPassUse);
+    Set<String> output = outputColumnNames(table, firstPassUse);
     if (firstPassUse.isPresent()) {
       requireVirtualColumnsReadable(table, output);
     }
@@ -68,7 +69,7 @@ public final class SecureScanBuilder {
     }
     List<Integer> positions = columnPositions(table, scannedNames);
     RawTableScan scan = RawTableScan.create(analysisContext.cluster(), table, positions);
-    TableUse policyReads = TableUse.ofPolicy(table.name());
+    TableUse policyReads = TableUse.forPolicyReads(table.name());
     List<Field> stored = unmaskedFields(table, positions, policyReads);
     PolicyExpressions expressions =
         new PolicyExpressions(analysisContext, table.name(), tableReferenceKey, policy);
@@ -140,7 +141,8 @@ public final class SecureScanBuilder {
    * Returns the names of the columns that the scan produces, in the table's column order. There is
    * at least one column, because plans cannot represent rows without columns.
    */
-  private static Set<String> outputColumns(TableSnapshot table, Optional<TableUse> firstPassUse) {
+  private static Set<String> outputColumnNames(
+      TableSnapshot table, Optional<TableUse> firstPassUse) {
     Set<String> output = new LinkedHashSet<>();
     for (Column column : columnsWithSupportedTypes(table)) {
       if (firstPassUse.isEmpty()

@@ -48,7 +48,7 @@ public final class TableExpander {
   }
 
   public AnalyzedQuery expand(Relation.TableReference reference) {
-    TableSnapshot table = atVersion(lookup(reference.name()), reference);
+    TableSnapshot table = tableAtRequestedVersion(lookUpTable(reference.name()), reference);
     if (table.isView() && reference.sample().isPresent()) {
       throw SemanticErrors.notSupported(
           reference.sample().get().location(),
@@ -74,11 +74,11 @@ public final class TableExpander {
     Optional<String> database =
         reference.alias().isPresent()
             ? Optional.empty()
-            : Optional.of(reference.name().resolve(analysisContext.database()).database());
+            : Optional.of(reference.name().resolve(analysisContext.defaultDatabase()).database());
     List<Field> fields = new ArrayList<>();
     for (Field field : rows.fields()) {
       ColumnUse column = new ColumnUse(use, field.name());
-      Set<ColumnUse> uses = new LinkedHashSet<>(field.columnUses());
+      Set<ColumnUse> uses = new LinkedHashSet<>(field.sourceTableColumns());
       uses.add(column);
       fields.add(
           new Field(
@@ -94,14 +94,15 @@ public final class TableExpander {
     AnalyzedQuery all = new AnalyzedQuery(rows.rel(), fields);
     return reference.sample().isEmpty()
         ? all
-        : new SampleAnalyzer(analysisContext).sample(all, table, reference.sample().get());
+        : new SampleAnalyzer(analysisContext).applySample(all, table, reference.sample().get());
   }
 
   /**
    * Returns the table at the version that the table reference requests, for example an Iceberg
    * branch. Returns {@code current} if the reference requests no version.
    */
-  public TableSnapshot atVersion(TableSnapshot current, Relation.TableReference reference) {
+  public TableSnapshot tableAtRequestedVersion(
+      TableSnapshot current, Relation.TableReference reference) {
     return reference.version().isEmpty()
         ? current
         : new TimeTravelAnalyzer(analysisContext).resolveVersion(current, reference);
@@ -131,7 +132,7 @@ public final class TableExpander {
             .firstPassUse(key)
             .map(TableUse::referencedColumns)
             .orElse(Set.of());
-    TablePolicy policy = analysisContext.accessTracker().policy(table);
+    TablePolicy policy = analysisContext.accessTracker().rowFilterAndMasksOf(table);
     List<String> items = new ArrayList<>();
     boolean masked = false;
     for (Column column : table.allColumns()) {
@@ -174,7 +175,7 @@ public final class TableExpander {
    * @throws NyalaException ACCESS_DENIED if the user may not see the table, TABLE_NOT_FOUND if it
    *     does not exist, NOT_SUPPORTED if Nyala cannot read its storage format
    */
-  public TableSnapshot lookup(QualifiedName name) {
+  public TableSnapshot lookUpTable(QualifiedName name) {
     TableName fullName = resolveTableName(name);
     analysisContext
         .accessTracker()
@@ -210,7 +211,7 @@ public final class TableExpander {
   private void requirePolicyMayRead(TableSnapshot table) {
     PolicySubqueryRules subqueryRules =
         analysisContext.plannerContext().accessControl().policySubqueryRules();
-    String editor = analysisContext.policyEditor();
+    String editor = analysisContext.lastEditorOfPolicy();
     if (!subqueryRules.isReadableByPolicies(table.name())
         && subqueryRules
             .editorIdentity(editor)
@@ -254,7 +255,7 @@ public final class TableExpander {
    * @throws NyalaException SEMANTIC_ERROR if a persistent view refers to a temporary table
    */
   public TableName resolveTableName(QualifiedName name) {
-    TableName nameAsWritten = name.resolve(analysisContext.database());
+    TableName nameAsWritten = name.resolve(analysisContext.defaultDatabase());
     if (analysisContext.authorizationMode() != AuthorizationMode.USER) {
       return nameAsWritten;
     }

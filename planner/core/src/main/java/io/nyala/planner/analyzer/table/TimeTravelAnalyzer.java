@@ -72,7 +72,7 @@ final class TimeTravelAnalyzer {
     // The access tracker looks up a table's row filter and masks once per statement,
     // and caches them. This call makes the lookup use the table's current columns. If the
     // lookup used the old version's columns, it could miss some masks.
-    TablePolicy unused = analysisContext.accessTracker().policy(current);
+    TablePolicy unused = analysisContext.accessTracker().rowFilterAndMasksOf(current);
     // Prevents reuse of the plan, because a cached plan would skip the lookup of the version and
     // the checks below.
     analysisContext.accessTracker().markPlanNotReusable();

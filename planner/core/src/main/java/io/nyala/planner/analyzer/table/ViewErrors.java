@@ -184,7 +184,7 @@ public final class ViewErrors {
   private boolean mayReadTable(TableName name, NamesInText names, Set<TableName> checkedViews) {
     AccessControl policies = context.accessControl();
     AccessContext access = context.accessContext();
-    return policies.isAllowed(access, selectOnTable(name))
+    return policies.isAllowed(access, selectRequestFor(name))
         && columnsNamedInDefinition(name, names).stream()
             .allMatch(
                 column ->
@@ -226,7 +226,7 @@ public final class ViewErrors {
           && names.get().tables().stream()
               .allMatch(
                   table ->
-                      policies.isAllowed(access, selectOnTable(table))
+                      policies.isAllowed(access, selectRequestFor(table))
                           && columnsNamedInDefinition(table, names.get()).stream()
                               .allMatch(column -> policies.isVisible(access, column)));
     } catch (NyalaException e) {
@@ -254,7 +254,7 @@ public final class ViewErrors {
         .toList();
   }
 
-  private static AccessRequest selectOnTable(TableName table) {
+  private static AccessRequest selectRequestFor(TableName table) {
     return new AccessRequest(AccessAction.SELECT, new TableObject(table.database(), table.table()));
   }
 }

@@ -83,7 +83,7 @@ final class ViewExpander {
         // ColumnLineage finds only columns of tables, because nested views are already expanded in
         // the tree. Columns of nested views can have tags too. Such columns are added here, so that
         // tag-based policies are also checked for them.
-        query.fields().get(i).columnUses().stream()
+        query.fields().get(i).sourceTableColumns().stream()
             .filter(columnUse -> columnUse.tableUse().isView())
             .forEach(
                 columnUse ->
@@ -105,8 +105,8 @@ final class ViewExpander {
               column.name(),
               column.type(),
               i,
-              new ColumnUse(TableUse.ofPolicy(view.name()), column.name()),
-              query.fields().get(i).columnUses()));
+              new ColumnUse(TableUse.forPolicyReads(view.name()), column.name()),
+              query.fields().get(i).sourceTableColumns()));
     }
     RelNode rows = Projection.of(query.rel(), typedColumns);
     return new AnalyzedQuery(applyViewPolicy(view, tableReferenceKey, rows, fields), fields);
@@ -141,7 +141,7 @@ final class ViewExpander {
     if (analysisContext.authorizationMode() == AuthorizationMode.POLICY) {
       return rows;
     }
-    TablePolicy policy = analysisContext.accessTracker().policy(view);
+    TablePolicy policy = analysisContext.accessTracker().rowFilterAndMasksOf(view);
     PolicyExpressions expressions =
         new PolicyExpressions(analysisContext, view.name(), tableReferenceKey, policy);
     Map<String, DataType> types = new LinkedHashMap<>();

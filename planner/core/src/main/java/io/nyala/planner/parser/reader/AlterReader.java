@@ -82,7 +82,7 @@ final class AlterReader {
           new AlterStatement.UnsetSerdeProperties(treeReader.propertyNames(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_FILEFORMAT, HiveParser.TOK_ALTERPARTITION_FILEFORMAT ->
           readFileFormat(node.child(0));
-      default -> readOtherChange(node);
+      default -> readRemainingTableChange(node);
     };
   }
 
@@ -91,7 +91,7 @@ final class AlterReader {
    * buckets, constraints and statistics, and the forms for Iceberg tables. Throws an error for
    * forms that are not supported.
    */
-  private TableChange readOtherChange(ASTNode node) {
+  private TableChange readRemainingTableChange(ASTNode node) {
     return switch (node.getType()) {
       case HiveParser.TOK_ALTERTABLE_CLUSTER_SORT -> readBuckets(node.child(0));
       case HiveParser.TOK_ALTERTABLE_SKEWED -> readSkew(node);
@@ -112,7 +112,7 @@ final class AlterReader {
       case HiveParser.TOK_ALTERTABLE_SKEWED_LOCATION ->
           new AlterStatement.SetSkewedLocations(
               new TableDefinitionReader(treeReader, queryReader)
-                  .skewedLocations(node.child(0).child(0)));
+                  .readSkewedLocations(node.child(0).child(0)));
       case HiveParser.TOK_ALTERTABLE_ARCHIVE, HiveParser.TOK_ALTERTABLE_UNARCHIVE ->
           throw treeReader.notSupported(
               node,
@@ -163,7 +163,7 @@ final class AlterReader {
   }
 
   private List<ColumnDefinition> readColumns(ASTNode list) {
-    return new TableDefinitionReader(treeReader, queryReader).columnsWithoutConstraints(list);
+    return new TableDefinitionReader(treeReader, queryReader).readColumnsWithoutConstraints(list);
   }
 
   private static boolean isCascade(ASTNode node) {
@@ -196,7 +196,7 @@ final class AlterReader {
     }
     return new AlterStatement.ChangeColumn(
         treeReader.identifier(node.child(0)),
-        new ColumnDefinition(newName, new TypeReader(treeReader).type(node.child(2)), comment),
+        new ColumnDefinition(newName, new TypeReader(treeReader).readType(node.child(2)), comment),
         movesToFirst,
         after,
         cascade,
@@ -294,7 +294,7 @@ final class AlterReader {
             List.of(),
             Optional.empty(),
             Map.of(),
-            queryReader.query(query),
+            queryReader.readQuery(query),
             treeReader.sourceText(location),
             location.start()));
   }

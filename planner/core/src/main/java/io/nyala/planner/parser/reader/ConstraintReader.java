@@ -161,7 +161,7 @@ final class ConstraintReader {
   }
 
   private static NyalaException invalidConstraintError(String problem) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.INVALID_CONSTRAINT, "Invalid Constraint syntax " + problem);
   }
 }

@@ -131,7 +131,7 @@ final class DefinitionReader {
         columns,
         comment,
         properties,
-        queryReader.query(query),
+        queryReader.readQuery(query),
         treeReader.sourceText(location),
         location.start());
   }
@@ -200,13 +200,14 @@ final class DefinitionReader {
             default ->
                 throw treeReader.notSupported(
                     value,
-                    "this operator in DROP PARTITION. Use one of the operators =, <>, <, <=, > and >=");
+                    "this operator in DROP PARTITION. Use one of the operators =, <>, <, <=, >"
+                        + " and >=");
           };
       conditions.add(
           new PartitionComparison(
               treeReader.identifier(value.child(0)),
               operator,
-              queryReader.expressions().expression(value.child(2))));
+              queryReader.expressions().readExpression(value.child(2))));
     }
     return conditions;
   }
@@ -220,7 +221,7 @@ final class DefinitionReader {
       }
       Optional<SqlExpression> constant =
           value.getChildCount() == 2
-              ? Optional.of(queryReader.expressions().expression(value.child(1)))
+              ? Optional.of(queryReader.expressions().readExpression(value.child(1)))
               : Optional.empty();
       keys.add(new PartitionKey(treeReader.identifier(value.child(0)), constant));
     }

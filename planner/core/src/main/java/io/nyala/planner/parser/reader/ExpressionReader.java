@@ -36,15 +36,15 @@ final class ExpressionReader {
     return windowReader;
   }
 
-  List<SqlExpression> expressions(List<ASTNode> nodes) {
+  List<SqlExpression> readExpressions(List<ASTNode> nodes) {
     List<SqlExpression> expressions = new ArrayList<>(nodes.size());
     for (ASTNode node : nodes) {
-      expressions.add(expression(node));
+      expressions.add(readExpression(node));
     }
     return expressions;
   }
 
-  SqlExpression expression(ASTNode node) {
+  SqlExpression readExpression(ASTNode node) {
     Location location = treeReader.location(node);
     return switch (node.getType()) {
       case HiveParser.TOK_NULL -> new SqlExpression.NullLiteral(location);
@@ -73,10 +73,10 @@ final class ExpressionReader {
           withOverClauseIfPresent(
               node,
               new SqlExpression.Call(
-                  location, functionName(node), false, true, arguments(node, 1)));
+                  location, functionName(node), false, true, readArguments(node, 1)));
       case HiveParser.TOK_SUBQUERY_EXPR -> readSubquery(node, location);
       case HiveParser.LSQUARE ->
-          new SqlExpression.Call(location, "index", false, false, expressions(children(node)));
+          new SqlExpression.Call(location, "index", false, false, readExpressions(children(node)));
       default -> readOperator(node, location);
     };
   }
@@ -109,7 +109,7 @@ final class ExpressionReader {
       current = current.child(0);
     }
     if (current.getType() != HiveParser.TOK_TABLE_OR_COL) {
-      SqlExpression value = expression(current);
+      SqlExpression value = readExpression(current);
       for (String field : parts) {
         value = SqlExpression.structFieldAccess(location, value, field);
       }
@@ -135,7 +135,7 @@ final class ExpressionReader {
           pendingNodes.push(current.child(i));
         }
       } else {
-        operands.add(expression(current));
+        operands.add(readExpression(current));
       }
     }
     return new SqlExpression.AndOr(location, type == HiveParser.KW_AND, operands);
@@ -155,7 +155,7 @@ final class ExpressionReader {
    * x}, the tree is the same, except that the node {@code -} has the child {@code ~}.
    */
   private SqlExpression readPrefixOperators(ASTNode last) {
-    SqlExpression result = expression(last.child(1));
+    SqlExpression result = readExpression(last.child(1));
     for (ASTNode prefix = last; ; prefix = prefix.child(0)) {
       result =
           new SqlExpression.Call(
@@ -230,9 +230,10 @@ final class ExpressionReader {
       current = current.child(0);
     }
     if (operatorNodes.isEmpty()) {
-      return new SqlExpression.Call(location, symbol, false, false, expressions(children(node)));
+      return new SqlExpression.Call(
+          location, symbol, false, false, readExpressions(children(node)));
     }
-    SqlExpression left = expression(current);
+    SqlExpression left = readExpression(current);
     while (!operatorNodes.isEmpty()) {
       ASTNode parent = operatorNodes.pop();
       left =
@@ -241,7 +242,7 @@ final class ExpressionReader {
               symbol,
               false,
               false,
-              List.of(left, expression(parent.child(1))));
+              List.of(left, readExpression(parent.child(1))));
     }
     return left;
   }
@@ -252,17 +253,18 @@ final class ExpressionReader {
       if (node.getChildCount() != 2) {
         throw treeReader.unsupportedNodeError(node);
       }
-      return new SqlExpression.Cast(location, expression(node.child(1)), typeReader.type(head));
+      return new SqlExpression.Cast(
+          location, readExpression(node.child(1)), typeReader.readType(head));
     }
     String name = functionName(node);
     return switch (hasExpectedChildren(name, node) ? name : "") {
       case "when" -> {
-        List<SqlExpression> parts = arguments(node, 1);
+        List<SqlExpression> parts = readArguments(node, 1);
         yield new SqlExpression.SearchedCase(
             location, pairWhenAndThenParts(parts), elseBranch(parts));
       }
       case "case" -> {
-        List<SqlExpression> parts = arguments(node, 1);
+        List<SqlExpression> parts = readArguments(node, 1);
         List<SqlExpression> rest = parts.subList(1, parts.size());
         yield new SqlExpression.SimpleCase(
             location, parts.get(0), pairWhenAndThenParts(rest), elseBranch(rest));
@@ -270,18 +272,18 @@ final class ExpressionReader {
       case "between" ->
           new SqlExpression.Between(
               location,
-              expression(node.child(2)),
-              expression(node.child(3)),
-              expression(node.child(4)),
+              readExpression(node.child(2)),
+              readExpression(node.child(3)),
+              readExpression(node.child(4)),
               node.child(1).getType() == HiveParser.KW_TRUE);
       case "in" -> {
-        List<SqlExpression> parts = arguments(node, 1);
+        List<SqlExpression> parts = readArguments(node, 1);
         yield new SqlExpression.InList(location, parts.get(0), parts.subList(1, parts.size()));
       }
-      case "struct" -> new SqlExpression.Row(location, arguments(node, 1));
+      case "struct" -> new SqlExpression.Row(location, readArguments(node, 1));
       case "internal_interval" ->
           new SqlExpression.Interval(
-              location, expression(node.child(2)), readIntervalUnit(node.child(1)));
+              location, readExpression(node.child(2)), readIntervalUnit(node.child(1)));
       case "cast_format" -> readCastFormat(node, location);
       default -> readCall(node, location, false);
     };
@@ -339,8 +341,8 @@ final class ExpressionReader {
             false,
             List.of(
                 new SqlExpression.StringLiteral(location, name),
-                expression(node.child(2)),
-                expression(node.child(3))));
+                readExpression(node.child(2)),
+                readExpression(node.child(3))));
     if (type != HiveParser.TOK_VARCHAR && type != HiveParser.TOK_CHAR) {
       return value;
     }
@@ -363,8 +365,8 @@ final class ExpressionReader {
             treeReader,
             node,
             functionName(node),
-            arguments(node, 1),
-            queryReader.sortItems(child.child(0)));
+            readArguments(node, 1),
+            queryReader.readSortItems(child.child(0)));
       }
     }
     return withOverClauseIfPresent(
@@ -374,7 +376,7 @@ final class ExpressionReader {
             functionName(node),
             distinct,
             false,
-            arguments(node, 1)));
+            readArguments(node, 1)));
   }
 
   /**
@@ -394,7 +396,7 @@ final class ExpressionReader {
   private SqlExpression withOverClauseIfPresent(ASTNode node, SqlExpression.Call call) {
     for (ASTNode child : children(node)) {
       if (child.getType() == HiveParser.TOK_WINDOWSPEC) {
-        return new SqlExpression.OverCall(call.location(), call, windowReader.window(child));
+        return new SqlExpression.OverCall(call.location(), call, windowReader.readWindow(child));
       }
     }
     return call;
@@ -404,7 +406,7 @@ final class ExpressionReader {
     return node.child(0).getText().toLowerCase(Locale.ROOT);
   }
 
-  private List<SqlExpression> arguments(ASTNode node, int firstChildIndex) {
+  private List<SqlExpression> readArguments(ASTNode node, int firstChildIndex) {
     List<SqlExpression> arguments = new ArrayList<>();
     for (int i = firstChildIndex; i < node.getChildCount(); i++) {
       ASTNode child = node.child(i);
@@ -413,7 +415,7 @@ final class ExpressionReader {
         case HiveParser.TOK_WITHIN_GROUP -> {}
         case HiveParser.TOK_ALLCOLREF ->
             throw treeReader.notSupported(child, "'*' as an argument of " + functionName(node));
-        default -> arguments.add(expression(child));
+        default -> arguments.add(readExpression(child));
       }
     }
     return arguments;
@@ -451,7 +453,7 @@ final class ExpressionReader {
 
   private SqlExpression readSubquery(ASTNode node, Location location) {
     ASTNode kind = node.child(0);
-    Query query = queryReader.query(node.child(1));
+    Query query = queryReader.readQuery(node.child(1));
     if (kind.getChildCount() == 0) {
       return new SqlExpression.ScalarSubquery(location, query);
     }
@@ -459,15 +461,17 @@ final class ExpressionReader {
     return switch (operator.getType()) {
       case HiveParser.KW_EXISTS -> new SqlExpression.Exists(location, query);
       case HiveParser.TOK_SUBQUERY_OP_NOTEXISTS ->
-          not(location, new SqlExpression.Exists(location, query));
+          negate(location, new SqlExpression.Exists(location, query));
       case HiveParser.KW_IN ->
-          new SqlExpression.InSubquery(location, expression(node.child(2)), query);
+          new SqlExpression.InSubquery(location, readExpression(node.child(2)), query);
       case HiveParser.TOK_SUBQUERY_OP_NOTIN ->
-          not(location, new SqlExpression.InSubquery(location, expression(node.child(2)), query));
+          negate(
+              location,
+              new SqlExpression.InSubquery(location, readExpression(node.child(2)), query));
       case HiveParser.KW_ALL, HiveParser.KW_SOME, HiveParser.KW_ANY ->
           new SqlExpression.QuantifiedComparison(
               location,
-              expression(node.child(2)),
+              readExpression(node.child(2)),
               comparisonSymbol(kind.child(1)),
               operator.getType() == HiveParser.KW_ALL,
               query);
@@ -475,7 +479,7 @@ final class ExpressionReader {
     };
   }
 
-  private static SqlExpression not(Location location, SqlExpression operand) {
+  private static SqlExpression negate(Location location, SqlExpression operand) {
     return new SqlExpression.Call(location, "not", false, false, List.of(operand));
   }
 

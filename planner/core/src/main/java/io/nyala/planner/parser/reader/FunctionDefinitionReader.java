@@ -28,14 +28,15 @@ final class FunctionDefinitionReader {
           if (resource.child(0).getType() != HiveParser.TOK_JAR) {
             throw tree.notSupported(
                 resource,
-                "USING FILE and USING ARCHIVE. Package the files in the function's jar, and specify it with USING JAR");
+                "USING FILE and USING ARCHIVE. Package the files in the function's jar, and"
+                    + " specify it with USING JAR");
           }
           jars.add(tree.stringValue(resource.child(1)));
         }
       }
     }
     return new DefinitionStatement.CreateFunction(
-        functionOrMacroName(node), temporary, tree.stringValue(node.child(1)), jars);
+        readFunctionOrMacroName(node), temporary, tree.stringValue(node.child(1)), jars);
   }
 
   static DefinitionStatement readDropFunction(TreeReader tree, ASTNode node) {
@@ -48,7 +49,7 @@ final class FunctionDefinitionReader {
         default -> throw tree.unsupportedNodeError(child);
       }
     }
-    return new DefinitionStatement.DropFunction(functionOrMacroName(node), temporary, ifExists);
+    return new DefinitionStatement.DropFunction(readFunctionOrMacroName(node), temporary, ifExists);
   }
 
   /** Reads CREATE MACRO. The node's children are the name, the optional parameters and the body. */
@@ -57,24 +58,24 @@ final class FunctionDefinitionReader {
     List<Macro.Parameter> parameters = new ArrayList<>();
     if (node.getChildCount() > 2) {
       new TableDefinitionReader(tree, queryReader)
-          .columnsWithoutConstraints(node.child(1))
+          .readColumnsWithoutConstraints(node.child(1))
           .forEach(
               column -> parameters.add(new Macro.Parameter(column.name().name(), column.type())));
     }
     return new DefinitionStatement.CreateMacro(
         new Macro(
-            functionOrMacroName(node),
+            readFunctionOrMacroName(node),
             parameters,
-            queryReader.expressions().expression(node.child(node.getChildCount() - 1))),
+            queryReader.expressions().readExpression(node.child(node.getChildCount() - 1))),
         tree.statementText());
   }
 
   static DefinitionStatement readDropMacro(ASTNode node) {
     // IF EXISTS is ignored. As in Hive, dropping a macro that does not exist is never an error.
-    return new DefinitionStatement.DropMacro(functionOrMacroName(node));
+    return new DefinitionStatement.DropMacro(readFunctionOrMacroName(node));
   }
 
-  private static String functionOrMacroName(ASTNode node) {
+  private static String readFunctionOrMacroName(ASTNode node) {
     return node.child(0).getText().toLowerCase(Locale.ROOT);
   }
 }

@@ -70,7 +70,7 @@ record GroupingSets(
     List<SqlExpression> keyOccurrences = new ArrayList<>();
     for (ASTNode child : children(node)) {
       if (child.getType() != HiveParser.TOK_GROUPING_SETS_EXPRESSION) {
-        keys.add(expressions.expression(child));
+        keys.add(expressions.readExpression(child));
         keyTexts.add(child.toStringTree());
         continue;
       }
@@ -78,7 +78,7 @@ record GroupingSets(
       for (ASTNode member : children(child)) {
         int position = keyTexts.indexOf(member.toStringTree());
         if (position < 0) {
-          throw HiveErrors.semantic(
+          throw HiveErrors.semanticError(
               ErrorCode.GROUPING_SET_KEY,
               "Line "
                   + tree.location(member)
@@ -86,7 +86,7 @@ record GroupingSets(
                   + " GROUP BY list");
         }
         set.add(position);
-        keyOccurrences.add(expressions.expression(member));
+        keyOccurrences.add(expressions.readExpression(member));
       }
       sets.add(set);
     }

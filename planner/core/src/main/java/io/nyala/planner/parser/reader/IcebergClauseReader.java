@@ -52,7 +52,7 @@ final class IcebergClauseReader {
         };
     String column = treeReader.identifier(node.child(node.getChildCount() - 1)).name();
     return new PartitionTransform(
-        kind, column, kind.hasSize() ? readPositiveInt(node.child(0)) : 0);
+        kind, column, kind.takesSizeArgument() ? readPositiveInt(node.child(0)) : 0);
   }
 
   /**
@@ -92,7 +92,7 @@ final class IcebergClauseReader {
       ASTNode value = clause.child(0);
       switch (clause.getType()) {
         case HiveParser.TOK_AS_OF_VERSION, HiveParser.TOK_AS_OF_TIME ->
-            snapshot = Optional.of(readIdOrTime(value));
+            snapshot = Optional.of(readSnapshotByIdOrTime(value));
         case HiveParser.TOK_AS_OF_TAG ->
             snapshot = Optional.of(new SnapshotSelector.ByReference(value.getText()));
         case HiveParser.TOK_RETAIN -> maxAge = Optional.of(readDuration(value, clause.child(1)));
@@ -113,9 +113,10 @@ final class IcebergClauseReader {
   private TableChange readExecute(ASTNode node) {
     List<ASTNode> arguments = children(node).subList(1, node.getChildCount());
     return switch (node.child(0).getType()) {
-      case HiveParser.KW_ROLLBACK -> new AlterStatement.Rollback(readIdOrTime(arguments.get(0)));
+      case HiveParser.KW_ROLLBACK ->
+          new AlterStatement.Rollback(readSnapshotByIdOrTime(arguments.get(0)));
       case HiveParser.KW_SET_CURRENT_SNAPSHOT ->
-          new AlterStatement.SetCurrentSnapshot(readIdOrReference(arguments.get(0)));
+          new AlterStatement.SetCurrentSnapshot(readSnapshotByIdOrReference(arguments.get(0)));
       case HiveParser.KW_FAST_FORWARD ->
           new AlterStatement.FastForward(
               arguments.size() == 1 ? "main" : treeReader.stringValue(arguments.get(0)),
@@ -123,7 +124,7 @@ final class IcebergClauseReader {
       case HiveParser.KW_CHERRY_PICK ->
           new AlterStatement.CherryPick(
               parseSnapshotId(arguments.get(0), arguments.get(0).getText()));
-      case HiveParser.KW_EXPIRE_SNAPSHOTS -> new ExpireSnapshots(readExpiry(arguments));
+      case HiveParser.KW_EXPIRE_SNAPSHOTS -> new ExpireSnapshots(readSnapshotExpiry(arguments));
       case HiveParser.KW_ORPHAN_FILES ->
           new AlterStatement.DeleteOrphanFiles(
               arguments.stream().findFirst().map(treeReader::stringValue));
@@ -131,7 +132,7 @@ final class IcebergClauseReader {
     };
   }
 
-  private AlterStatement.Expiry readExpiry(List<ASTNode> arguments) {
+  private AlterStatement.Expiry readSnapshotExpiry(List<ASTNode> arguments) {
     if (arguments.isEmpty()) {
       return new AlterStatement.Expiry.ByProperties();
     }
@@ -153,13 +154,13 @@ final class IcebergClauseReader {
     return new AlterStatement.Expiry.ByIds(ids);
   }
 
-  private SnapshotSelector readIdOrTime(ASTNode node) {
+  private SnapshotSelector readSnapshotByIdOrTime(ASTNode node) {
     return node.getType() == HiveParser.StringLiteral
         ? new SnapshotSelector.ByTime(treeReader.stringValue(node))
         : new SnapshotSelector.ById(parseSnapshotId(node, node.getText()));
   }
 
-  private SnapshotSelector readIdOrReference(ASTNode node) {
+  private SnapshotSelector readSnapshotByIdOrReference(ASTNode node) {
     return switch (node.getType()) {
       case HiveParser.StringLiteral ->
           new SnapshotSelector.ByReference(treeReader.stringValue(node));
@@ -192,7 +193,7 @@ final class IcebergClauseReader {
 
   private NyalaException unexpectedValueError(
       ASTNode node, String expectedDescription, String found) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         "Line "
             + treeReader.location(node)
             + " Expected "

@@ -37,7 +37,7 @@ final class InspectionReader {
   @Nullable InspectionStatement read(ASTNode node) {
     return switch (node.getType()) {
       case HiveParser.TOK_SHOWDATABASES ->
-          new InspectionStatement.ShowDatabases(optionalStringChild(node, 0));
+          new InspectionStatement.ShowDatabases(readOptionalString(node, 0));
       case HiveParser.TOK_SHOWTABLES -> readShowTables(node);
       case HiveParser.TOK_SHOW_TABLESTATUS -> readShowTableStatus(node);
       case HiveParser.TOK_SHOW_CREATEDATABASE ->
@@ -52,7 +52,7 @@ final class InspectionReader {
           new InspectionStatement.ShowCreateTable(treeReader.tableName(node.child(0)));
       case HiveParser.TOK_SHOW_TBLPROPERTIES ->
           new InspectionStatement.ShowTableProperties(
-              treeReader.tableName(node.child(0)), optionalStringChild(node, 1));
+              treeReader.tableName(node.child(0)), readOptionalString(node, 1));
       case HiveParser.TOK_SHOWFUNCTIONS -> readShowFunctions(node);
       case HiveParser.TOK_SHOWLOCKS, HiveParser.TOK_SHOWDBLOCKS ->
           new InspectionStatement.ShowLocks(
@@ -69,7 +69,7 @@ final class InspectionReader {
               treeReader.identifier(node.child(0)), isExtended(node));
       case HiveParser.TOK_DESCFUNCTION ->
           new InspectionStatement.DescribeFunction(
-              treeReader.stringOrName(node.child(0)), isExtended(node));
+              treeReader.stringOrIdentifierText(node.child(0)), isExtended(node));
       default -> null;
     };
   }
@@ -128,7 +128,7 @@ final class InspectionReader {
         findTableName(node),
         findPartitionKeys(node),
         new InspectionStatement.CompactionFilter(
-            findClause(node, HiveParser.TOK_COMPACT_ID).map(this::compactionId),
+            findClause(node, HiveParser.TOK_COMPACT_ID).map(this::readCompactionId),
             findStringValueOfClause(node, HiveParser.TOK_COMPACT_POOL),
             findStringValueOfClause(node, HiveParser.TOK_COMPACTION_TYPE),
             findStringValueOfClause(node, HiveParser.TOK_COMPACTION_STATUS)),
@@ -136,7 +136,7 @@ final class InspectionReader {
         limit.map(this::readLimit).orElse(-1));
   }
 
-  private long compactionId(ASTNode clause) {
+  private long readCompactionId(ASTNode clause) {
     try {
       return Long.parseLong(clause.child(0).getText());
     } catch (NumberFormatException e) {
@@ -202,7 +202,7 @@ final class InspectionReader {
     return new DatabaseAndPattern(database, pattern);
   }
 
-  private Optional<String> optionalStringChild(ASTNode node, int index) {
+  private Optional<String> readOptionalString(ASTNode node, int index) {
     return node.getChildCount() > index
         ? Optional.of(treeReader.stringValue(node.child(index)))
         : Optional.empty();
@@ -253,14 +253,14 @@ final class InspectionReader {
       }
     }
     return new InspectionStatement.ShowTableStatus(
-        database, treeReader.stringOrName(node.child(0)), partition);
+        database, treeReader.stringOrIdentifierText(node.child(0)), partition);
   }
 
   private InspectionStatement readShowFunctions(ASTNode node) {
     Optional<String> pattern = Optional.empty();
     for (ASTNode child : children(node)) {
       if (child.getType() != HiveParser.KW_LIKE) {
-        pattern = Optional.of(treeReader.stringOrName(child));
+        pattern = Optional.of(treeReader.stringOrIdentifierText(child));
       }
     }
     return new InspectionStatement.ShowFunctions(pattern);
@@ -275,7 +275,7 @@ final class InspectionReader {
       switch (child.getType()) {
         case HiveParser.TOK_PARTSPEC -> partition = definitionReader.readPartitionKeys(child);
         case HiveParser.TOK_WHERE ->
-            filter = Optional.of(queryReader.expressions().expression(child.child(0)));
+            filter = Optional.of(queryReader.expressions().readExpression(child.child(0)));
         case HiveParser.TOK_ORDERBY ->
             children(child).forEach(direction -> order.add(readOrderByKey(direction)));
         case HiveParser.TOK_LIMIT -> limit = readLimit(child);
@@ -319,7 +319,7 @@ final class InspectionReader {
     DatabaseAndPattern scope = readDatabaseAndPattern(node, 1);
     if (scope.database().isPresent()) {
       if (name.database().isPresent()) {
-        throw HiveErrors.semantic(
+        throw HiveErrors.semanticError(
             "Duplicates declaration for database name. SHOW COLUMNS names the database twice."
                 + " Write either FROM db.t or FROM t FROM db");
       }

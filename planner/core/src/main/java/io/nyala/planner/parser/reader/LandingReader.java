@@ -142,7 +142,7 @@ final class LandingReader {
       int partition = (int) readNumber(0, Integer.MAX_VALUE, "the number of a partition");
       expect("=");
       if (offsets.put(partition, readNumber(0, Long.MAX_VALUE, "an offset")) != null) {
-        throw HiveErrors.semantic(
+        throw HiveErrors.semanticError(
             "OFFSETS names partition " + partition + " twice. Remove one of the entries");
       }
     } while (tokens.skip(","));

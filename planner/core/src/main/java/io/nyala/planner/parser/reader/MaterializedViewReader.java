@@ -69,7 +69,7 @@ final class MaterializedViewReader {
             List.of(),
             comment,
             properties,
-            queryReader.query(query),
+            queryReader.readQuery(query),
             treeReader.sourceText(queryLocation),
             queryLocation.start());
     return new MaterializedViewStatement.CreateMaterializedView(

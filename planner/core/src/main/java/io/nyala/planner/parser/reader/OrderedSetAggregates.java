@@ -55,14 +55,15 @@ final class OrderedSetAggregates {
         new OrderedSetAggregates(tree.location(node), order.get(0), arguments.get(0));
     return switch (name) {
       case "percentile_cont", "percentile_disc" -> rewriter.percentile(name);
-      case "rank" -> rewriter.plusOne(rewriter.countBefore(false, false));
-      case "dense_rank" -> rewriter.plusOne(rewriter.countBefore(false, true));
+      case "rank" -> rewriter.plusOne(rewriter.countKeysBeforeArgument(false, false));
+      case "dense_rank" -> rewriter.plusOne(rewriter.countKeysBeforeArgument(false, true));
       case "percent_rank" ->
-          rewriter.call("/", rewriter.countBefore(false, false), rewriter.countAllRows());
+          rewriter.call(
+              "/", rewriter.countKeysBeforeArgument(false, false), rewriter.countAllRows());
       case "cume_dist" ->
           rewriter.call(
               "/",
-              rewriter.plusOne(rewriter.countBefore(true, false)),
+              rewriter.plusOne(rewriter.countKeysBeforeArgument(true, false)),
               rewriter.plusOne(rewriter.countAllRows()));
       default -> throw tree.notSupported(node, "WITHIN GROUP for the function '" + name + "'");
     };
@@ -96,7 +97,7 @@ final class OrderedSetAggregates {
    * @param includesEqualKeys whether to include rows whose key equals the argument
    * @param distinct whether to count distinct keys instead of rows
    */
-  private SqlExpression countBefore(boolean includesEqualKeys, boolean distinct) {
+  private SqlExpression countKeysBeforeArgument(boolean includesEqualKeys, boolean distinct) {
     String operator = (descending ? ">" : "<") + (includesEqualKeys ? "=" : "");
     SqlExpression isBefore = call(operator, sortKey, argument);
     if (!nullRanksFirst) {

@@ -58,7 +58,7 @@ final class QueryHints {
   }
 
   private static NyalaException hintError(TreeReader tree, ASTNode node, String message) {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         "Line " + tree.location(node) + " failed to parse query hint: " + message);
   }
 }

@@ -63,12 +63,12 @@ final class QueryReader {
    * Reads a query. The node is either a TOK_QUERY or a bare set operation such as UNION. Hive's AST
    * also uses TOK_QUERY for INSERT statements, which this method refuses.
    */
-  Query query(ASTNode node) {
+  Query readQuery(ASTNode node) {
     if (setOperationKind(node) != null) {
       return new Query(
           treeReader.location(node),
           List.of(),
-          setOperation(node),
+          readSetOperation(node),
           List.of(),
           Optional.empty(),
           Optional.empty());
@@ -130,7 +130,7 @@ final class QueryReader {
       switch (child.getType()) {
         case HiveParser.TOK_CTE -> {
           if (readsCommonTables) {
-            children(child).forEach(table -> clauses.commonTables.add(commonTable(table)));
+            children(child).forEach(table -> clauses.commonTables.add(readCommonTable(table)));
           }
         }
         case HiveParser.TOK_FROM -> clauses.from = child;
@@ -141,11 +141,11 @@ final class QueryReader {
     return clauses;
   }
 
-  private Query.CommonTable commonTable(ASTNode node) {
+  private Query.CommonTable readCommonTable(ASTNode node) {
     List<Identifier> columns =
         node.getChildCount() > 2 ? treeReader.identifiers(node.child(2)) : List.of();
     return new Query.CommonTable(
-        treeReader.identifier(node.child(1)), columns, query(node.child(0)));
+        treeReader.identifier(node.child(1)), columns, readQuery(node.child(0)));
   }
 
   private static @Nullable SetOperator setOperationKind(ASTNode node) {
@@ -168,7 +168,7 @@ final class QueryReader {
    * Reads a set operation. A left-deep chain of the same operation, such as {@code a UNION ALL b
    * UNION ALL c}, becomes one operation with many inputs.
    */
-  private Query.SetOperation setOperation(ASTNode node) {
+  private Query.SetOperation readSetOperation(ASTNode node) {
     SetOperator kind = setOperationKind(node);
     if (kind == null) {
       throw treeReader.unsupportedNodeError(node);
@@ -176,10 +176,10 @@ final class QueryReader {
     Deque<Query> inputs = new ArrayDeque<>();
     ASTNode current = node;
     while (current.getType() == node.getType()) {
-      inputs.addFirst(query(current.child(1)));
+      inputs.addFirst(readQuery(current.child(1)));
       current = current.child(0);
     }
-    inputs.addFirst(query(current));
+    inputs.addFirst(readQuery(current));
     return new Query.SetOperation(kind, keepsDuplicates(node), List.copyOf(inputs));
   }
 
@@ -218,7 +218,7 @@ final class QueryReader {
       if (select == null) {
         throw TreeReader.notSupported(location, "a query without SELECT");
       }
-      Body body = body(select);
+      Body body = readBody(select);
       return new Query(
           location, clauses.commonTables, body, orderBy, distributeAndSortClause(), limit);
     }
@@ -227,18 +227,18 @@ final class QueryReader {
       switch (node.getType()) {
         case HiveParser.TOK_SELECT, HiveParser.TOK_SELECTDI -> select = node;
         case HiveParser.TOK_WHERE ->
-            where = Optional.of(expressionReader.expression(node.child(0)));
-        case HiveParser.TOK_GROUPBY -> groupBy = expressionReader.expressions(children(node));
+            where = Optional.of(expressionReader.readExpression(node.child(0)));
+        case HiveParser.TOK_GROUPBY -> groupBy = expressionReader.readExpressions(children(node));
         case HiveParser.TOK_HAVING ->
-            having = Optional.of(expressionReader.expression(node.child(0)));
-        case HiveParser.TOK_ORDERBY -> orderBy = sortItems(node);
+            having = Optional.of(expressionReader.readExpression(node.child(0)));
+        case HiveParser.TOK_ORDERBY -> orderBy = readSortItems(node);
         case HiveParser.TOK_LIMIT -> limit = Optional.of(limit(node));
         case HiveParser.TOK_ROLLUP_GROUPBY -> {
-          groupBy = expressionReader.expressions(children(node));
+          groupBy = expressionReader.readExpressions(children(node));
           groupingSets = GroupingSets.rollup(groupBy.size());
         }
         case HiveParser.TOK_CUBE_GROUPBY -> {
-          groupBy = expressionReader.expressions(children(node));
+          groupBy = expressionReader.readExpressions(children(node));
           groupingSets = GroupingSets.cube(treeReader.location(node), groupBy.size());
         }
         case HiveParser.TOK_GROUPING_SETS -> {
@@ -248,12 +248,12 @@ final class QueryReader {
           keyOccurrencesInSets = sets.keyOccurrencesInSets();
         }
         case HiveParser.TOK_QUALIFY ->
-            qualify = Optional.of(expressionReader.expression(node.child(0)));
-        case HiveParser.TOK_SORTBY -> sortBy = sortItems(node);
+            qualify = Optional.of(expressionReader.readExpression(node.child(0)));
+        case HiveParser.TOK_SORTBY -> sortBy = readSortItems(node);
         case HiveParser.TOK_DISTRIBUTEBY ->
-            distributeBy = expressionReader.expressions(children(node));
+            distributeBy = expressionReader.readExpressions(children(node));
         case HiveParser.TOK_CLUSTERBY -> {
-          distributeBy = expressionReader.expressions(children(node));
+          distributeBy = expressionReader.readExpressions(children(node));
           // as in Hive, NULLs come first for CLUSTER BY, but last for an ascending SORT BY
           sortBy = distributeBy.stream().map(key -> new Query.SortItem(key, false, true)).toList();
         }
@@ -269,7 +269,7 @@ final class QueryReader {
           : Optional.of(new Query.DistributeAndSortClause(distributeBy, sortBy));
     }
 
-    private Body body(ASTNode node) {
+    private Body readBody(ASTNode node) {
       boolean distinct = node.getType() == HiveParser.TOK_SELECTDI;
       ASTNode from = clauses.from;
       if (isSyntheticSelect(node)) {
@@ -287,8 +287,8 @@ final class QueryReader {
       return new Query.Select(
           treeReader.location(node),
           distinct,
-          selectItems(node),
-          from == null ? Optional.empty() : Optional.of(relation(from.child(0))),
+          readSelectItems(node),
+          from == null ? Optional.empty() : Optional.of(readRelation(from.child(0))),
           where,
           groupBy,
           groupingSets,
@@ -305,12 +305,12 @@ final class QueryReader {
      */
     private Body unwrapSyntheticSelect(ASTNode node, boolean distinct) {
       if (setOperationKind(node) == null) {
-        Query inner = query(node);
+        Query inner = readQuery(node);
         return hasNoCteOrderingOrLimit(inner) && !distinct
             ? inner.body()
             : new Query.SetOperation(SetOperator.UNION, !distinct, List.of(inner));
       }
-      Query.SetOperation operation = setOperation(node);
+      Query.SetOperation operation = readSetOperation(node);
       return distinct && operation.kind() == SetOperator.UNION
           ? new Query.SetOperation(SetOperator.UNION, false, flattenUnions(operation.inputs()))
           : operation;
@@ -369,7 +369,7 @@ final class QueryReader {
         return Optional.empty();
       }
       List<ASTNode> fields = children(row);
-      rows.add(expressionReader.expressions(fields.subList(1, fields.size())));
+      rows.add(expressionReader.readExpressions(fields.subList(1, fields.size())));
     }
     return Optional.of(new Query.Values(treeReader.location(select), rows));
   }
@@ -380,11 +380,11 @@ final class QueryReader {
         && node.child(0).getText().equalsIgnoreCase(name);
   }
 
-  private List<SelectItem> selectItems(ASTNode select) {
+  private List<SelectItem> readSelectItems(ASTNode select) {
     List<SelectItem> items = new ArrayList<>();
     for (ASTNode child : children(select)) {
       switch (child.getType()) {
-        case HiveParser.TOK_SELEXPR -> items.add(selectItem(child));
+        case HiveParser.TOK_SELEXPR -> items.add(readSelectItem(child));
         case HiveParser.QUERY_HINT -> QueryHints.check(treeReader, child);
         default -> throw treeReader.unsupportedNodeError(child);
       }
@@ -392,7 +392,7 @@ final class QueryReader {
     return items;
   }
 
-  private SelectItem selectItem(ASTNode node) {
+  private SelectItem readSelectItem(ASTNode node) {
     ASTNode expression = node.child(0);
     switch (expression.getType()) {
       case HiveParser.TOK_ALLCOLREF -> {
@@ -410,24 +410,24 @@ final class QueryReader {
               .map(treeReader::identifier)
               .forEach(aliases::add);
           return new SelectItem.TableFunctionWithAliases(
-              expressionReader.expression(expression), aliases);
+              expressionReader.readExpression(expression), aliases);
         }
         Optional<Identifier> alias =
             node.getChildCount() > 1
                 ? Optional.of(treeReader.identifier(node.child(1)))
                 : Optional.empty();
-        return new SelectItem.Expression(expressionReader.expression(expression), alias);
+        return new SelectItem.Expression(expressionReader.readExpression(expression), alias);
       }
     }
   }
 
-  List<Query.SortItem> sortItems(ASTNode node) {
+  List<Query.SortItem> readSortItems(ASTNode node) {
     List<Query.SortItem> items = new ArrayList<>();
     for (ASTNode direction : children(node)) {
       ASTNode nulls = direction.child(0);
       items.add(
           new Query.SortItem(
-              expressionReader.expression(nulls.child(0)),
+              expressionReader.readExpression(nulls.child(0)),
               direction.getType() == HiveParser.TOK_TABSORTCOLNAMEDESC,
               nulls.getType() == HiveParser.TOK_NULLS_FIRST));
     }
@@ -451,10 +451,10 @@ final class QueryReader {
     }
   }
 
-  Relation relation(ASTNode node) {
+  Relation readRelation(ASTNode node) {
     return switch (node.getType()) {
-      case HiveParser.TOK_TABREF -> tableReference(node);
-      case HiveParser.TOK_SUBQUERY -> derivedTable(node);
+      case HiveParser.TOK_TABREF -> readTableReference(node);
+      case HiveParser.TOK_SUBQUERY -> readDerivedTable(node);
       case HiveParser.TOK_JOIN,
           HiveParser.TOK_CROSSJOIN,
           HiveParser.TOK_LEFTOUTERJOIN,
@@ -462,7 +462,7 @@ final class QueryReader {
           HiveParser.TOK_FULLOUTERJOIN,
           HiveParser.TOK_LEFTSEMIJOIN ->
           readJoinTree(node);
-      case HiveParser.TOK_LATERAL_VIEW, HiveParser.TOK_LATERAL_VIEW_OUTER -> lateralView(node);
+      case HiveParser.TOK_LATERAL_VIEW, HiveParser.TOK_LATERAL_VIEW_OUTER -> readLateralView(node);
       case HiveParser.TOK_PTBLFUNCTION ->
           throw treeReader.notSupported(node, "partitioned table functions");
       case HiveParser.TOK_UNIQUEJOIN -> throw treeReader.notSupported(node, "UNIQUEJOIN");
@@ -474,7 +474,7 @@ final class QueryReader {
    * Reads LATERAL VIEW. The first child is a SELECT node that holds the table function and its
    * aliases. The second child is the input relation.
    */
-  private Relation lateralView(ASTNode node) {
+  private Relation readLateralView(ASTNode node) {
     ASTNode item = node.child(0).child(0);
     List<Identifier> columns = new ArrayList<>();
     Identifier alias = null;
@@ -491,24 +491,24 @@ final class QueryReader {
     }
     return new Relation.LateralView(
         treeReader.location(node),
-        relation(node.child(1)),
-        expressionReader.expression(item.child(0)),
+        readRelation(node.child(1)),
+        expressionReader.readExpression(item.child(0)),
         node.getType() == HiveParser.TOK_LATERAL_VIEW_OUTER,
         alias,
         columns);
   }
 
-  private Relation tableReference(ASTNode node) {
+  private Relation readTableReference(ASTNode node) {
     ASTNode tableNameNode = node.child(0);
-    QualifiedName name = treeReader.tableNameWithoutSuffix(tableNameNode);
+    QualifiedName name = treeReader.tableNameWithoutThirdPart(tableNameNode);
     Optional<Query.Sample> sample = Optional.empty();
     Optional<Query.VersionSelector> version = Optional.empty();
     Optional<Identifier> alias = Optional.empty();
     for (int i = 1; i < node.getChildCount(); i++) {
       ASTNode child = node.child(i);
       switch (child.getType()) {
-        case HiveParser.TOK_TABLEBUCKETSAMPLE -> sample = Optional.of(bucketSample(child));
-        case HiveParser.TOK_TABLESPLITSAMPLE -> sample = Optional.of(sampleBySize(child));
+        case HiveParser.TOK_TABLEBUCKETSAMPLE -> sample = Optional.of(readBucketSample(child));
+        case HiveParser.TOK_TABLESPLITSAMPLE -> sample = Optional.of(readSampleBySize(child));
         case HiveParser.TOK_AS_OF_TIME, HiveParser.TOK_AS_OF_VERSION ->
             version =
                 Optional.of(
@@ -516,13 +516,13 @@ final class QueryReader {
                         child.getType() == HiveParser.TOK_AS_OF_TIME
                             ? Query.VersionSelector.Kind.TIME
                             : Query.VersionSelector.Kind.VERSION,
-                        expressionReader.expression(child.child(0))));
+                        expressionReader.readExpression(child.child(0))));
         case HiveParser.TOK_TABLEPROPERTIES ->
             throw treeReader.notSupported(
                 child,
                 "properties of a table reference. Remove the list of properties after the"
                     + " table name");
-        default -> alias = Optional.of(alias(child));
+        default -> alias = Optional.of(readAlias(child));
       }
     }
     if (tableNameNode.getChildCount() == 3 && version.isPresent()) {
@@ -544,16 +544,16 @@ final class QueryReader {
     return new Relation.TableReference(name, sample, version, alias);
   }
 
-  private Query.Sample bucketSample(ASTNode node) {
+  private Query.Sample readBucketSample(ASTNode node) {
     List<ASTNode> bucketingExpressions = children(node).subList(2, node.getChildCount());
     return new Query.Sample.Bucket(
         treeReader.location(node),
         readSampleNumber(node.child(0)),
         readSampleNumber(node.child(1)),
-        expressionReader.expressions(bucketingExpressions));
+        expressionReader.readExpressions(bucketingExpressions));
   }
 
-  private Query.Sample sampleBySize(ASTNode node) {
+  private Query.Sample readSampleBySize(ASTNode node) {
     return switch (node.child(0).getType()) {
       case HiveParser.TOK_ROWCOUNT ->
           new Query.Sample.Rows(treeReader.location(node), readSampleNumber(node.child(1)));
@@ -576,7 +576,7 @@ final class QueryReader {
   private double readSamplePercentage(ASTNode node) {
     double percent = Double.parseDouble(node.getText());
     if (!(percent >= 0 && percent <= 100)) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "Line " + treeReader.location(node) + " Sampling percentage should be between 0 and 100");
     }
     return percent;
@@ -596,7 +596,7 @@ final class QueryReader {
    * with the alias NATURAL, followed by a plain JOIN. That would silently change the meaning of the
    * query, so the alias NATURAL is refused unless it is in backquotes.
    */
-  private Identifier alias(ASTNode node) {
+  private Identifier readAlias(ASTNode node) {
     Identifier alias = treeReader.identifier(node);
     if (alias.name().equals("natural")
         && !treeReader.sourceText(alias.location()).startsWith("`")) {
@@ -605,13 +605,13 @@ final class QueryReader {
     return alias;
   }
 
-  private Relation derivedTable(ASTNode node) {
+  private Relation readDerivedTable(ASTNode node) {
     if (node.getChildCount() < 2) {
       throw treeReader.notSupported(
           node, "a subquery in FROM without an alias. Add an alias, as in (SELECT …) AS t");
     }
     return new Relation.DerivedTable(
-        treeReader.location(node), query(node.child(0)), alias(node.child(1)));
+        treeReader.location(node), readQuery(node.child(0)), readAlias(node.child(1)));
   }
 
   /**
@@ -632,10 +632,11 @@ final class QueryReader {
               + (joinNodes.size() + 1)
               + " tables; the limit is "
               + (MAX_JOINS + 1)
-              + ". Join some of the tables in a separate statement, and store the result in a table");
+              + ". Join some of the tables in a separate statement, and store the result in a"
+              + " table");
     }
     Collections.reverse(joinNodes);
-    Relation left = relation(current);
+    Relation left = readRelation(current);
     for (ASTNode join : joinNodes) {
       JoinType type = joinType(join);
       if (type == null) {
@@ -643,7 +644,11 @@ final class QueryReader {
       }
       left =
           new Relation.Join(
-              treeReader.location(join), type, left, relation(join.child(1)), joinCondition(join));
+              treeReader.location(join),
+              type,
+              left,
+              readRelation(join.child(1)),
+              readJoinCondition(join));
     }
     return left;
   }
@@ -660,7 +665,7 @@ final class QueryReader {
     };
   }
 
-  private JoinCondition joinCondition(ASTNode node) {
+  private JoinCondition readJoinCondition(ASTNode node) {
     if (node.getChildCount() < 3) {
       return new JoinCondition.None();
     }
@@ -670,6 +675,6 @@ final class QueryReader {
     ASTNode condition = node.child(2);
     return condition.getType() == HiveParser.TOK_TABCOLNAME
         ? new JoinCondition.Using(treeReader.identifiers(condition))
-        : new JoinCondition.On(expressionReader.expression(condition));
+        : new JoinCondition.On(expressionReader.readExpression(condition));
   }
 }

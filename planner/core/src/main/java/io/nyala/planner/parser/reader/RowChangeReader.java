@@ -28,20 +28,20 @@ final class RowChangeReader {
 
   RowChange readUpdate(ASTNode node) {
     return new RowChange.Update(
-        targetTable(node.child(0)), readAssignments(node.child(1)), readWhere(node, 2));
+        readTargetTable(node.child(0)), readAssignments(node.child(1)), readWhere(node, 2));
   }
 
   RowChange readDelete(ASTNode node) {
-    return new RowChange.Delete(targetTable(node.child(0)), readWhere(node, 1));
+    return new RowChange.Delete(readTargetTable(node.child(0)), readWhere(node, 1));
   }
 
-  private Relation.TableReference targetTable(ASTNode name) {
-    return targetTable(name, Optional.empty());
+  private Relation.TableReference readTargetTable(ASTNode name) {
+    return readTargetTable(name, Optional.empty());
   }
 
-  private Relation.TableReference targetTable(ASTNode name, Optional<Identifier> alias) {
+  private Relation.TableReference readTargetTable(ASTNode name, Optional<Identifier> alias) {
     return new Relation.TableReference(
-        treeReader.tableNameWithoutSuffix(name),
+        treeReader.tableNameWithoutThirdPart(name),
         Optional.empty(),
         treeReader
             .targetBranch(name)
@@ -56,7 +56,7 @@ final class RowChangeReader {
   }
 
   private SqlExpression expression(ASTNode node) {
-    return queryReader.expressions().expression(node);
+    return queryReader.expressions().readExpression(node);
   }
 
   private List<Assignment> readAssignments(ASTNode setClause) {
@@ -77,7 +77,7 @@ final class RowChangeReader {
   RowChange readMerge(ASTNode node) {
     ASTNode targetNode = node.child(0);
     Relation.TableReference target =
-        targetTable(
+        readTargetTable(
             targetNode.child(0),
             targetNode.getChildCount() > 1
                 ? Optional.of(treeReader.identifier(targetNode.child(1)))
@@ -94,7 +94,7 @@ final class RowChangeReader {
     }
     return new RowChange.Merge(
         target,
-        queryReader.relation(node.child(1)),
+        queryReader.readRelation(node.child(1)),
         expression(node.child(2)),
         matched,
         notMatched);
@@ -103,7 +103,7 @@ final class RowChangeReader {
   private MatchedClause readWhenMatched(ASTNode clause) {
     ASTNode action = clause.child(0);
     return new MatchedClause(
-        whenCondition(clause),
+        readWhenCondition(clause),
         action.getType() == HiveParser.TOK_DELETE ? List.of() : readAssignments(action.child(0)));
   }
 
@@ -118,12 +118,12 @@ final class RowChangeReader {
     }
     return new NotMatchedClause(
         treeReader.location(clause),
-        whenCondition(clause),
+        readWhenCondition(clause),
         insert.getChildCount() > 1 ? treeReader.identifiers(insert.child(0)) : List.of(),
-        queryReader.expressions().expressions(children(row).subList(1, row.getChildCount())));
+        queryReader.expressions().readExpressions(children(row).subList(1, row.getChildCount())));
   }
 
-  private Optional<SqlExpression> whenCondition(ASTNode clause) {
+  private Optional<SqlExpression> readWhenCondition(ASTNode clause) {
     return clause.getChildCount() > 1 ? Optional.of(expression(clause.child(1))) : Optional.empty();
   }
 }

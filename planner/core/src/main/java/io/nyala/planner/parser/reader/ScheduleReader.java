@@ -51,7 +51,7 @@ final class ScheduleReader {
   }
 
   /** Returns whether a text begins with CREATE, ALTER or DROP SCHEDULED QUERY. */
-  static boolean matches(String text) {
+  static boolean isScheduledQueryDdl(String text) {
     return skipScheduledQueryKeywords(new SimpleTokenizer(text));
   }
 
@@ -62,14 +62,14 @@ final class ScheduleReader {
   }
 
   /**
-   * Reads a statement for which {@link #matches} is true.
+   * Reads a statement for which {@link #isScheduledQueryDdl} is true.
    *
    * @param parser parses the scheduled statement
    */
   static ScheduleStatement read(
       String text, HiveGrammar grammar, ParseSettings settings, Function<String, Statement> parser)
       throws GrammarException {
-    int bodyStart = findScheduledStatement(text);
+    int bodyStart = findScheduledStatementStart(text);
     String header =
         bodyStart < text.length() ? text.substring(0, bodyStart) + PLACEHOLDER_STATEMENT : text;
     HiveGrammar.Parsed parsed = grammar.statement(header, settings);
@@ -82,7 +82,7 @@ final class ScheduleReader {
    * Returns the position at which the scheduled statement begins, or the length of the text if the
    * text contains no scheduled statement.
    */
-  private static int findScheduledStatement(String text) {
+  private static int findScheduledStatementStart(String text) {
     SimpleTokenizer tokens = new SimpleTokenizer(text);
     boolean unusedMatch = skipScheduledQueryKeywords(tokens);
     String unusedName = tokens.next();
@@ -140,7 +140,7 @@ final class ScheduleReader {
 
   private ScheduledText parseScheduledStatement() {
     // Refuse a nested scheduled query before parsing it, so that the recursion depth is bounded.
-    if (matches(scheduledStatementText)) {
+    if (isScheduledQueryDdl(scheduledStatementText)) {
       throw TreeReader.notSupported(
           Location.NONE, "a scheduled query that creates, changes or drops a scheduled query");
     }
@@ -199,7 +199,7 @@ final class ScheduleReader {
   }
 
   private static NyalaException invalidIntervalError() {
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         "EVERY accepts 1 to 59 SECONDS, 1 to 59 MINUTES, 1 to 23 HOURS, or 1 DAY. Use CRON for"
             + " other intervals");
   }
@@ -209,7 +209,7 @@ final class ScheduleReader {
     try {
       return LocalTime.parse(text, TIME_OFFSET_FORMAT);
     } catch (DateTimeParseException e) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "The time '" + text + "' in EVERY is not valid. Write it as 'HH:mm:ss' or 'HH:mm'");
     }
   }

@@ -102,7 +102,7 @@ public final class StatementOutline {
   }
 
   /** Returns whether a statement is KILL QUERY. */
-  public static boolean isKill(String statement) {
+  public static boolean isKillQuery(String statement) {
     return new StatementOutline(statement).nextWord().equals("kill");
   }
 

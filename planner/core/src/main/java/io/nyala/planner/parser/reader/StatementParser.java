@@ -112,7 +112,7 @@ public final class StatementParser {
           "the text contains " + statements.size() + " statements. Send them one at a time");
     }
     String statement = statements.get(0);
-    if (ScheduleReader.matches(statement)) {
+    if (ScheduleReader.isScheduledQueryDdl(statement)) {
       return parseSchedule(statement, settings);
     }
     Optional<FillPartitions> fill = FillReader.read(statement);
@@ -131,7 +131,7 @@ public final class StatementParser {
     try {
       HiveGrammar.Parsed parsed = grammar.expression(text);
       TreeReader tree = new TreeReader(parsed, text);
-      return new StatementReader(tree).queryReader().expressions().expression(parsed.tree());
+      return new StatementReader(tree).queryReader().expressions().readExpression(parsed.tree());
     } catch (GrammarException e) {
       throw toNyalaException(e);
     } catch (StackOverflowError e) {
@@ -152,7 +152,7 @@ public final class StatementParser {
       HiveGrammar.Parsed parsed = grammar.statement(text, settings);
       TreeReader tree = new TreeReader(parsed, text);
       // The root has two children: the statement and the end-of-input token.
-      Statement statement = new StatementReader(tree).statement(parsed.tree().child(0));
+      Statement statement = new StatementReader(tree).readStatement(parsed.tree().child(0));
       if (settings.doubleQuotedNames() && storesQueryText(statement) && text.contains("\"")) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
@@ -232,13 +232,13 @@ public final class StatementParser {
   private static Optional<Statement> parseRefreshOrRewriteManifests(String text) {
     Matcher refresh = REFRESH_TABLE_STATEMENT.matcher(text);
     if (refresh.matches()) {
-      return Optional.of(new DefinitionStatement.RefreshTable(matchedTable(refresh)));
+      return Optional.of(new DefinitionStatement.RefreshTable(tableNameInMatch(refresh)));
     }
     Matcher rewrite = REWRITE_MANIFESTS.matcher(text);
     if (rewrite.matches()) {
       return Optional.of(
           new AlterStatement.AlterTable(
-              matchedTable(rewrite), false, List.of(), new AlterStatement.RewriteManifests()));
+              tableNameInMatch(rewrite), false, List.of(), new AlterStatement.RewriteManifests()));
     }
     return Optional.empty();
   }
@@ -246,7 +246,7 @@ public final class StatementParser {
   /**
    * Returns the table name in a regex match: group 1 is the optional database, group 2 the table.
    */
-  private static QualifiedName matchedTable(Matcher match) {
+  private static QualifiedName tableNameInMatch(Matcher match) {
     Optional<String> database =
         Optional.ofNullable(match.group(1)).map(name -> name.toLowerCase(Locale.ROOT));
     return new QualifiedName(Location.NONE, database, match.group(2).toLowerCase(Locale.ROOT));

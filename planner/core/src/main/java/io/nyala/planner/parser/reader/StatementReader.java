@@ -51,7 +51,7 @@ final class StatementReader {
     return queryReader;
   }
 
-  Statement statement(ASTNode node) {
+  Statement readStatement(ASTNode node) {
     InspectionStatement inspection = inspectionReader.read(node);
     if (inspection != null) {
       return inspection;
@@ -126,7 +126,7 @@ final class StatementReader {
     for (int i = 0; i < node.getChildCount(); i++) {
       String id = node.child(i).getText();
       if (!id.matches("\\d{1,18}")) {
-        throw HiveErrors.semantic(
+        throw HiveErrors.semanticError(
             "Invalid transaction id '" + id + "'. Run SHOW TRANSACTIONS to list the valid ids");
       }
       ids.add(Long.parseLong(id));
@@ -183,7 +183,7 @@ final class StatementReader {
         target.getChildCount() > 1
             ? definitionReader.readPartitionKeys(target.child(1))
             : List.of();
-    QualifiedName table = treeReader.tableNameWithoutSuffix(target.child(0));
+    QualifiedName table = treeReader.tableNameWithoutThirdPart(target.child(0));
     return new Statement.Insert(
         table.location(),
         table,
@@ -253,7 +253,7 @@ final class StatementReader {
     if (node.getChildCount() > 1 && node.child(1).getType() == HiveParser.KW_AST) {
       return explainAst(node.child(0));
     }
-    Statement explained = statement(node.child(0));
+    Statement explained = readStatement(node.child(0));
     ExplainKind kind = ExplainKind.ALL;
     for (ASTNode option : children(node).subList(1, node.getChildCount())) {
       kind =

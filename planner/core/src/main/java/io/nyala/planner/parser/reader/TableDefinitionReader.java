@@ -17,7 +17,7 @@ import io.nyala.planner.parser.DefinitionStatement.TransactionalKeyword;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.QualifiedName;
 import io.nyala.spi.catalog.PartitionTransform;
-import io.nyala.spi.catalog.RemoteKind;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class TableDefinitionReader {
    * The kind of external system that is named in STORED BY KAFKA or STORED BY JDBC; empty for other
    * tables.
    */
-  private Optional<RemoteKind> remoteKind = Optional.empty();
+  private Optional<RemoteTableKind> remoteKind = Optional.empty();
 
   private List<PartitionTransform> partitionTransforms = List.of();
   private boolean temporary;
@@ -114,7 +114,7 @@ final class TableDefinitionReader {
       throw treeReader.notSupported(node, "PARTITIONED BY SPEC without STORED BY ICEBERG");
     }
     if (likeTable != null) {
-      return createTableLike(node, table, likeTable);
+      return readCreateTableLike(node, table, likeTable);
     }
     if (query == null) {
       if (!partitionColumnNames.isEmpty()) {
@@ -132,7 +132,7 @@ final class TableDefinitionReader {
               + "SELECT list");
     }
     return new DefinitionStatement.CreateTableAsSelect(
-        table, partitionColumnNames, queryReader.query(query));
+        table, partitionColumnNames, queryReader.readQuery(query));
   }
 
   /** Reads the ROW FORMAT and STORED AS clauses of a statement other than CREATE TABLE. */
@@ -144,7 +144,8 @@ final class TableDefinitionReader {
     return new StorageClause(fileFormat, inputFormat, outputFormat, serde, serdeProperties);
   }
 
-  private DefinitionStatement createTableLike(ASTNode node, CreateTable table, QualifiedName like) {
+  private DefinitionStatement readCreateTableLike(
+      ASTNode node, CreateTable table, QualifiedName like) {
     if (inputFormat.isPresent() || serde.isPresent() || !serdeProperties.isEmpty()) {
       throw treeReader.notSupported(node, "ROW FORMAT and INPUTFORMAT in CREATE TABLE LIKE");
     }
@@ -210,9 +211,9 @@ final class TableDefinitionReader {
    * clause can follow.
    */
   private void readStorageHandler(ASTNode node) {
-    String handler = treeReader.stringOrName(node.child(0));
+    String handler = treeReader.stringOrIdentifierText(node.child(0));
     isIceberg = handler.equalsIgnoreCase("iceberg") || handler.equals(ICEBERG_STORAGE_HANDLER);
-    remoteKind = RemoteKind.ofStoredBy(handler);
+    remoteKind = RemoteTableKind.ofStoredBy(handler);
     if (!isIceberg && remoteKind.isEmpty()) {
       throw treeReader.notSupported(
           node, "STORED BY with a storage handler other than ICEBERG, KAFKA and JDBC");
@@ -236,7 +237,7 @@ final class TableDefinitionReader {
     int constraintCountBefore = constraints.size();
     List<ColumnDefinition> definitions = columns(list);
     if (constraints.size() > constraintCountBefore) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           ErrorCode.INVALID_CONSTRAINT,
           "Invalid Constraint syntax NOT NULL,DEFAULT and CHECK Constraints are not allowed"
               + " with partition columns. ");
@@ -248,7 +249,7 @@ final class TableDefinitionReader {
    * Reads a column list in which constraints are not allowed: the columns of ADD COLUMNS or REPLACE
    * COLUMNS, or the parameters of CREATE MACRO.
    */
-  List<ColumnDefinition> columnsWithoutConstraints(ASTNode list) {
+  List<ColumnDefinition> readColumnsWithoutConstraints(ASTNode list) {
     List<ColumnDefinition> definitions = columns(list);
     if (!constraints.isEmpty()) {
       throw treeReader.notSupported(
@@ -280,7 +281,8 @@ final class TableDefinitionReader {
           throw treeReader.unsupportedNodeError(extra);
         }
       }
-      definitions.add(new ColumnDefinition(name, typeReader.type(child.child(1)), columnComment));
+      definitions.add(
+          new ColumnDefinition(name, typeReader.readType(child.child(1)), columnComment));
     }
     return definitions;
   }
@@ -293,10 +295,10 @@ final class TableDefinitionReader {
     List<List<String>> values = new ArrayList<>();
     ASTNode valuesNode = skewed.child(1);
     if (valuesNode.getType() == HiveParser.TOK_TABCOLVALUE) {
-      children(valuesNode).forEach(value -> values.add(List.of(skewedValue(value))));
+      children(valuesNode).forEach(value -> values.add(List.of(readSkewedValue(value))));
     } else {
       for (ASTNode pair : children(valuesNode)) {
-        values.add(children(pair.child(0)).stream().map(this::skewedValue).toList());
+        values.add(children(pair.child(0)).stream().map(this::readSkewedValue).toList());
       }
     }
     return new AlterStatement.SetSkew(
@@ -307,20 +309,20 @@ final class TableDefinitionReader {
    * Reads SET SKEWED LOCATION and returns the directory for each combination of skewed values. Each
    * key of the returned map has one value per SKEWED BY column, in the order of these columns.
    */
-  Map<List<String>, String> skewedLocations(ASTNode list) {
+  Map<List<String>, String> readSkewedLocations(ASTNode list) {
     Map<List<String>, String> locations = new LinkedHashMap<>();
     for (ASTNode entry : children(list)) {
       ASTNode valuesNode = entry.child(0);
       List<String> values =
           valuesNode.getType() == HiveParser.TOK_TABCOLVALUES
-              ? children(valuesNode.child(0)).stream().map(this::skewedValue).toList()
-              : List.of(skewedValue(valuesNode));
+              ? children(valuesNode.child(0)).stream().map(this::readSkewedValue).toList()
+              : List.of(readSkewedValue(valuesNode));
       locations.put(values, treeReader.stringValue(entry.child(1)));
     }
     return locations;
   }
 
-  private String skewedValue(ASTNode node) {
+  private String readSkewedValue(ASTNode node) {
     return node.getType() == HiveParser.StringLiteral
         ? treeReader.stringValue(node)
         : node.getText().toLowerCase(Locale.ROOT);
@@ -345,7 +347,7 @@ final class TableDefinitionReader {
       count = 0;
     }
     if (count < 1) {
-      throw HiveErrors.semantic(
+      throw HiveErrors.semanticError(
           "Line "
               + treeReader.location(last)
               + " The number of buckets must be a positive whole number, but is '"

@@ -132,7 +132,7 @@ final class TreeReader {
    * Reads the database and the table of a table name (TOK_TABNAME). Ignores the optional third part
    * of the name, which selects a branch, tag or metadata table of an Iceberg table.
    */
-  QualifiedName tableNameWithoutSuffix(ASTNode node) {
+  QualifiedName tableNameWithoutThirdPart(ASTNode node) {
     if (node.getChildCount() < 3) {
       return tableName(node);
     }
@@ -181,7 +181,7 @@ final class TreeReader {
   }
 
   /** Returns the value of a string literal or the text of an identifier. */
-  String stringOrName(ASTNode node) {
+  String stringOrIdentifierText(ASTNode node) {
     return node.getType() == HiveParser.StringLiteral ? stringValue(node) : node.getText();
   }
 
@@ -226,7 +226,7 @@ final class TreeReader {
 
   static NyalaException notSupported(Location location, String feature) {
     String where = location.line() > 0 ? "Line " + location + " " : "";
-    return HiveErrors.semantic(ErrorCode.NOT_SUPPORTED, where + "Not supported: " + feature);
+    return HiveErrors.semanticError(ErrorCode.NOT_SUPPORTED, where + "Not supported: " + feature);
   }
 
   /**

@@ -54,7 +54,7 @@ final class TypeReader {
     };
   }
 
-  DataType type(ASTNode node) {
+  DataType readType(ASTNode node) {
     return switch (node.getType()) {
       case HiveParser.TOK_BOOLEAN -> DataType.BOOLEAN;
       case HiveParser.TOK_TINYINT -> DataType.TINYINT;
@@ -73,8 +73,9 @@ final class TypeReader {
       case HiveParser.TOK_TIMESTAMPLOCALTZ -> DataType.TIMESTAMPLOCALTZ;
       case HiveParser.TOK_INTERVAL_YEAR_MONTH -> DataType.INTERVAL_YEAR_MONTH;
       case HiveParser.TOK_INTERVAL_DAY_TIME -> DataType.INTERVAL_DAY_TIME;
-      case HiveParser.TOK_LIST -> new DataType.ArrayType(type(node.child(0)));
-      case HiveParser.TOK_MAP -> new DataType.MapType(type(node.child(0)), type(node.child(1)));
+      case HiveParser.TOK_LIST -> new DataType.ArrayType(readType(node.child(0)));
+      case HiveParser.TOK_MAP ->
+          new DataType.MapType(readType(node.child(0)), readType(node.child(1)));
       case HiveParser.TOK_STRUCT -> readStruct(node);
       case HiveParser.TOK_UNIONTYPE -> readUnion(node);
       default ->
@@ -86,7 +87,7 @@ final class TypeReader {
   private DataType readStruct(ASTNode node) {
     List<DataType.StructType.Field> fields = new ArrayList<>();
     for (ASTNode field : children(node.child(0))) {
-      fields.add(new DataType.StructType.Field(field.child(0).getText(), type(field.child(1))));
+      fields.add(new DataType.StructType.Field(field.child(0).getText(), readType(field.child(1))));
     }
     try {
       return new DataType.StructType(fields);
@@ -97,7 +98,7 @@ final class TypeReader {
 
   private DataType readUnion(ASTNode node) {
     List<DataType> members = new ArrayList<>();
-    children(node.child(0)).forEach(member -> members.add(type(member)));
+    children(node.child(0)).forEach(member -> members.add(readType(member)));
     try {
       return new DataType.UnionType(members);
     } catch (IllegalArgumentException e) {
@@ -113,7 +114,8 @@ final class TypeReader {
     } catch (IllegalArgumentException e) {
       throw invalidTypeError(
           node,
-          "The precision of a DECIMAL must be between 1 and 38, and its scale between 0 and the precision",
+          "The precision of a DECIMAL must be between 1 and 38, and its scale between 0 and the"
+              + " precision",
           e);
     }
   }
@@ -139,7 +141,7 @@ final class TypeReader {
 
   private NyalaException invalidTypeError(ASTNode node, String message, Exception cause) {
     Location location = treeReader.location(node);
-    return HiveErrors.semantic(
+    return HiveErrors.semanticError(
         ErrorCode.SEMANTIC_ERROR,
         "Line " + location + " " + message + " '" + treeReader.sourceText(location) + "'",
         cause);

@@ -34,7 +34,7 @@ final class WindowReader {
     Map<String, Window> windows = new LinkedHashMap<>();
     for (ASTNode definition : children(node)) {
       Identifier name = treeReader.identifier(definition.child(0));
-      if (windows.put(name.name(), window(definition.child(1))) != null) {
+      if (windows.put(name.name(), readWindow(definition.child(1))) != null) {
         throw treeReader.notSupported(
             definition,
             "two windows with the name '"
@@ -46,7 +46,7 @@ final class WindowReader {
   }
 
   /** Reads one window specification (TOK_WINDOWSPEC): partitioning, order and frame. */
-  Window window(ASTNode node) {
+  Window readWindow(ASTNode node) {
     Optional<String> baseWindowName = Optional.empty();
     List<SqlExpression> partitionBy = new ArrayList<>();
     List<Query.SortItem> orderBy = new ArrayList<>();
@@ -73,11 +73,11 @@ final class WindowReader {
     for (ASTNode child : children(node)) {
       switch (child.getType()) {
         case HiveParser.TOK_DISTRIBUTEBY ->
-            partitionBy.addAll(expressionReader.expressions(children(child)));
+            partitionBy.addAll(expressionReader.readExpressions(children(child)));
         case HiveParser.TOK_ORDERBY, HiveParser.TOK_SORTBY ->
-            orderBy.addAll(queryReader.sortItems(child));
+            orderBy.addAll(queryReader.readSortItems(child));
         case HiveParser.TOK_CLUSTERBY -> {
-          List<SqlExpression> keys = expressionReader.expressions(children(child));
+          List<SqlExpression> keys = expressionReader.readExpressions(children(child));
           partitionBy.addAll(keys);
           // As in Hive, NULLs come first for CLUSTER BY.
           keys.forEach(key -> orderBy.add(new Query.SortItem(key, false, true)));
@@ -118,6 +118,6 @@ final class WindowReader {
     }
     return new FrameBound(
         preceding ? BoundKind.PRECEDING : BoundKind.FOLLOWING,
-        Optional.of(expressionReader.expression(offset)));
+        Optional.of(expressionReader.readExpression(offset)));
   }
 }

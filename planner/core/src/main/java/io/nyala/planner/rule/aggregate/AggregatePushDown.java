@@ -6,7 +6,7 @@ import io.nyala.planner.logical.ReferencedFields;
 import io.nyala.planner.logical.RelClusters;
 import io.nyala.planner.logical.RelTypes;
 import io.nyala.planner.logical.UserSqlFunction;
-import io.nyala.planner.rule.BottomUp;
+import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.ExpressionTraits;
 import io.nyala.planner.rule.RelNodes;
 import io.nyala.planner.stats.Estimator;
@@ -87,7 +87,7 @@ public final class AggregatePushDown {
   }
 
   public RelNode apply(RelNode rel) {
-    return BottomUp.rewrite(
+    return BottomUpRewriter.rewrite(
         rel, node -> node instanceof Aggregate aggregate ? push(aggregate) : node);
   }
 
@@ -95,7 +95,7 @@ public final class AggregatePushDown {
     if (aggregate.getGroupType() != Aggregate.Group.SIMPLE || aggregate.getGroupCount() == 0) {
       return aggregate;
     }
-    Optional<AverageRewrite> averages = AverageRewrite.tryCreate(aggregate);
+    Optional<AverageRewrite> averages = AverageRewrite.trySplitAverages(aggregate);
     return averages.isPresent()
         ? tryPush(averages.get().sumCountAggregate())
             .flatMap(averages.get()::restoreAverages)
@@ -105,7 +105,7 @@ public final class AggregatePushDown {
 
   private Optional<RelNode> tryPush(Aggregate aggregate) {
     RelNode input = aggregate.getInput();
-    List<RexNode> fields = RelNodes.fields(input);
+    List<RexNode> fields = RelNodes.fieldReferences(input);
     if (input instanceof Project project) {
       fields = project.getProjects();
       input = project.getInput();
@@ -113,7 +113,9 @@ public final class AggregatePushDown {
     boolean movable =
         fields.stream()
             .allMatch(
-                field -> ExpressionTraits.isMovable(field) && !UserSqlFunction.isAggregate(field));
+                field ->
+                    ExpressionTraits.isMovable(field)
+                        && !UserSqlFunction.isUserAggregateCall(field));
     List<RexNode> aggregateInputs = fields;
     if (!movable
         || !aggregate.getAggCallList().stream().allMatch(call -> isMergeable(call, aggregateInputs))
@@ -219,7 +221,7 @@ public final class AggregatePushDown {
       List<RexNode> partialInputs = new ArrayList<>();
       List<Integer> fieldsKeptAsKeys = fieldsNeededAsExtraKeys();
       fieldsKeptAsKeys.forEach(
-          field -> partialInputs.add(RelNodes.field(side, field - firstSideField)));
+          field -> partialInputs.add(RelNodes.fieldReference(side, field - firstSideField)));
       for (int key : originalGroupKeys) {
         if (readsOnlyThisSide(aggregateInputs.get(key))) {
           partialInputs.add(shiftToSideRow(aggregateInputs.get(key)));
@@ -244,7 +246,8 @@ public final class AggregatePushDown {
       RelNode rows = RelNodes.project(side, partialInputs, columnNames(partialInputs.size()));
       return areEqualKeysIdentical && groupKeyCount > 0 && isProfitable(rows, groupKeyCount)
           ? Optional.of(
-              joinAndMerge(partialAggregate(rows, groupKeyCount, arguments), fieldsKeptAsKeys))
+              joinAndMerge(
+                  createPartialAggregate(rows, groupKeyCount, arguments), fieldsKeptAsKeys))
           : Optional.empty();
     }
 
@@ -281,7 +284,8 @@ public final class AggregatePushDown {
           && joined.isFromStatistics()
           && estimate.rows() >= MIN_INPUT_ROWS
           && joined.rows() >= estimate.rows() * MIN_JOIN_SELECTIVITY
-          && Estimator.estimateGroups(estimate, IntStream.range(0, groupKeyCount).boxed().toList())
+          && Estimator.estimateGroupCount(
+                      estimate, IntStream.range(0, groupKeyCount).boxed().toList())
                   * MIN_ROWS_PER_GROUP
               <= estimate.rows();
     }
@@ -290,7 +294,7 @@ public final class AggregatePushDown {
      * Returns the indexes of SUM calls whose partial results can overflow the decimal type. An
      * overflowed sum is NULL.
      */
-    private List<Integer> sumsThatMayOverflow() {
+    private List<Integer> indexesOfSumsThatMayOverflow() {
       List<AggregateCall> calls = aggregate.getAggCallList();
       return IntStream.range(0, calls.size())
           .filter(
@@ -302,14 +306,14 @@ public final class AggregatePushDown {
           .toList();
     }
 
-    private RelNode partialAggregate(
+    private RelNode createPartialAggregate(
         RelNode rows, int groupKeyCount, List<List<Integer>> arguments) {
       List<AggregateCall> calls = new ArrayList<>();
       for (int i = 0; i < arguments.size(); i++) {
         AggregateCall call = aggregate.getAggCallList().get(i);
         calls.add(createCall(call.getAggregation(), arguments.get(i), rows, "p" + i));
       }
-      for (int sum : sumsThatMayOverflow()) {
+      for (int sum : indexesOfSumsThatMayOverflow()) {
         calls.add(createCall(SqlStdOperatorTable.COUNT, arguments.get(sum), rows, "n" + sum));
       }
       ImmutableBitSet keys = ImmutableBitSet.range(groupKeyCount);
@@ -342,17 +346,18 @@ public final class AggregatePushDown {
       for (int key : originalGroupKeys) {
         columns.add(
             readsOnlyThisSide(aggregateInputs.get(key))
-                ? RelNodes.field(joined, next++)
+                ? RelNodes.fieldReference(joined, next++)
                 : RelNodes.remapFields(aggregateInputs.get(key), remapField));
       }
       int firstResultField = next;
       for (int i = 0; i < aggregate.getAggCallList().size(); i++) {
-        columns.add(RelNodes.field(joined, next++));
+        columns.add(RelNodes.fieldReference(joined, next++));
       }
       HiveRexBuilder builder = RelClusters.rexBuilder(joined.getCluster());
-      for (int sum : sumsThatMayOverflow()) {
-        RexNode part = RelNodes.field(joined, firstResultField + sum);
-        columns.add(PartialSums.countIfOverflowed(builder, part, RelNodes.field(joined, next++)));
+      for (int sum : indexesOfSumsThatMayOverflow()) {
+        RexNode part = RelNodes.fieldReference(joined, firstResultField + sum);
+        columns.add(
+            PartialSums.countIfOverflowed(builder, part, RelNodes.fieldReference(joined, next++)));
       }
       RelNode rows = RelNodes.project(joined, columns, columnNames(columns.size()));
       ImmutableBitSet groupSet = ImmutableBitSet.range(originalGroupKeys.size());
@@ -377,7 +382,7 @@ public final class AggregatePushDown {
                 rows,
                 "m" + mergingCalls.size()));
       }
-      for (int sum : sumsThatMayOverflow()) {
+      for (int sum : indexesOfSumsThatMayOverflow()) {
         List<Integer> overflowColumn = List.of(originalGroupKeys.size() + mergingCalls.size());
         mergingCalls.add(createCall(SqlStdOperatorTable.MAX, overflowColumn, rows, "l" + sum));
       }
@@ -391,13 +396,15 @@ public final class AggregatePushDown {
     private RelNode castToOriginalTypes(RelNode merged) {
       HiveRexBuilder builder = RelClusters.rexBuilder(merged.getCluster());
       List<RexNode> columns = new ArrayList<>();
-      List<Integer> overflowingSumIndexes = sumsThatMayOverflow();
+      List<Integer> overflowingSumIndexes = indexesOfSumsThatMayOverflow();
       int width = aggregate.getRowType().getFieldCount();
       for (int i = 0; i < width; i++) {
-        RexNode column = RelNodes.field(merged, i);
+        RexNode column = RelNodes.fieldReference(merged, i);
         int sum = overflowingSumIndexes.indexOf(i - originalGroupKeys.size());
         if (sum >= 0) {
-          column = PartialSums.buildTotalSum(builder, column, RelNodes.field(merged, width + sum));
+          column =
+              PartialSums.buildTotalSum(
+                  builder, column, RelNodes.fieldReference(merged, width + sum));
         }
         RelDataType targetType = aggregate.getRowType().getFieldList().get(i).getType();
         RexNode cast =

@@ -131,7 +131,7 @@ public final class AggregateRewrite {
             aggregate.getGroupSet(),
             ImmutableList.of(aggregate.getGroupSet()),
             calls);
-    List<RexNode> outputs = new ArrayList<>(RelNodes.fields(plain).subList(0, keys));
+    List<RexNode> outputs = new ArrayList<>(RelNodes.fieldReferences(plain).subList(0, keys));
     for (int i = 0; i < positions.size(); i++) {
       AggregateCall call = aggregate.getAggCallList().get(i);
       outputs.add(outputExpression(builder, plain, call, positions.get(i)));
@@ -144,7 +144,7 @@ public final class AggregateRewrite {
     if (position < 0) {
       return call.rexList.get(0);
     }
-    RexNode field = RelNodes.field(plain, position);
+    RexNode field = RelNodes.fieldReference(plain, position);
     return call.getAggregation().getKind() == SqlKind.SUM0
         ? builder.makeCall(
             SqlStdOperatorTable.COALESCE, field, builder.makeZeroLiteral(call.getType()))

@@ -53,7 +53,7 @@ public final class AverageRewrite {
    * Splits each AVG call of an aggregate into SUM and COUNT. Returns empty if the aggregate has no
    * AVG call.
    */
-  static Optional<AverageRewrite> tryCreate(Aggregate aggregate) {
+  static Optional<AverageRewrite> trySplitAverages(Aggregate aggregate) {
     if (aggregate.getAggCallList().stream().noneMatch(AverageRewrite::isAverage)) {
       return Optional.empty();
     }
@@ -119,13 +119,14 @@ public final class AverageRewrite {
   Optional<RelNode> restoreAverages(RelNode sums) {
     HiveRexBuilder builder = RelClusters.rexBuilder(sums.getCluster());
     int keys = original.getGroupCount();
-    List<RexNode> fields = new ArrayList<>(RelNodes.fields(sums).subList(0, keys));
+    List<RexNode> fields = new ArrayList<>(RelNodes.fieldReferences(sums).subList(0, keys));
     int next = keys;
     for (AggregateCall call : original.getAggCallList()) {
-      RexNode value = RelNodes.field(sums, next++);
+      RexNode value = RelNodes.fieldReference(sums, next++);
       if (isAverage(call)) {
         DataType type = RelTypes.toDataType(call.getType());
-        Optional<RexNode> quotient = quotient(builder, value, RelNodes.field(sums, next++), type);
+        Optional<RexNode> quotient =
+            buildQuotient(builder, value, RelNodes.fieldReference(sums, next++), type);
         if (quotient.isEmpty()) {
           return Optional.empty();
         }
@@ -142,7 +143,7 @@ public final class AverageRewrite {
    * @param type the type of the average
    * @return empty if a decimal quotient would have too few fraction digits to be rounded like AVG
    */
-  public static Optional<RexNode> quotient(
+  public static Optional<RexNode> buildQuotient(
       HiveRexBuilder builder, RexNode sum, RexNode count, DataType type) {
     DataType operandType = type instanceof DecimalType ? null : DataType.DOUBLE;
     RexNode dividend = operandType == null ? sum : builder.cast(sum, operandType);

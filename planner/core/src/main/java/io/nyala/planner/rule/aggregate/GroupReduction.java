@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableList;
 import io.nyala.planner.logical.RawTableScan;
 import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.logical.UserSqlFunction;
-import io.nyala.planner.rule.BottomUp;
+import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.ExpressionTraits;
 import io.nyala.planner.rule.RelNodes;
 import io.nyala.planner.stats.Estimator;
@@ -67,7 +67,8 @@ public final class GroupReduction {
   }
 
   public RelNode apply(RelNode rel) {
-    return BottomUp.rewrite(rel, node -> node instanceof Join join ? reduceGroups(join) : node);
+    return BottomUpRewriter.rewrite(
+        rel, node -> node instanceof Join join ? reduceGroups(join) : node);
   }
 
   private RelNode reduceGroups(Join join) {
@@ -100,12 +101,13 @@ public final class GroupReduction {
   /**
    * A pair of join keys, each given as a field index within its own join input.
    *
-   * @param group the key in the join input that contains the aggregate
-   * @param other the key in the other join input
+   * @param aggregateSideField the key in the join input that contains the aggregate
+   * @param otherSideField the key in the other join input
    */
-  private record JoinKeyPair(int group, int other) {
+  private record JoinKeyPair(int aggregateSideField, int otherSideField) {
     JoinKeyPair swapped() {
-      return new JoinKeyPair(/* group= */ other, /* other= */ group);
+      return new JoinKeyPair(
+          /* aggregateSideField= */ otherSideField, /* otherSideField= */ aggregateSideField);
     }
   }
 
@@ -152,8 +154,8 @@ public final class GroupReduction {
         && !project.containsOver()) {
       List<JoinKeyPair> moved = new ArrayList<>();
       for (JoinKeyPair key : keys) {
-        if (project.getProjects().get(key.group()) instanceof RexInputRef field) {
-          moved.add(new JoinKeyPair(field.getIndex(), key.other()));
+        if (project.getProjects().get(key.aggregateSideField()) instanceof RexInputRef field) {
+          moved.add(new JoinKeyPair(field.getIndex(), key.otherSideField()));
         }
       }
       return moved.isEmpty()
@@ -173,16 +175,16 @@ public final class GroupReduction {
     List<Integer> inputFields = new ArrayList<>();
     List<Integer> otherFields = new ArrayList<>();
     for (JoinKeyPair key : keys) {
-      if (key.group() < aggregate.getGroupCount()) {
-        inputFields.add(aggregate.getGroupSet().nth(key.group()));
-        otherFields.add(key.other());
+      if (key.aggregateSideField() < aggregate.getGroupCount()) {
+        inputFields.add(aggregate.getGroupSet().nth(key.aggregateSideField()));
+        otherFields.add(key.otherSideField());
       }
     }
     // A user-defined aggregate function is represented as a call in the projection directly below
     // its aggregate. A semi join must not separate that projection from the aggregate.
     boolean callsUserAggregate =
         input instanceof Project project
-            && project.getProjects().stream().anyMatch(UserSqlFunction::isAggregate);
+            && project.getProjects().stream().anyMatch(UserSqlFunction::isUserAggregateCall);
     if (callsUserAggregate
         || inputFields.isEmpty()
         || !isProfitable(input, inputFields, other, otherFields)
@@ -199,7 +201,7 @@ public final class GroupReduction {
               .getRexBuilder()
               .makeCall(
                   SqlStdOperatorTable.EQUALS,
-                  RelNodes.field(input, inputFields.get(i)),
+                  RelNodes.fieldReference(input, inputFields.get(i)),
                   new RexInputRef(
                       width + i, matchingKeys.getRowType().getFieldList().get(i).getType())));
     }
@@ -214,18 +216,18 @@ public final class GroupReduction {
       return false;
     }
     double remainingGroupShare =
-        Estimator.estimateGroups(estimator.estimate(other), otherFields)
-            / Estimator.estimateGroups(estimator.estimate(input), inputFields);
+        Estimator.estimateGroupCount(estimator.estimate(other), otherFields)
+            / Estimator.estimateGroupCount(estimator.estimate(input), inputFields);
     double savedCost =
         estimator.estimate(input).rows() * (1 - remainingGroupShare) * AGGREGATION_COST_PER_ROW;
-    return remainingGroupShare <= MAX_REMAINING_GROUP_SHARE && savedCost > cost(other);
+    return remainingGroupShare <= MAX_REMAINING_GROUP_SHARE && savedCost > estimateCost(other);
   }
 
   /** Returns whether a tree returns the same rows each time it is evaluated. */
   private static boolean isRepeatable(RelNode rel) {
     boolean repeatable;
     if (rel instanceof SecureScan scan) {
-      repeatable = isRepeatable(scan.inner());
+      repeatable = isRepeatable(scan.innerTree());
     } else if (rel instanceof Filter filter) {
       repeatable = ExpressionTraits.isMovable(filter.getCondition());
     } else if (rel instanceof Project project) {
@@ -252,10 +254,10 @@ public final class GroupReduction {
    * Estimates the cost of a tree as the sum of the output row counts of its nodes. Projections are
    * not counted.
    */
-  private double cost(RelNode rel) {
+  private double estimateCost(RelNode rel) {
     double rows = rel instanceof Project ? 0 : estimator.estimate(rel).rows();
     for (RelNode input : rel.getInputs()) {
-      rows += cost(input);
+      rows += estimateCost(input);
     }
     return rows;
   }

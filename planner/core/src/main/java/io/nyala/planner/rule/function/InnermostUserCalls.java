@@ -138,7 +138,8 @@ final class InnermostUserCalls extends RexShuttle {
     List<RexNode> activeConditions = enclosingConditions;
     for (RexNode operand : call.getOperands()) {
       operands.add(visitUnderConditions(activeConditions, () -> operand.accept(this)));
-      activeConditions = withCondition(activeConditions, builder.makeCall(undecidedTest, operand));
+      activeConditions =
+          appendConditionIfRepeatable(activeConditions, builder.makeCall(undecidedTest, operand));
     }
     return call.clone(call.getType(), operands);
   }
@@ -152,9 +153,11 @@ final class InnermostUserCalls extends RexShuttle {
       RexNode then = call.getOperands().get(i + 1);
       operands.add(visitUnderConditions(activeConditions, () -> when.accept(this)));
       operands.add(
-          visitUnderConditions(withCondition(activeConditions, when), () -> then.accept(this)));
+          visitUnderConditions(
+              appendConditionIfRepeatable(activeConditions, when), () -> then.accept(this)));
       activeConditions =
-          withCondition(activeConditions, builder.makeCall(SqlStdOperatorTable.IS_NOT_TRUE, when));
+          appendConditionIfRepeatable(
+              activeConditions, builder.makeCall(SqlStdOperatorTable.IS_NOT_TRUE, when));
     }
     operands.add(
         visitUnderConditions(activeConditions, () -> call.getOperands().get(last).accept(this)));
@@ -176,7 +179,8 @@ final class InnermostUserCalls extends RexShuttle {
    * non-deterministic or contains a window function cannot safely be evaluated twice, so it is left
    * out. The user-defined function is then called for more rows than necessary.
    */
-  private static List<RexNode> withCondition(List<RexNode> existingConditions, RexNode condition) {
+  private static List<RexNode> appendConditionIfRepeatable(
+      List<RexNode> existingConditions, RexNode condition) {
     if (!RexUtil.isDeterministic(condition) || RexOver.containsOver(condition)) {
       return existingConditions;
     }

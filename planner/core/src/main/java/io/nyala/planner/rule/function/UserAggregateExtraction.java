@@ -41,7 +41,7 @@ final class UserAggregateExtraction {
 
   static RelNode apply(Aggregate aggregate) {
     if (!(aggregate.getInput() instanceof Project project)
-        || project.getProjects().stream().noneMatch(UserSqlFunction::isAggregate)) {
+        || project.getProjects().stream().noneMatch(UserSqlFunction::isUserAggregateCall)) {
       return aggregate;
     }
     RexBuilder builder = aggregate.getCluster().getRexBuilder();
@@ -49,7 +49,7 @@ final class UserAggregateExtraction {
     List<String> names = new ArrayList<>();
     int[] columnPositions = new int[project.getProjects().size()];
     for (int i = 0; i < columnPositions.length; i++) {
-      if (!UserSqlFunction.isAggregate(project.getProjects().get(i))) {
+      if (!UserSqlFunction.isUserAggregateCall(project.getProjects().get(i))) {
         columnPositions[i] = columns.size();
         columns.add(project.getProjects().get(i));
         names.add("$f" + names.size());
@@ -58,7 +58,7 @@ final class UserAggregateExtraction {
     List<Call> calls = new ArrayList<>();
     List<List<Integer>> arguments = new ArrayList<>();
     for (RexNode each : project.getProjects()) {
-      if (UserSqlFunction.isAggregate(each)) {
+      if (UserSqlFunction.isUserAggregateCall(each)) {
         List<Integer> positions = new ArrayList<>();
         for (RexNode operand : ((RexCall) each).getOperands()) {
           positions.add(operand instanceof org.apache.calcite.rex.RexLiteral ? -1 : columns.size());
@@ -77,7 +77,7 @@ final class UserAggregateExtraction {
     RelNode grouped = RowsByGroup.create(computed, keys);
     int lastRowFlagField = computed.getRowType().getFieldCount();
     for (RexNode each : project.getProjects()) {
-      if (UserSqlFunction.isAggregate(each)) {
+      if (UserSqlFunction.isUserAggregateCall(each)) {
         List<Integer> positions = arguments.get(calls.size());
         List<RexNode> fields = new ArrayList<>();
         for (int i = 0; i < positions.size(); i++) {
@@ -97,7 +97,7 @@ final class UserAggregateExtraction {
     List<RexNode> outputs = new ArrayList<>();
     int next = lastRowFlagField + 1;
     for (int i = 0; i < columnPositions.length; i++) {
-      boolean isUserAggregate = UserSqlFunction.isAggregate(project.getProjects().get(i));
+      boolean isUserAggregate = UserSqlFunction.isUserAggregateCall(project.getProjects().get(i));
       outputs.add(builder.makeInputRef(values, isUserAggregate ? next++ : columnPositions[i]));
     }
     return aggregate.copy(

@@ -131,6 +131,7 @@ final class UserFunctionColumns {
    * rows, so it also counts.
    */
   static boolean isNonAggregateUserFunction(RexCall call) {
-    return call.getOperator() instanceof UserSqlFunction && !UserSqlFunction.isAggregate(call);
+    return call.getOperator() instanceof UserSqlFunction
+        && !UserSqlFunction.isUserAggregateCall(call);
   }
 }

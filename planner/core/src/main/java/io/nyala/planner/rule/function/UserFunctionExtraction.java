@@ -1,7 +1,7 @@
 package io.nyala.planner.rule.function;
 
 import io.nyala.planner.logical.ReferencedFields;
-import io.nyala.planner.rule.BottomUp;
+import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class UserFunctionExtraction {
   private UserFunctionExtraction() {}
 
   public static RelNode apply(RelNode rel) {
-    return BottomUp.rewrite(rel, UserFunctionExtraction::rewriteNode);
+    return BottomUpRewriter.rewrite(rel, UserFunctionExtraction::rewriteNode);
   }
 
   static boolean callsUserFunction(RexNode rex) {
@@ -72,12 +72,12 @@ public final class UserFunctionExtraction {
         each -> (callsUserFunction(each) ? conjunctsWithCalls : conjunctsWithoutCalls).add(each));
     UserFunctionColumns columns =
         new UserFunctionColumns(
-            conjunctsWithoutCalls.isEmpty() ? input : filterOf(input, conjunctsWithoutCalls));
+            conjunctsWithoutCalls.isEmpty() ? input : createFilter(input, conjunctsWithoutCalls));
     List<RexNode> computed = columns.appendCallResults(conjunctsWithCalls);
-    return dropAppendedFields(filterOf(columns.rel(), computed), input);
+    return dropAppendedFields(createFilter(columns.rel(), computed), input);
   }
 
-  private static RelNode filterOf(RelNode input, List<RexNode> conjuncts) {
+  private static RelNode createFilter(RelNode input, List<RexNode> conjuncts) {
     return LogicalFilter.create(
         input, RexUtil.composeConjunction(input.getCluster().getRexBuilder(), conjuncts));
   }
@@ -109,7 +109,7 @@ public final class UserFunctionExtraction {
     List<RexNode> oneSidedConjuncts = new ArrayList<>();
     List<RexNode> twoSidedConjuncts = new ArrayList<>();
     for (RexNode conjunct : RelOptUtil.conjunctions(join.getCondition())) {
-      (new UserCallFinder().eachCallReadsOneSide(conjunct, leftFields)
+      (new UserCallFinder().doesEachCallReadOneSide(conjunct, leftFields)
               ? oneSidedConjuncts
               : twoSidedConjuncts)
           .add(conjunct);
@@ -140,7 +140,7 @@ public final class UserFunctionExtraction {
       return hasFoundCall;
     }
 
-    boolean eachCallReadsOneSide(RexNode rex, ImmutableBitSet left) {
+    boolean doesEachCallReadOneSide(RexNode rex, ImmutableBitSet left) {
       leftFields = left;
       rex.accept(this);
       return allCallsReadOneSide;

@@ -69,7 +69,7 @@ final class JoinGraph {
     }
     leafIndexByField = leafByField.stream().mapToInt(Integer::intValue).toArray();
     for (RexNode conjunct : conjuncts) {
-      if (!tryAddEquality(conjunct)) {
+      if (!tryAddToEquivalenceClass(conjunct)) {
         otherConjuncts.add(conjunct);
         inputsOfOtherConjuncts.add(inputMask(conjunct));
         selectivitiesOfOtherConjuncts.add(Selectivity.of(conjunct, columnEstimates));
@@ -114,7 +114,7 @@ final class JoinGraph {
     return mask;
   }
 
-  private boolean tryAddEquality(RexNode conjunct) {
+  private boolean tryAddToEquivalenceClass(RexNode conjunct) {
     if (conjunct.getKind() != SqlKind.EQUALS) {
       return false;
     }
@@ -187,7 +187,7 @@ final class JoinGraph {
       product *= Math.max(1, leafEstimates.get(Long.numberOfTrailingZeros(remainingInputs)).rows());
     }
     for (DistinctCount[] classCounts : distinctCounts()) {
-      product *= classSelectivity(classCounts, inputSet);
+      product *= equivalenceClassSelectivity(classCounts, inputSet);
     }
     product *= multiKeyCorrection(inputSet);
     for (int i = 0; i < otherConjuncts.size(); i++) {
@@ -248,7 +248,7 @@ final class JoinGraph {
    * 1 divided by the product of all the columns' distinct counts except the smallest. Only the
    * inputs in the set are considered.
    */
-  private static double classSelectivity(DistinctCount[] classCounts, long inputSet) {
+  private static double equivalenceClassSelectivity(DistinctCount[] classCounts, long inputSet) {
     double selectivity = 1;
     boolean first = true;
     for (DistinctCount each : classCounts) {

@@ -99,7 +99,8 @@ final class JoinOrderSearch {
       if (!isCrossJoin && !graph.areConnected(part, set ^ part)) {
         continue;
       }
-      Tree joined = join(left, right, isCrossJoin && !graph.areConnected(part, set ^ part));
+      Tree joined =
+          createJoinTree(left, right, isCrossJoin && !graph.areConnected(part, set ^ part));
       if (cheapest == null || joined.cost() < cheapest.cost()) {
         cheapest = joined;
       }
@@ -136,12 +137,12 @@ final class JoinOrderSearch {
       }
       Tree right = forest.remove(bestB);
       Tree left = forest.remove(bestA);
-      forest.add(join(left, right, !bestConnected));
+      forest.add(createJoinTree(left, right, !bestConnected));
     }
     return forest.get(0);
   }
 
-  private Tree join(Tree left, Tree right, boolean isCrossJoin) {
+  private Tree createJoinTree(Tree left, Tree right, boolean isCrossJoin) {
     long set = left.inputSet() | right.inputSet();
     double leftBytes = graph.estimatedBytes(left.inputSet());
     double rightBytes = graph.estimatedBytes(right.inputSet());

@@ -116,14 +116,14 @@ public final class JoinReorder {
 
   private FlatJoin flatten(RelNode rel) {
     if (!isInnerJoinTree(rel)) {
-      return leaf(apply(rel));
+      return singleInputFlatJoin(apply(rel));
     }
     if (rel instanceof Project project) {
       FlatJoin flat = flatten(project.getInput());
       List<RexNode> inputExpressions = flat.outputs;
       if (!project.getProjects().stream()
           .allMatch(e -> RelNodes.isSubstitutionSmall(e, inputExpressions))) {
-        return leaf(
+        return singleInputFlatJoin(
             project.copy(
                 project.getTraitSet(), List.of(buildOrderedTree(flat, project.getInput()))));
       }
@@ -150,10 +150,10 @@ public final class JoinReorder {
     return left;
   }
 
-  private static FlatJoin leaf(RelNode ordered) {
+  private static FlatJoin singleInputFlatJoin(RelNode ordered) {
     FlatJoin leaf = new FlatJoin();
     leaf.leaves.add(ordered);
-    leaf.outputs = new ArrayList<>(RelNodes.fields(ordered));
+    leaf.outputs = new ArrayList<>(RelNodes.fieldReferences(ordered));
     leaf.fieldCount = leaf.outputs.size();
     return leaf;
   }

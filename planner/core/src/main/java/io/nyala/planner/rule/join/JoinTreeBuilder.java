@@ -25,7 +25,7 @@ final class JoinTreeBuilder {
    * For each entry of {@link JoinGraph#otherConjuncts()}, whether a join or filter of the new tree
    * already evaluates it.
    */
-  private final boolean[] conjunctPlaced;
+  private final boolean[] isConjunctPlaced;
 
   JoinTreeBuilder(
       List<RelNode> leaves,
@@ -42,7 +42,7 @@ final class JoinTreeBuilder {
       firstFieldOfLeaf[leaf] = next;
       next += leaves.get(leaf).getRowType().getFieldCount();
     }
-    this.conjunctPlaced = new boolean[graph.otherConjuncts().size()];
+    this.isConjunctPlaced = new boolean[graph.otherConjuncts().size()];
   }
 
   /**
@@ -52,7 +52,7 @@ final class JoinTreeBuilder {
    *     all inputs
    */
   private record Subtree(RelNode rel, List<Integer> fields) {
-    RexNode remap(RexNode rex) {
+    RexNode remapFieldReferences(RexNode rex) {
       return RelNodes.remapFields(rex, fields::indexOf);
     }
   }
@@ -60,13 +60,14 @@ final class JoinTreeBuilder {
   RelNode build(List<RexNode> outputs, List<String> names) {
     Subtree built = build(root);
     List<RexNode> unplacedConjuncts = new ArrayList<>();
-    for (int i = 0; i < conjunctPlaced.length; i++) {
-      if (!conjunctPlaced[i]) {
-        unplacedConjuncts.add(built.remap(graph.otherConjuncts().get(i)));
+    for (int i = 0; i < isConjunctPlaced.length; i++) {
+      if (!isConjunctPlaced[i]) {
+        unplacedConjuncts.add(built.remapFieldReferences(graph.otherConjuncts().get(i)));
       }
     }
     RelNode filtered = RelNodes.filter(built.rel(), unplacedConjuncts);
-    return RelNodes.project(filtered, outputs.stream().map(built::remap).toList(), names);
+    return RelNodes.project(
+        filtered, outputs.stream().map(built::remapFieldReferences).toList(), names);
   }
 
   private Subtree build(JoinOrderSearch.Tree tree) {
@@ -84,14 +85,14 @@ final class JoinTreeBuilder {
       if (a >= 0 && b >= 0) {
         condition.add(
             makeEquality(
-                RelNodes.field(left.rel(), left.fields().indexOf(a)),
+                RelNodes.fieldReference(left.rel(), left.fields().indexOf(a)),
                 shiftedReference(right, b, left.fields().size())));
       }
     }
-    for (int i = 0; i < conjunctPlaced.length; i++) {
+    for (int i = 0; i < isConjunctPlaced.length; i++) {
       long mask = graph.inputsOfOtherConjunct(i);
-      if (!conjunctPlaced[i] && mask != 0 && (mask & ~tree.inputSet()) == 0) {
-        conjunctPlaced[i] = true;
+      if (!isConjunctPlaced[i] && mask != 0 && (mask & ~tree.inputSet()) == 0) {
+        isConjunctPlaced[i] = true;
         condition.add(RelNodes.remapFields(graph.otherConjuncts().get(i), fields::indexOf));
       }
     }
@@ -116,14 +117,14 @@ final class JoinTreeBuilder {
       for (int i = 1; i < leafMembers.size(); i++) {
         leafConjuncts.add(
             makeEquality(
-                RelNodes.field(rel, fields.indexOf(leafMembers.get(0))),
-                RelNodes.field(rel, fields.indexOf(leafMembers.get(i)))));
+                RelNodes.fieldReference(rel, fields.indexOf(leafMembers.get(0))),
+                RelNodes.fieldReference(rel, fields.indexOf(leafMembers.get(i)))));
       }
     }
-    for (int i = 0; i < conjunctPlaced.length; i++) {
+    for (int i = 0; i < isConjunctPlaced.length; i++) {
       if (graph.inputsOfOtherConjunct(i) == 1L << leaf) {
-        conjunctPlaced[i] = true;
-        leafConjuncts.add(unfiltered.remap(graph.otherConjuncts().get(i)));
+        isConjunctPlaced[i] = true;
+        leafConjuncts.add(unfiltered.remapFieldReferences(graph.otherConjuncts().get(i)));
       }
     }
     return new Subtree(RelNodes.filter(rel, leafConjuncts), fields);

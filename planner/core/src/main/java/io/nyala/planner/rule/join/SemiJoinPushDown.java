@@ -53,7 +53,7 @@ public final class SemiJoinPushDown {
         && estimator.estimate(join).rows()
             < estimator.estimate(join.getLeft()).rows() * MAX_SELECTIVITY) {
       List<RexNode> condition = RelOptUtil.conjunctions(join.getCondition());
-      return push(join.getLeft(), join.getRight(), condition).orElse(join);
+      return tryPushSemiJoin(join.getLeft(), join.getRight(), condition).orElse(join);
     }
     return current;
   }
@@ -62,7 +62,7 @@ public final class SemiJoinPushDown {
    * Pushes the semi join into {@code left} and returns the resulting tree. Returns empty if the
    * semi join must stay above {@code left}.
    */
-  private Optional<RelNode> push(RelNode left, RelNode right, List<RexNode> condition) {
+  private Optional<RelNode> tryPushSemiJoin(RelNode left, RelNode right, List<RexNode> condition) {
     if (left instanceof Project project && project.getVariablesSet().isEmpty()) {
       return pushThroughProject(project, right, condition);
     }
@@ -100,7 +100,7 @@ public final class SemiJoinPushDown {
   }
 
   private RelNode pushDownOrCreateSemiJoin(RelNode left, RelNode right, List<RexNode> condition) {
-    return push(left, right, condition)
+    return tryPushSemiJoin(left, right, condition)
         .orElseGet(() -> RelNodes.join(left, right, condition, JoinRelType.SEMI));
   }
 
@@ -147,7 +147,7 @@ public final class SemiJoinPushDown {
     }
     List<RexNode> moved =
         condition.stream().map(c -> RelNodes.substitute(c, replacements)).toList();
-    return push(project.getInput(), right, moved)
+    return tryPushSemiJoin(project.getInput(), right, moved)
         .map(
             below ->
                 RelNodes.project(

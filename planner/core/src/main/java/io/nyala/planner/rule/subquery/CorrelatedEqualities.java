@@ -1,6 +1,6 @@
 package io.nyala.planner.rule.subquery;
 
-import io.nyala.planner.rule.BottomUp;
+import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.RelNodes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +39,7 @@ final class CorrelatedEqualities {
   private CorrelatedEqualities() {}
 
   static RelNode apply(RelNode rel) {
-    return BottomUp.rewrite(
+    return BottomUpRewriter.rewrite(
         rel, node -> node instanceof Filter filter ? rewriteFilter(filter) : node);
   }
 

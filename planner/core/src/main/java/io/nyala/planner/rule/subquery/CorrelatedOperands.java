@@ -1,6 +1,6 @@
 package io.nyala.planner.rule.subquery;
 
-import io.nyala.planner.rule.BottomUp;
+import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.RelNodes;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class CorrelatedOperands {
   private CorrelatedOperands() {}
 
   static RelNode apply(RelNode rel) {
-    return BottomUp.rewrite(rel, CorrelatedOperands::rewriteNode);
+    return BottomUpRewriter.rewrite(rel, CorrelatedOperands::rewriteNode);
   }
 
   private static RelNode rewriteNode(RelNode current) {
@@ -106,7 +106,7 @@ final class CorrelatedOperands {
     }
 
     RelNode inputWithOperands() {
-      List<RexNode> expressions = new ArrayList<>(RelNodes.fields(input));
+      List<RexNode> expressions = new ArrayList<>(RelNodes.fieldReferences(input));
       expressions.addAll(operands);
       List<String> names = new ArrayList<>(input.getRowType().getFieldNames());
       for (int i = 0; i < operands.size(); i++) {

@@ -94,7 +94,7 @@ final class ScalarAggregateSubquery {
   private static Optional<JoinedSubquery> tryJoin(
       RelNode input, RexNode expression, RexSubQuery subQuery, Set<CorrelationId> variables) {
     RelNode body = subQuery.rel;
-    List<RexNode> outputs = RelNodes.fields(body);
+    List<RexNode> outputs = RelNodes.fieldReferences(body);
     while (body instanceof Project project) {
       List<RexNode> projectExpressions = project.getProjects();
       if (!outputs.stream()
@@ -134,8 +134,9 @@ final class ScalarAggregateSubquery {
       condition.add(
           builder.makeCall(
               SqlStdOperatorTable.EQUALS,
-              SubqueryToJoin.toJoinFields(grouped.outerKeys().get(i), variables, leftCount, input),
-              RexUtil.shift(RelNodes.field(grouped.rel(), i), leftCount)));
+              SubqueryToJoin.remapToJoinFields(
+                  grouped.outerKeys().get(i), variables, leftCount, input),
+              RexUtil.shift(RelNodes.fieldReference(grouped.rel(), i), leftCount)));
     }
     RelNode joined = RelNodes.join(input, grouped.rel(), condition, type);
     List<RexNode> values =
@@ -151,7 +152,7 @@ final class ScalarAggregateSubquery {
   private static RexNode outputOverJoinFields(
       RexNode output, Set<CorrelationId> variables, List<RexNode> values, RelNode joined) {
     RexNode substituted = RelNodes.substitute(output, values);
-    return SubqueryToJoin.toJoinFields(substituted, variables, 0, joined);
+    return SubqueryToJoin.remapToJoinFields(substituted, variables, 0, joined);
   }
 
   private static List<RexNode> aggregateResults(
@@ -159,7 +160,7 @@ final class ScalarAggregateSubquery {
     List<RexNode> values = new ArrayList<>();
     for (int i = 0; i < aggregate.getAggCallList().size(); i++) {
       AggregateCall call = aggregate.getAggCallList().get(i);
-      RexNode field = RelNodes.field(joined, first + i);
+      RexNode field = RelNodes.fieldReference(joined, first + i);
       values.add(
           isCount(call)
               ? builder.makeCall(
@@ -206,7 +207,7 @@ final class ScalarAggregateSubquery {
       }
     }
     RelNode source = aggregate.getInput();
-    List<RexNode> arguments = RelNodes.fields(source);
+    List<RexNode> arguments = RelNodes.fieldReferences(source);
     while (source instanceof Project project) {
       List<RexNode> projectExpressions = project.getProjects();
       if (!arguments.stream()

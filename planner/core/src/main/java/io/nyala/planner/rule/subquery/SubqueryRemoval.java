@@ -1,6 +1,6 @@
 package io.nyala.planner.rule.subquery;
 
-import io.nyala.planner.rule.BottomUp;
+import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.RelNodes;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -38,7 +38,7 @@ import org.apache.calcite.tools.RelBuilderFactory;
 public final class SubqueryRemoval {
   private static final RelBuilderFactory REL_BUILDER_FACTORY = RelNodes.BUILDER_FACTORY;
 
-  private static final Set<SqlKind> COMPARISONS =
+  private static final Set<SqlKind> COMPARISON_KINDS =
       EnumSet.of(
           SqlKind.EQUALS,
           SqlKind.NOT_EQUALS,
@@ -79,14 +79,14 @@ public final class SubqueryRemoval {
           public RexNode visitCall(RexCall original) {
             RexNode visited = super.visitCall(original);
             return visited instanceof RexCall call
-                    && COMPARISONS.contains(call.getKind())
+                    && COMPARISON_KINDS.contains(call.getKind())
                     && call.getOperands().stream().anyMatch(o -> RexUtil.isNullLiteral(o, true))
                 ? builder.makeNullLiteral(
                     builder.getTypeFactory().createTypeWithNullability(call.getType(), true))
                 : visited;
           }
         };
-    return BottomUp.rewrite(rel, node -> node.accept(replaceNullComparisons));
+    return BottomUpRewriter.rewrite(rel, node -> node.accept(replaceNullComparisons));
   }
 
   /**

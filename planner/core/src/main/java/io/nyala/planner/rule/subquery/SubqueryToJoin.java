@@ -1,6 +1,6 @@
 package io.nyala.planner.rule.subquery;
 
-import io.nyala.planner.rule.BottomUp;
+import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.ExpressionTraits;
 import io.nyala.planner.rule.RelNodes;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ public final class SubqueryToJoin {
   private SubqueryToJoin() {}
 
   public static RelNode apply(RelNode rel) {
-    return BottomUp.rewrite(rel, SubqueryToJoin::rewriteNode);
+    return BottomUpRewriter.rewrite(rel, SubqueryToJoin::rewriteNode);
   }
 
   private static RelNode rewriteNode(RelNode current) {
@@ -163,7 +163,7 @@ public final class SubqueryToJoin {
     int leftCount = input.getRowType().getFieldCount();
     List<RexNode> condition = new ArrayList<>();
     for (RexNode correlated : body.get().correlatedConjuncts()) {
-      condition.add(toJoinFields(correlated, variables, leftCount, input));
+      condition.add(remapToJoinFields(correlated, variables, leftCount, input));
     }
     RexBuilder builder = input.getCluster().getRexBuilder();
     for (int i = 0; i < body.get().outputs().size(); i++) {
@@ -211,7 +211,7 @@ public final class SubqueryToJoin {
       RexSubQuery subQuery, Set<CorrelationId> variables) {
     RelNode body = subQuery.rel;
     if (!isCorrelated(body, variables)) {
-      return Optional.of(new DecorrelatedBody(body, List.of(), RelNodes.fields(body)));
+      return Optional.of(new DecorrelatedBody(body, List.of(), RelNodes.fieldReferences(body)));
     }
     if (!(body instanceof Project project)
         || project.getProjects().stream().anyMatch(e -> isCorrelated(e, variables))
@@ -262,7 +262,7 @@ public final class SubqueryToJoin {
    * to the outer row become references to the join's left input. The indexes of the subquery's own
    * fields are increased by {@code leftCount}.
    */
-  static RexNode toJoinFields(
+  static RexNode remapToJoinFields(
       RexNode rex, Set<CorrelationId> variables, int leftCount, RelNode left) {
     return RexUtil.shift(rex, leftCount)
         .accept(
@@ -271,7 +271,7 @@ public final class SubqueryToJoin {
               public RexNode visitFieldAccess(RexFieldAccess access) {
                 if (access.getReferenceExpr() instanceof RexCorrelVariable variable
                     && variables.contains(variable.id)) {
-                  return RelNodes.field(left, access.getField().getIndex());
+                  return RelNodes.fieldReference(left, access.getField().getIndex());
                 }
                 return super.visitFieldAccess(access);
               }

@@ -19,7 +19,7 @@ class NumberLiteralTest {
           new TestCatalog().table("create table t (a int)"), new TestAccessControl());
 
   private String type(String literal) {
-    return fixture.analyze("select " + literal).output().get(0).type().hiveName();
+    return fixture.analyze("select " + literal).outputColumns().get(0).type().hiveName();
   }
 
   @ParameterizedTest

@@ -25,7 +25,7 @@ class AggregatePushDownTest {
         .plan(
             fixture.analyze(text),
             fixture.context(TestAccessControl.ADMIN),
-            OptimizerSettings.forExecutors(2).withDisabledPhases(disabled))
+            OptimizerSettings.defaultsForExecutors(2).withDisabledPhases(disabled))
         .logicalPlanText();
   }
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Statistics of TPC-H at scale 1: part has 200,000 keys, 200 of them in a brand's container. */
 class GroupReductionTest {
   private static final String SUMS =
-      "(select l_partkey k, sum(l_quantity) q, max(l_shipmode) m from lineitem group by l_partkey) a";
+      "(select l_partkey k, sum(l_quantity) q, max(l_shipmode) m from lineitem group by"
+          + " l_partkey) a";
   private static final String FEW = "p_brand = 'Brand#23' and p_container = 'MED BOX'";
 
   private static String plan(TestCatalog catalog, String text, Set<String> disabled) {
@@ -32,8 +33,8 @@ class GroupReductionTest {
         new OptimizerContext(
             catalog,
             fixture.context(TestAccessControl.ADMIN).constants(),
-            OptimizerSettings.forExecutors(2).withDisabledPhases(disabled));
-    List<String> labels = analysis.output().stream().map(OutputColumn::label).toList();
+            OptimizerSettings.defaultsForExecutors(2).withDisabledPhases(disabled));
+    List<String> labels = analysis.outputColumns().stream().map(OutputColumn::label).toList();
     return PhysicalPlanner.plan(analysis.root(), labels, context).logicalPlanText();
   }
 
@@ -53,7 +54,8 @@ class GroupReductionTest {
             + " on k = p_partkey",
         "select p_name from part where "
             + FEW
-            + " and p_retailprice > (select avg(l_quantity) from lineitem where l_partkey = p_partkey)"
+            + " and p_retailprice > (select avg(l_quantity) from lineitem where l_partkey ="
+            + " p_partkey)"
       })
   void aggregatesOnlyTheGroupsThatAreAskedFor(String text) {
     assertThat(plan(text)).containsPattern("Aggregate\\(by: .*\\n\\s+Join\\(semi, ");
@@ -86,7 +88,8 @@ class GroupReductionTest {
             + " on k = p_partkey",
         // the other side costs more than it saves
         "select q from (select distinct l_suppkey s from lineitem where l_orderkey < 10) l "
-            + "join (select s_suppkey k, max(s_acctbal) q from supplier group by s_suppkey) a on k = s"
+            + "join (select s_suppkey k, max(s_acctbal) q from supplier group by s_suppkey) a on"
+            + " k = s"
       })
   void leavesOtherJoinsAlone(String text) {
     assertThat(plan(text)).doesNotContain("Join(semi");

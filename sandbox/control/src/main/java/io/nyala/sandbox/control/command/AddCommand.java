@@ -70,7 +70,7 @@ final class AddCommand implements Callable<Integer> {
   private @Nullable Path targetDirectory;
 
   @Option(names = "--remove", description = "Remove the add-ons instead of installing them.")
-  private boolean remove;
+  private boolean shouldRemove;
 
   @Override
   public Integer call() throws IOException {
@@ -104,7 +104,7 @@ final class AddCommand implements Callable<Integer> {
   /** Installs or removes one add-on, and returns the message for the user. */
   private String installOrRemove(AddOn addOn, AddOnDirectory directory, AddOnSource source)
       throws IOException {
-    if (remove) {
+    if (shouldRemove) {
       directory.remove(addOn);
       return "Removed " + addOn.name() + " from " + directory.root();
     }

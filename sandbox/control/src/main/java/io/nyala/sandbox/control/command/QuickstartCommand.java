@@ -28,19 +28,19 @@ final class QuickstartCommand implements Callable<Integer> {
   private double scale;
 
   @Option(names = "--no-tour", description = "Skip the guided tour.")
-  private boolean noTour;
+  private boolean skipsTour;
 
   @Option(
       names = "--keep",
       description = "Return after the tour and leave the sandbox running in the background.")
-  private boolean keepRunning;
+  private boolean keepsSandboxRunning;
 
   @Override
   public Integer call() throws Exception {
     Sandbox sandbox = dataDirectoryOption.sandbox();
     SandboxOptions options =
         coordinatorCountOption.applyTo(
-            SandboxOptions.allServices()
+            SandboxOptions.ofDefaultServices()
                 .withService(SandboxOptions.KAFKA)
                 .withService(SandboxOptions.DATABASE),
             sandbox);
@@ -50,9 +50,9 @@ final class QuickstartCommand implements Callable<Integer> {
     sandbox.start(options, progress);
     System.out.println("Loading sample data, TPC-H at scale " + scale);
     new SampleData(sandbox).load(scale, progress);
-    boolean tourSucceeded = noTour || new GuidedTour(sandbox, System.out).run();
+    boolean tourSucceeded = skipsTour || new GuidedTour(sandbox, System.out).run();
     StatusPage.print(SandboxStatus.of(sandbox), System.out);
-    if (keepRunning) {
+    if (keepsSandboxRunning) {
       Runtime.getRuntime().removeShutdownHook(hook);
       System.out.println(
           "The sandbox keeps running in the background. To stop it, run: bin/nyala sandbox stop");

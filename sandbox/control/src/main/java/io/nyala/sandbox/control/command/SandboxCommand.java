@@ -139,12 +139,12 @@ final class SandboxCommand implements Runnable {
     @Mixin private DataDirectoryOption dataDirectoryOption;
 
     @Option(names = "--json", description = "Print the status as JSON.")
-    private boolean json;
+    private boolean printsJson;
 
     @Override
     public Integer call() throws Exception {
       SandboxStatus status = SandboxStatus.of(dataDirectoryOption.sandbox());
-      if (json) {
+      if (printsJson) {
         System.out.println(
             new ObjectMapper()
                 .enable(SerializationFeature.INDENT_OUTPUT)

@@ -25,8 +25,8 @@ import org.ietf.jgss.Oid;
 
 /**
  * A user of the sandbox (Nyala's local test cluster) who is logged in with a keytab. An action that
- * is passed to {@link #run} runs as this user. Uses only classes of the JDK. Thread-safe after the
- * login.
+ * is passed to {@link #runAsUser} runs as this user. Uses only classes of the JDK. Thread-safe
+ * after the login.
  */
 public final class KerberosUser {
   private static final String SPNEGO_OID = "1.3.6.1.5.5.2";
@@ -102,7 +102,7 @@ public final class KerberosUser {
   }
 
   /** Runs an action as this user. */
-  public <T> T run(PrivilegedExceptionAction<T> action) throws Exception {
+  public <T> T runAsUser(PrivilegedExceptionAction<T> action) throws Exception {
     try {
       return Subject.doAs(subject, action);
     } catch (PrivilegedActionException e) {

@@ -103,7 +103,7 @@ public final class SampleData {
       throws IOException, InterruptedException {
     long begin = System.nanoTime();
     SampleFiles files = new SampleFiles(sandbox);
-    files.upload();
+    files.uploadCsvFiles();
     progress.onStepDone("CSV files uploaded to HDFS", elapsedSince(begin));
     begin = System.nanoTime();
     files.generateTpch(scale);

@@ -6,7 +6,7 @@ import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxLayout;
 import io.nyala.sandbox.control.SandboxPorts;
 import io.nyala.sandbox.control.SandboxPrincipals;
-import io.nyala.spi.error.DistinctFailureOutput;
+import io.nyala.spi.error.DistinctExceptionOutputStream;
 import io.trino.tpch.TpchEntity;
 import io.trino.tpch.TpchTable;
 import java.io.BufferedWriter;
@@ -90,7 +90,7 @@ final class SampleFiles {
   }
 
   /** Uploads the sample CSV files from this module's resources to HDFS. */
-  void upload() throws IOException, InterruptedException {
+  void uploadCsvFiles() throws IOException, InterruptedException {
     runAsEtlUser(
         fileSystem -> {
           for (Map.Entry<String, String> file : HDFS_DIRECTORY_BY_CSV_FILE.entrySet()) {
@@ -98,7 +98,7 @@ final class SampleFiles {
             fileSystem.delete(directory, true);
             try (InputStream in = getClass().getResourceAsStream("files/" + file.getKey());
                 OutputStream out =
-                    new DistinctFailureOutput(
+                    new DistinctExceptionOutputStream(
                         fileSystem.create(new Path(directory, file.getKey())))) {
               in.transferTo(out);
             }
@@ -177,8 +177,9 @@ final class SampleFiles {
             int attempts = 0;
             do {
               try (OutputStream out =
-                  new DistinctFailureOutput(createOnDataNode(dataNodeNumber, fileSystem, path))) {
-                write(
+                  new DistinctExceptionOutputStream(
+                      createOnDataNode(dataNodeNumber, fileSystem, path))) {
+                writeTpchRows(
                     out,
                     TpchTable.ORDERS,
                     ORDERS_RACK1_SCALE_FACTOR,
@@ -236,15 +237,15 @@ final class SampleFiles {
       FileSystem fileSystem, TpchTable<?> table, double scale, int part, int parts) {
     Path path = new Path("/data/tpch/" + table.getTableName() + "/part-" + part + ".tbl");
     try (OutputStream out =
-        new DistinctFailureOutput(fileSystem.create(path, REPLICAS_PER_GENERATED_FILE))) {
-      write(out, table, scale, part, parts);
+        new DistinctExceptionOutputStream(fileSystem.create(path, REPLICAS_PER_GENERATED_FILE))) {
+      writeTpchRows(out, table, scale, part, parts);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Generates the rows of one part of a TPC-H table and writes them as lines of text. */
-  private static void write(
+  private static void writeTpchRows(
       OutputStream file, TpchTable<?> table, double scale, int part, int parts) throws IOException {
     BufferedWriter out = new BufferedWriter(new OutputStreamWriter(file, UTF_8), BUFFER_BYTES);
     for (TpchEntity row : table.createGenerator(scale, part, parts)) {

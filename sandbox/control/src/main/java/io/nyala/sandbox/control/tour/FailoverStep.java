@@ -57,12 +57,12 @@ final class FailoverStep {
 
   /** Runs the step. Returns whether all statements produced the expected row counts. */
   boolean run(KerberosUser etl) throws IOException, InterruptedException, SQLException {
-    HdfsControl hdfs = sandbox.hdfs();
+    HdfsControl hdfs = sandbox.hdfsControl();
     String activeNameNode = hdfs.awaitActiveNameNode(Optional.empty(), FAILOVER_TIMEOUT);
     try (TourUser reader = new TourUser(etl, "travel", printer);
         TourUser writer = new TourUser(etl, "travel", printer)) {
       long begin = System.nanoTime();
-      long expected = reader.queryNumber(QUERY);
+      long expected = reader.queryLong(QUERY);
       double baselineSeconds = secondsSince(begin);
       long files = reader.lastReadReport().map(ReadReport::files).orElse(0L);
       if (files < MIN_FILES_READ_BY_QUERY) {
@@ -80,7 +80,7 @@ final class FailoverStep {
           String.format(Locale.ROOT, "returned the count %d in %.2f s", expected, baselineSeconds));
       printer.printExplanation("INSERTs run at the same time:");
       printer.printStatement(ACCOUNT, INSERT);
-      long flights = reader.queryNumber("SELECT COUNT(*) FROM travel.flights");
+      long flights = reader.queryLong("SELECT COUNT(*) FROM travel.flights");
       writer.execute("DROP TABLE IF EXISTS " + COPY_TABLE);
       writer.execute(
           "CREATE TABLE "
@@ -114,10 +114,10 @@ final class FailoverStep {
       Future<RunSummary> queries =
           threads.submit(
               () ->
-                  repeat(
+                  repeatUntilFailover(
                       failoverDone,
                       () -> {
-                        long counted = reader.queryNumber(QUERY);
+                        long counted = reader.queryLong(QUERY);
                         if (counted != expected.queryResult()) {
                           throw new SQLException(
                               "The query counted "
@@ -130,7 +130,7 @@ final class FailoverStep {
       Future<RunSummary> inserts =
           threads.submit(
               () ->
-                  repeat(
+                  repeatUntilFailover(
                       failoverDone,
                       () -> {
                         writer.execute(INSERT);
@@ -145,7 +145,7 @@ final class FailoverStep {
       failoverDone.set(true);
       RunSummary queryRuns = queries.get();
       RunSummary insertRuns = inserts.get();
-      long actualRows = writer.queryNumber(COUNT_COPIED_ROWS_QUERY);
+      long actualRows = writer.queryLong(COUNT_COPIED_ROWS_QUERY);
       long expectedRows = insertRuns.count() * expected.rowsPerInsert();
       printer.printRemark(
           String.format(
@@ -173,8 +173,8 @@ final class FailoverStep {
   }
 
   /** Runs a statement repeatedly until {@code failoverDone} becomes true, but at least once. */
-  private static RunSummary repeat(AtomicBoolean failoverDone, Callable<Void> statement)
-      throws Exception {
+  private static RunSummary repeatUntilFailover(
+      AtomicBoolean failoverDone, Callable<Void> statement) throws Exception {
     int count = 0;
     double slowest = 0;
     do {

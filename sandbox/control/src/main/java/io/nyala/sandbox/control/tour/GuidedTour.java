@@ -132,13 +132,13 @@ public final class GuidedTour {
         "Flights are partitioned by month and bucketed by origin. The plan shows which"
             + " partitions and buckets are read:",
         "EXPLAIN " + PRUNED_QUERY);
-    user.runAndReport(
+    user.runAndPrintReadReport(
         "The query reads one of three partitions, and one of its eight buckets:",
         PRUNED_QUERY,
         report ->
-            report.scan("travel.flights").partitions() == 1
+            report.scan("travel.flights").partitionsRead() == 1
                 && report.scan("travel.flights").partitionsTotal() == 3
-                && report.scan("travel.flights").buckets() == 1
+                && report.scan("travel.flights").bucketsRead() == 1
                 && report.scan("travel.flights").bucketsTotal() == 8
                 && report.scan("travel.flights").filesPruned() > 0);
     user.compareCounts(
@@ -147,7 +147,7 @@ public final class GuidedTour {
         """
         SELECT COUNT(*) FROM travel.flights_text
         WHERE SUBSTR(flight_date, 6, 2) = '02' AND origin = 'DFW'""");
-    user.runAndReport(
+    user.runAndPrintReadReport(
         "Inside the files of lineitem, statistics show which row groups cannot match."
             + " These row groups are skipped:",
         """
@@ -155,7 +155,7 @@ public final class GuidedTour {
         FROM tpch.lineitem WHERE l_orderkey BETWEEN 1000 AND 1100""",
         report ->
             report.rowGroupsSkipped() > 0 && report.rowGroupsSkipped() < report.rowGroupsTotal());
-    user.runAndReport(
+    user.runAndPrintReadReport(
         "The two executors run on the hosts dn1 (in /rack1) and dn3 (in /rack2). The table"
             + " orders_rack1 has eight files with one replica each: four on dn1 and four on dn2,"
             + " both in /rack1. For the executor on dn1, the files on dn1 are node-local and the"

@@ -71,7 +71,7 @@ final class IncomingDataStep {
   }
 
   private void dropTablesAndScheduledQuery() throws SQLException {
-    if (user.queryNumber(
+    if (user.queryLong(
             "SELECT COUNT(*) FROM information_schema.scheduled_queries"
                 + " WHERE schedule_name = 'tour_landing'")
         > 0) {
@@ -92,7 +92,7 @@ final class IncomingDataStep {
     printer.printRemark("$ bin/nyala import " + file + " --table tour_products --principal etl");
     Process command =
         new ProcessBuilder(
-                sandbox.launcher().toString(),
+                sandbox.launcherScript().toString(),
                 "import",
                 file.toString(),
                 "--table=tour_products",
@@ -148,7 +148,7 @@ final class IncomingDataStep {
     String runs =
         "FROM information_schema.scheduled_executions WHERE schedule_name = 'tour_landing'";
     long deadline = System.nanoTime() + MAX_WAIT_FOR_SCHEDULED_QUERY.toNanos();
-    while (user.queryNumber("SELECT COUNT(*) " + runs + " AND state <> 'EXECUTING'") == 0
+    while (user.queryLong("SELECT COUNT(*) " + runs + " AND state <> 'EXECUTING'") == 0
         && System.nanoTime() < deadline) {
       Thread.sleep(POLL_MILLIS);
     }

@@ -29,7 +29,8 @@ record ReadReport(
   private static final Pattern SCAN_LINE =
       Pattern.compile(
           "Scan of (\\S+): partitions (\\d+)/(\\d+)(?:, buckets (\\d+)/(\\d+))?,"
-              + " files (\\d+) \\((\\d+) of pruned buckets left out\\), (\\d+) bytes, (\\d+) splits");
+              + " files (\\d+) \\((\\d+) of pruned buckets left out\\), (\\d+) bytes, (\\d+)"
+              + " splits");
   private static final Pattern SPLITS_LINE =
       Pattern.compile(
           "Splits: (\\d+) node-local, (\\d+) rack-local, (\\d+) off-switch, \\d+ pruned by joins;"
@@ -38,27 +39,27 @@ record ReadReport(
   /**
    * The partitions, buckets and files that a query read from one table.
    *
-   * @param partitions number of partitions that were read, out of {@code partitionsTotal}
-   * @param buckets number of buckets that were read, out of {@code bucketsTotal}
+   * @param partitionsRead number of partitions that were read, out of {@code partitionsTotal}
+   * @param bucketsRead number of buckets that were read, out of {@code bucketsTotal}
    * @param bucketsTotal number of buckets of the table; 0 if buckets were not used for pruning
    * @param filesPruned number of files that were skipped because they belong to pruned buckets
    */
   record Scan(
       String table,
-      int partitions,
+      int partitionsRead,
       int partitionsTotal,
-      int buckets,
+      int bucketsRead,
       int bucketsTotal,
       int files,
       int filesPruned,
       int splits) {
-    private String text() {
+    private String describe() {
       StringBuilder text = new StringBuilder("read of " + table + ": ");
       if (partitionsTotal > 1) {
-        text.append(partitions).append(" of ").append(partitionsTotal).append(" partitions, ");
+        text.append(partitionsRead).append(" of ").append(partitionsTotal).append(" partitions, ");
       }
       if (bucketsTotal > 0) {
-        text.append(buckets).append(" of ").append(bucketsTotal).append(" buckets, ");
+        text.append(bucketsRead).append(" of ").append(bucketsTotal).append(" buckets, ");
       }
       text.append(files).append(files == 1 ? " file" : " files");
       if (filesPruned > 0) {
@@ -133,7 +134,7 @@ record ReadReport(
   /** Returns the report as lines of text for users. */
   List<String> lines() {
     List<String> lines = new ArrayList<>();
-    scans.forEach(scan -> lines.add(scan.text()));
+    scans.forEach(scan -> lines.add(scan.describe()));
     if (rowGroupsTotal > 0) {
       lines.add(
           "row groups: "

@@ -71,7 +71,7 @@ final class TakeoverStep {
   }
 
   private void startSecondCoordinator() throws IOException, InterruptedException {
-    sandbox.restart(KILLED_COORDINATOR, SandboxOptions.allServices().withCoordinators(2));
+    sandbox.restart(KILLED_COORDINATOR, SandboxOptions.ofDefaultServices().withCoordinators(2));
   }
 
   private boolean checkQuerySurvivesKill(ManagedProcess secondCoordinator)

@@ -46,7 +46,7 @@ final class TourUser implements AutoCloseable {
    *
    * @param expected condition that the report must fulfil
    */
-  void runAndReport(String explanation, String sql, Predicate<ReadReport> expected) {
+  void runAndPrintReadReport(String explanation, String sql, Predicate<ReadReport> expected) {
     printExplanationAndStatement(explanation, sql);
     if (!tryRunAndPrint(sql)) {
       return;
@@ -85,8 +85,8 @@ final class TourUser implements AutoCloseable {
   void compareCounts(String explanation, String sql, String secondSql) {
     printExplanationAndStatement(explanation, secondSql);
     try {
-      long firstCount = queryNumber(sql);
-      long secondCount = queryNumber(secondSql);
+      long firstCount = queryLong(sql);
+      long secondCount = queryLong(secondSql);
       printer.printRemark(
           secondCount + (firstCount == secondCount ? ", the same count as before" : ""));
       if (firstCount != secondCount) {
@@ -98,7 +98,7 @@ final class TourUser implements AutoCloseable {
   }
 
   /** Runs a query that returns a single number, such as a count, and returns that number. */
-  long queryNumber(String sql) throws SQLException {
+  long queryLong(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       QueryLog messages = statement.unwrap(QueryLog.class);
       long number;

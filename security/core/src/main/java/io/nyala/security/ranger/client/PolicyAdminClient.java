@@ -152,8 +152,8 @@ public final class PolicyAdminClient {
   private JsonNode send(HttpRequest request) throws IOException, InterruptedException {
     boolean isChange = !request.method().equals("GET");
     if (isChange) {
-      CancellationToken.beginChange();
-      ChangeGate.current().pass(ChangeStep.UNTRACEABLE);
+      CancellationToken.beforeExternalChange();
+      ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
     }
     try {
       HttpResponse<byte[]> response = client.send(request, BodyHandlers.ofByteArray());

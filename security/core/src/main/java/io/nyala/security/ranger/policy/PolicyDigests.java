@@ -16,7 +16,7 @@ public final class PolicyDigests {
    * Returns the SHA-256 of a row filter's text in lower-case hex; an empty string if the text is
    * empty, which means that there is no filter.
    */
-  public static String ofFilter(String filter) {
+  public static String digestOfRowFilter(String filter) {
     return filter.isEmpty() ? "" : sha256Hex(filter);
   }
 

@@ -94,7 +94,7 @@ public final class PolicyHardening {
   public boolean harden(RangerPolicy policy) {
     PolicyJson.fillAbsentLists(policy);
     List<String> causes = new ArrayList<>();
-    if (PolicyJson.resources(policy).stream().anyMatch(PolicyHardening::hasMacro)) {
+    if (PolicyJson.allResourcesOf(policy).stream().anyMatch(PolicyHardening::hasMacro)) {
       causes.add("a macro ${{...}} in a resource name");
       denyPossibleMatches(policy);
     }
@@ -103,12 +103,12 @@ public final class PolicyHardening {
     }
     boolean hasUnsupportedPolicyCondition = !isEvaluable(policy.getConditions());
     if (hasUnsupportedPolicyCondition) {
-      policy.setConditions(keepEvaluableConditions(policy.getConditions()));
+      policy.setConditions(onlyEvaluableConditions(policy.getConditions()));
     }
     Predicate<RangerPolicyItem> isUnevaluable =
         item -> hasUnsupportedPolicyCondition || !isEvaluable(item.getConditions());
     extendOwnerRestrictionsToAll(policy);
-    if (hasUnsupportedPolicyCondition || PolicyJson.items(policy).anyMatch(isUnevaluable)) {
+    if (hasUnsupportedPolicyCondition || PolicyJson.allItemsOf(policy).anyMatch(isUnevaluable)) {
       causes.add("an unsupported condition");
     }
     policy.setPolicyItems(withoutUnevaluableItems(policy.getPolicyItems(), isUnevaluable));
@@ -145,14 +145,14 @@ public final class PolicyHardening {
       RangerPolicyItemRowFilterInfo filter = item.getRowFilterInfo();
       if (filter != null) {
         allSupported &= PolicyMacros.hasOnlySupportedMacros(filter.getFilterExpr());
-        filter.setFilterExpr(PolicyMacros.hideFromRanger(filter.getFilterExpr()));
+        filter.setFilterExpr(PolicyMacros.hideMacrosFromRanger(filter.getFilterExpr()));
       }
     }
     for (RangerDataMaskPolicyItem item : policy.getDataMaskPolicyItems()) {
       RangerPolicyItemDataMaskInfo mask = item.getDataMaskInfo();
       if (mask != null) {
         allSupported &= PolicyMacros.hasOnlySupportedMacros(mask.getValueExpr());
-        mask.setValueExpr(PolicyMacros.hideFromRanger(mask.getValueExpr()));
+        mask.setValueExpr(PolicyMacros.hideMacrosFromRanger(mask.getValueExpr()));
       }
     }
     return allSupported;
@@ -251,7 +251,7 @@ public final class PolicyHardening {
         && condition.getValues().stream().noneMatch(String::isBlank);
   }
 
-  private List<RangerPolicyItemCondition> keepEvaluableConditions(
+  private List<RangerPolicyItemCondition> onlyEvaluableConditions(
       List<RangerPolicyItemCondition> conditions) {
     List<RangerPolicyItemCondition> remaining = new ArrayList<>(conditions);
     remaining.removeIf(condition -> !isEvaluable(condition));

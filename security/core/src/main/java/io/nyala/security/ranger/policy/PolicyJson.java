@@ -111,7 +111,7 @@ public final class PolicyJson {
    * Each resource maps a level to name patterns, for example {@code database} to {@code sales} and
    * {@code table} to {@code order*}.
    */
-  public static List<Map<String, RangerPolicyResource>> resources(RangerPolicy policy) {
+  public static List<Map<String, RangerPolicyResource>> allResourcesOf(RangerPolicy policy) {
     List<Map<String, RangerPolicyResource>> all = new ArrayList<>();
     all.add(policy.getResources());
     if (policy.getAdditionalResources() != null) {
@@ -124,7 +124,7 @@ public final class PolicyJson {
    * Returns all items (rules) of a policy: allow and deny items, their exceptions, row filters and
    * masks.
    */
-  public static Stream<RangerPolicyItem> items(RangerPolicy policy) {
+  public static Stream<RangerPolicyItem> allItemsOf(RangerPolicy policy) {
     return Stream.<List<? extends RangerPolicyItem>>of(
             policy.getPolicyItems(),
             policy.getDenyPolicyItems(),

@@ -137,11 +137,11 @@ public final class PolicyMacros {
    * Returns the text with a control character inserted into the start of each macro, so that
    * Ranger's engine does not evaluate the macros.
    */
-  static @Nullable String hideFromRanger(@Nullable String text) {
+  static @Nullable String hideMacrosFromRanger(@Nullable String text) {
     return text == null ? null : text.replace(MACRO_START, HIDDEN_MACRO_START);
   }
 
-  /** Reverses {@link #hideFromRanger}, and returns the text as its author wrote it. */
+  /** Reverses {@link #hideMacrosFromRanger}, and returns the text as its author wrote it. */
   public static @Nullable String restoreMacros(@Nullable String text) {
     return text == null ? null : text.replace(HIDDEN_MACRO_START, MACRO_START);
   }

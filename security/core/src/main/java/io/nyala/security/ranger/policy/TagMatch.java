@@ -82,8 +82,8 @@ public final class TagMatch {
   }
 
   /** Returns whether a tag-based policy applies to one of the tags. */
-  public static boolean appliesToAny(RangerPolicy policy, Set<String> tags) {
-    return PolicyJson.resources(policy).stream()
+  public static boolean appliesToAnyTag(RangerPolicy policy, Set<String> tags) {
+    return PolicyJson.allResourcesOf(policy).stream()
         .map(resources -> resources.get("tag"))
         .anyMatch(
             tagResource ->

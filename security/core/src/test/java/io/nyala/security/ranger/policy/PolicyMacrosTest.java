@@ -44,7 +44,8 @@ class PolicyMacrosTest {
   void stands(String written, String expected) {
     assertThat(PolicyMacros.hasOnlySupportedMacros(written)).isTrue();
     assertThat(PolicyMacros.expand(written, READER)).contains(expected);
-    assertThat(PolicyMacros.expand(String.valueOf(PolicyMacros.hideFromRanger(written)), READER))
+    assertThat(
+            PolicyMacros.expand(String.valueOf(PolicyMacros.hideMacrosFromRanger(written)), READER))
         .contains(expected);
   }
 

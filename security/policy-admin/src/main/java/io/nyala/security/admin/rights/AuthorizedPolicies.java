@@ -77,7 +77,7 @@ public final class AuthorizedPolicies {
     authorization.requireReadPermission(
         request,
         user ->
-            store.services().all().stream()
+            store.services().listAll().stream()
                 .anyMatch(each -> permissions.hasAnyPermission(each.getName())));
     return policies.get().stream().filter(permissions::mayRead).toList();
   }
@@ -176,8 +176,9 @@ public final class AuthorizedPolicies {
     UserPolicyPermissions(String user) {
       this.user = user;
       this.userGroups = groupProvider.groupsOf(user);
-      Set<String> roles = DelegatedAdministration.rolesOf(user, userGroups, store.roles().all());
-      this.zonePermissions = new ZonePermissions(store.zones().all(), user, userGroups, roles);
+      Set<String> roles =
+          DelegatedAdministration.rolesOf(user, userGroups, store.roles().listAll());
+      this.zonePermissions = new ZonePermissions(store.zones().listAll(), user, userGroups, roles);
     }
 
     boolean hasAnyPermission(String service) {
@@ -194,7 +195,7 @@ public final class AuthorizedPolicies {
     boolean mayReplace(RangerPolicy policy) {
       return zonePermissions.mayReplace(policy)
           || (mayEditByDelegation(policy)
-              && (!deniesAnybody(policy) || store.isOnlyAuthor(user, "policy", policy.getId())));
+              && (!hasDenyRules(policy) || store.isOnlyAuthor(user, "policy", policy.getId())));
     }
 
     /** Returns whether the user may store a policy with this content. */
@@ -202,7 +203,7 @@ public final class AuthorizedPolicies {
       return zonePermissions.mayWrite(policy) || mayEditByDelegation(policy);
     }
 
-    private static boolean deniesAnybody(RangerPolicy policy) {
+    private static boolean hasDenyRules(RangerPolicy policy) {
       return !policy.getDenyPolicyItems().isEmpty() || !policy.getAllowExceptions().isEmpty();
     }
 
@@ -232,7 +233,10 @@ public final class AuthorizedPolicies {
               each ->
                   isSingleDatabaseTableOrColumn(each)
                       && delegation.mayGrant(
-                          maskCanReadWholeTable ? tableOf(each) : each, accesses, user, userGroups)
+                          maskCanReadWholeTable ? withoutColumn(each) : each,
+                          accesses,
+                          user,
+                          userGroups)
                       && !delegation.hasFilterOrMaskByOtherUser(each, policyTypeOf(policy), user));
     }
 
@@ -274,14 +278,14 @@ public final class AuthorizedPolicies {
     return !names.getOrDefault("database", "*").equals("*");
   }
 
-  private static Map<String, String> tableOf(Map<String, String> column) {
+  private static Map<String, String> withoutColumn(Map<String, String> column) {
     Map<String, String> table = new HashMap<>(column);
     table.remove("column");
     return table;
   }
 
   private static Set<String> accessTypesOf(RangerPolicy policy) {
-    return PolicyJson.items(policy)
+    return PolicyJson.allItemsOf(policy)
         .flatMap(item -> item.getAccesses().stream())
         .map(access -> String.valueOf(access.getType()))
         .collect(Collectors.toSet());

@@ -88,7 +88,7 @@ public final class CallerAuthorization {
    */
   String requireReadPermission(HttpServletRequest request, Predicate<String> isDelegate) {
     String user = authenticatedUser(request);
-    String allowReason = reasonForAllowing(user, isDelegate, REASON_DELEGATED);
+    String allowReason = findReasonForAllowing(user, isDelegate, REASON_DELEGATED);
     auditDecision(request, user, READ_ACTION, request.getRequestURI(), allowReason);
     if (allowReason.isEmpty()) {
       throw PolicyAdminException.forbidden("User " + user + " may not read policies");
@@ -100,7 +100,7 @@ public final class CallerAuthorization {
    * Returns the reason for allowing the user's request, for use in the audit record. Returns an
    * empty string if the request must be refused.
    */
-  private String reasonForAllowing(
+  private String findReasonForAllowing(
       String user, Predicate<String> isDelegate, String delegatedReason) {
     if (administrators.contains(user)) {
       return REASON_ADMINISTRATOR;
@@ -133,7 +133,7 @@ public final class CallerAuthorization {
       @Nullable String resource,
       Predicate<String> isDelegate) {
     String user = authenticatedUser(request);
-    String allowReason = reasonForAllowing(user, isDelegate, REASON_DELEGATED);
+    String allowReason = findReasonForAllowing(user, isDelegate, REASON_DELEGATED);
     auditDecision(request, user, action, resource == null ? "" : resource, allowReason);
     if (allowReason.isEmpty()) {
       throw PolicyAdminException.forbidden("User " + user + " may not change policies");
@@ -164,7 +164,7 @@ public final class CallerAuthorization {
         isCoordinator(request) && requestedGrantor != null && !requestedGrantor.isEmpty();
     String user = actsOnBehalf ? requestedGrantor : caller;
     String allowReason =
-        reasonForAllowing(
+        findReasonForAllowing(
             user, grantor -> actsOnBehalf && isDelegate.test(grantor), REASON_GRANT_OPTION);
     boolean allowed = !allowReason.isEmpty();
     auditDecision(request, user, action, resource, allowReason);
@@ -264,7 +264,7 @@ public final class CallerAuthorization {
         resource.substring(0, Math.min(resource.length(), MAX_RESOURCE_CHARS_IN_REFUSAL_RECORD));
     if (count > 0
         && !auditLog.offer(createAuditRecord(request, user, action, shortened, refused, count))) {
-      refusalRateLimiter.addBackUnrecorded(user, count);
+      refusalRateLimiter.addBackUnrecordedRefusals(user, count);
     }
   }
 

@@ -83,21 +83,21 @@ final class DelegatedAdministration {
   static DelegatedAdministration of(
       PolicyStore store, String service, Predicate<RangerPolicy> isRelevant) {
     List<RangerPolicy> tagPolicies =
-        store.services().all().stream()
+        store.services().listAll().stream()
             .filter(each -> each.getName().equals(service))
             .map(RangerService::getTagService)
             .filter(name -> name != null && !name.isBlank())
-            .flatMap(name -> store.policies().ofService(name).stream())
+            .flatMap(name -> store.policies().listOfService(name).stream())
             .toList();
     tagPolicies.forEach(PolicyJson::fillAbsentLists);
     return new DelegatedAdministration(
-        store.definitions().byName("hive"),
-        store.policies().ofService(service).stream().filter(isRelevant).toList(),
+        store.serviceDefinitions().getByName("hive"),
+        store.policies().listOfService(service).stream().filter(isRelevant).toList(),
         tagPolicies,
         tagPolicies.isEmpty()
             ? new ServiceTags()
-            : RangerServiceTags.toServiceTags(store.tags().ofService(service)),
-        store.roles().all());
+            : RangerServiceTags.toServiceTags(store.tags().listOfService(service)),
+        store.roles().listAll());
   }
 
   /** The user who wants to grant privileges, with that user's groups and roles. */
@@ -183,7 +183,7 @@ final class DelegatedAdministration {
         removeDelegatedAccesses(undelegatedAccesses, policy, grantor);
       }
     }
-    return undelegatedAccesses.isEmpty() && !tagPoliciesRestrictUser(resource, grantor, accesses);
+    return undelegatedAccesses.isEmpty() && !doTagPoliciesRestrictUser(resource, grantor, accesses);
   }
 
   /**
@@ -205,7 +205,7 @@ final class DelegatedAdministration {
             .anyMatch(policy -> !matchTypesOf(policy, resourceNames).isEmpty());
   }
 
-  private boolean tagPoliciesRestrictUser(
+  private boolean doTagPoliciesRestrictUser(
       Map<String, String> resource, Grantor grantor, Set<String> accesses) {
     if (tagPolicies.isEmpty()) {
       return false;
@@ -215,7 +215,7 @@ final class DelegatedAdministration {
     Set<String> relatedTags = TagMatch.tagsOfRelatedResources(resourceNames, tags);
     return tagPolicies.stream()
         .filter(policy -> Boolean.TRUE.equals(policy.getIsEnabled()))
-        .filter(policy -> TagMatch.appliesToAny(policy, relatedTags))
+        .filter(policy -> TagMatch.appliesToAnyTag(policy, relatedTags))
         .anyMatch(policy -> restrictsUser(policy, grantor, accesses));
   }
 
@@ -323,7 +323,7 @@ final class DelegatedAdministration {
 
   private List<RangerDefaultPolicyResourceMatcher> createMatchers(RangerPolicy policy) {
     List<RangerDefaultPolicyResourceMatcher> createdMatchers = new ArrayList<>();
-    for (Map<String, RangerPolicyResource> resources : PolicyJson.resources(policy)) {
+    for (Map<String, RangerPolicyResource> resources : PolicyJson.allResourcesOf(policy)) {
       RangerDefaultPolicyResourceMatcher matcher = new RangerDefaultPolicyResourceMatcher();
       matcher.setServiceDef(serviceDef);
       matcher.setPolicyResources(resources, policy.getPolicyType());

@@ -88,7 +88,7 @@ public final class PolicyGrants {
         || request.getAccessTypes().isEmpty()
         || PRINCIPAL_KINDS.stream()
             .allMatch(kind -> requestedPrincipals(kind, request).isEmpty())) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The request needs a resource, at least one access type, and at least one grantee"
               + " (user, group or role)");
     }
@@ -203,7 +203,7 @@ public final class PolicyGrants {
   private Optional<RangerPolicy> findPolicyOfResource(String service, GrantRevokeRequest request) {
     RangerPolicy template = newPolicy(service, request);
     String signature = new RangerPolicyResourceSignature(template).getSignature();
-    return store.policies().ofService(service).stream()
+    return store.policies().listOfService(service).stream()
         .filter(policy -> signature.equals(policy.getResourceSignature()))
         .findFirst();
   }
@@ -254,7 +254,7 @@ public final class PolicyGrants {
   private boolean isNameTaken(RangerPolicy policy) {
     return store
         .policies()
-        .find(policy.getService(), policy.getZoneName(), policy.getName())
+        .findByName(policy.getService(), policy.getZoneName(), policy.getName())
         .isPresent();
   }
 

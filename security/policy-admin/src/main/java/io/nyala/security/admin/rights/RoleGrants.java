@@ -34,7 +34,7 @@ public final class RoleGrants {
         || (orEmpty(request.getUsers()).isEmpty()
             && orEmpty(request.getGroups()).isEmpty()
             && orEmpty(request.getRoles()).isEmpty())) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The request needs the roles to grant or revoke, and at least one grantee (user, group"
               + " or role)");
     }
@@ -49,7 +49,7 @@ public final class RoleGrants {
    * right to grant the role to others.
    */
   public boolean mayGrant(String user, String role) {
-    return store.roles().all().stream()
+    return store.roles().listAll().stream()
         .filter(each -> each.getName().equals(role))
         .flatMap(each -> each.getUsers().stream())
         .anyMatch(member -> member.getIsAdmin() && user.equals(member.getName()));
@@ -69,8 +69,8 @@ public final class RoleGrants {
 
   private boolean isRestrictedByPolicy(String role) {
     Set<String> affectedRoles = roleAndAncestors(role);
-    return store.services().all().stream()
-        .flatMap(service -> store.policies().ofService(service.getName()).stream())
+    return store.services().listAll().stream()
+        .flatMap(service -> store.policies().listOfService(service.getName()).stream())
         .flatMap(
             policy ->
                 Stream.<List<? extends RangerPolicyItem>>of(
@@ -85,7 +85,7 @@ public final class RoleGrants {
   /** Returns the role and all roles of which it is a direct or indirect member. */
   private Set<String> roleAndAncestors(String role) {
     Set<String> found = new HashSet<>(Set.of(role));
-    List<RangerRole> roles = store.roles().all();
+    List<RangerRole> roles = store.roles().listAll();
     boolean rolesAdded = true;
     while (rolesAdded) {
       rolesAdded = false;
@@ -104,9 +104,12 @@ public final class RoleGrants {
         request,
         grantor,
         role -> {
-          role.setUsers(withMembers(role.getUsers(), orEmpty(request.getUsers()), adminOption));
-          role.setGroups(withMembers(role.getGroups(), orEmpty(request.getGroups()), adminOption));
-          role.setRoles(withMembers(role.getRoles(), orEmpty(request.getRoles()), adminOption));
+          role.setUsers(
+              withMembersAdded(role.getUsers(), orEmpty(request.getUsers()), adminOption));
+          role.setGroups(
+              withMembersAdded(role.getGroups(), orEmpty(request.getGroups()), adminOption));
+          role.setRoles(
+              withMembersAdded(role.getRoles(), orEmpty(request.getRoles()), adminOption));
         });
   }
 
@@ -134,10 +137,10 @@ public final class RoleGrants {
   private void changeRolesWithRetries(
       GrantRevokeRoleRequest request, String grantor, RoleChange change) {
     // Fails before any change if one of the roles does not exist.
-    request.getTargetRoles().forEach(store.roles()::byName);
+    request.getTargetRoles().forEach(store.roles()::getByName);
     for (String name : request.getTargetRoles()) {
       for (int attempt = 1; ; attempt++) {
-        RangerRole role = store.roles().byName(name);
+        RangerRole role = store.roles().getByName(name);
         change.apply(role);
         try {
           store.roles().update(role, role.getId(), grantor);
@@ -151,7 +154,7 @@ public final class RoleGrants {
     }
   }
 
-  private static List<RoleMember> withMembers(
+  private static List<RoleMember> withMembersAdded(
       List<RoleMember> members, Set<String> names, boolean adminOption) {
     List<RoleMember> newMembers = new ArrayList<>();
     for (RoleMember member : members) {

@@ -4,7 +4,7 @@ import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.BasicScheme;
 import io.nyala.security.authentication.HttpScheme;
 import io.nyala.security.authentication.RefusalHint;
-import io.nyala.security.authentication.SessionCookie;
+import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.SpnegoAcceptor;
 import io.nyala.spi.error.NyalaException;
@@ -64,7 +64,7 @@ public final class SpnegoFilter implements Filter {
 
   private final SpnegoAcceptor acceptor;
   private final PrincipalMapping principalMapping;
-  private final SessionCookie sessionCookie;
+  private final SessionCookieSigner sessionCookie;
   private final Optional<BasicScheme> passwordScheme;
   private final boolean usesTls;
   private final LoginAudit loginAudit;
@@ -77,7 +77,7 @@ public final class SpnegoFilter implements Filter {
   public SpnegoFilter(
       SpnegoAcceptor acceptor,
       PrincipalMapping principalMapping,
-      SessionCookie sessionCookie,
+      SessionCookieSigner sessionCookie,
       Optional<BasicScheme> passwordScheme,
       boolean usesTls,
       LoginAudit loginAudit) {
@@ -97,7 +97,7 @@ public final class SpnegoFilter implements Filter {
     setSecurityHeaders(reply);
     Optional<Login> login = authenticate(http, reply);
     if (login.isEmpty()) {
-      refuse(http, reply);
+      sendAuthenticationRequired(http, reply);
     } else if (isBrowserWriteWithoutXsrfHeader(http)) {
       sendError(
           reply,
@@ -136,7 +136,7 @@ public final class SpnegoFilter implements Filter {
         return Optional.of(new Login("ldap:" + user, user));
       } catch (HttpScheme.RefusedException e) {
         log.info("Password login from {} refused: {}", request.getRemoteAddr(), e.getMessage());
-        loginAudit.recordRefused(request.getRemoteAddr(), String.valueOf(e.getMessage()));
+        loginAudit.recordRefusedLogin(request.getRemoteAddr(), String.valueOf(e.getMessage()));
         return Optional.empty();
       }
     }
@@ -145,7 +145,7 @@ public final class SpnegoFilter implements Filter {
           .map(name -> new Login(name, principalMapping.userOf(name)));
     } catch (NyalaException e) {
       log.warn("Login from {} refused: {}", request.getRemoteAddr(), e.getMessage());
-      loginAudit.recordRefused(request.getRemoteAddr(), String.valueOf(e.getMessage()));
+      loginAudit.recordRefusedLogin(request.getRemoteAddr(), String.valueOf(e.getMessage()));
       return Optional.empty();
     }
   }
@@ -163,7 +163,7 @@ public final class SpnegoFilter implements Filter {
     try {
       byte[] token =
           Base64.getDecoder().decode(header.substring(NEGOTIATE_SCHEME.length() + 1).trim());
-      SpnegoAcceptor.Accepted accepted = acceptor.accept(token);
+      SpnegoAcceptor.AcceptedClient accepted = acceptor.accept(token);
       accepted
           .reply()
           .ifPresent(
@@ -172,9 +172,9 @@ public final class SpnegoFilter implements Filter {
       return Optional.of(accepted.principal());
     } catch (GSSException | IllegalArgumentException e) {
       log.info("Kerberos handshake from {} refused: {}", request.getRemoteAddr(), e.getMessage());
-      loginAudit.recordRefused(request.getRemoteAddr(), String.valueOf(e.getMessage()));
-      TicketTimeErrors.reasonOf(e)
-          .ifPresent(reason -> request.setAttribute(RefusalHint.ATTRIBUTE, reason));
+      loginAudit.recordRefusedLogin(request.getRemoteAddr(), String.valueOf(e.getMessage()));
+      TicketTimeErrors.explainRefusal(e)
+          .ifPresent(reason -> request.setAttribute(RefusalHint.REQUEST_ATTRIBUTE, reason));
       return Optional.empty();
     }
   }
@@ -212,10 +212,11 @@ public final class SpnegoFilter implements Filter {
     return cookie;
   }
 
-  private void refuse(HttpServletRequest request, HttpServletResponse reply) throws IOException {
+  private void sendAuthenticationRequired(HttpServletRequest request, HttpServletResponse reply)
+      throws IOException {
     reply.addHeader("WWW-Authenticate", NEGOTIATE_SCHEME);
     passwordScheme.ifPresent(scheme -> reply.addHeader("WWW-Authenticate", scheme.challenge()));
-    Object hint = request.getAttribute(RefusalHint.ATTRIBUTE);
+    Object hint = request.getAttribute(RefusalHint.REQUEST_ATTRIBUTE);
     String message = RefusalHint.appendTo("Authentication required", hint);
     sendError(reply, HttpServletResponse.SC_UNAUTHORIZED, message);
   }

@@ -159,7 +159,7 @@ final class ChangeLog {
    * Deletes the changes that were made before a given time, and returns their number. A plugin
    * whose version is older than the remaining changes then downloads all policies.
    */
-  static int purge(Connection connection, long timeMillis) throws SQLException {
+  static int deleteChangesBefore(Connection connection, long timeMillis) throws SQLException {
     try (PreparedStatement delete =
         connection.prepareStatement("DELETE FROM policy_change WHERE time_millis < ?")) {
       delete.setLong(1, timeMillis);

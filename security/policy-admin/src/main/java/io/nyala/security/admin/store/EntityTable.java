@@ -29,28 +29,29 @@ record EntityTable<T extends RangerBaseModelObject>(
     Function<T, String> nameOf,
     Function<T, String> signatureOf) {
 
-  Optional<T> byId(Connection connection, long id) throws SQLException {
+  Optional<T> findById(Connection connection, long id) throws SQLException {
     return first(query(connection, "kind = ? AND id = ?", kind, id));
   }
 
-  Optional<T> byName(Connection connection, String service, String name) throws SQLException {
+  Optional<T> findByName(Connection connection, String service, String name) throws SQLException {
     return first(query(connection, "kind = ? AND service = ? AND name = ?", kind, service, name));
   }
 
-  Optional<T> byGuid(Connection connection, String guid) throws SQLException {
+  Optional<T> findByGuid(Connection connection, String guid) throws SQLException {
     return first(query(connection, "kind = ? AND guid = ?", kind, guid));
   }
 
-  List<T> bySignature(Connection connection, String service, String signature) throws SQLException {
+  List<T> findBySignature(Connection connection, String service, String signature)
+      throws SQLException {
     return query(
         connection, "kind = ? AND service = ? AND signature = ?", kind, service, signature);
   }
 
-  List<T> all(Connection connection) throws SQLException {
+  List<T> listAll(Connection connection) throws SQLException {
     return query(connection, "kind = ?", kind);
   }
 
-  List<T> ofService(Connection connection, String service) throws SQLException {
+  List<T> listOfService(Connection connection, String service) throws SQLException {
     return query(connection, "kind = ? AND service = ?", kind, service);
   }
 
@@ -66,7 +67,8 @@ record EntityTable<T extends RangerBaseModelObject>(
   void update(Connection connection, T object) throws SQLException {
     try (PreparedStatement update =
         connection.prepareStatement(
-            "UPDATE entity SET service = ?, name = ?, guid = ?, signature = ?, json = ? WHERE kind = ? AND id ="
+            "UPDATE entity SET service = ?, name = ?, guid = ?, signature = ?, json = ? WHERE"
+                + " kind = ? AND id ="
                 + " ?")) {
       bindColumns(update, object);
       update.executeUpdate();

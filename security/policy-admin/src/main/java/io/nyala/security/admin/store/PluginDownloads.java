@@ -53,18 +53,19 @@ public final class PluginDownloads {
    *     possible if only policies have changed since {@code knownVersion}.
    * @throws PolicyAdminException 404 if there is no such service
    */
-  public Optional<ServicePolicies> policies(String name, long knownVersion, boolean acceptsDeltas) {
-    return policies(name, knownVersion, null, acceptsDeltas);
+  public Optional<ServicePolicies> policiesIfChanged(
+      String name, long knownVersion, boolean acceptsDeltas) {
+    return policiesIfChanged(name, knownVersion, null, acceptsDeltas);
   }
 
   /**
-   * Returns the policies of a service, like {@link #policies(String, long, boolean)}. The plugin
-   * counts as up to date only if both its version and its update time match.
+   * Returns the policies of a service, like {@link #policiesIfChanged(String, long, boolean)}. The
+   * plugin counts as up to date only if both its version and its update time match.
    *
    * @param knownUpdateMillis the time of the last change of the plugin's policies, in epoch
    *     milliseconds; null if the plugin sent no time
    */
-  public Optional<ServicePolicies> policies(
+  public Optional<ServicePolicies> policiesIfChanged(
       String name, long knownVersion, @Nullable Long knownUpdateMillis, boolean acceptsDeltas) {
     return transactions.read(
         connection -> {
@@ -102,9 +103,9 @@ public final class PluginDownloads {
   private static List<RangerPolicy> policiesOf(Connection connection, RangerService service)
       throws SQLException {
     List<RangerPolicy> policies =
-        new ArrayList<>(Tables.POLICIES.ofService(connection, service.getName()));
+        new ArrayList<>(Tables.POLICIES.listOfService(connection, service.getName()));
     if (hasTagService(service)) {
-      policies.addAll(Tables.POLICIES.ofService(connection, service.getTagService()));
+      policies.addAll(Tables.POLICIES.listOfService(connection, service.getTagService()));
     }
     return policies;
   }
@@ -118,9 +119,9 @@ public final class PluginDownloads {
       throws SQLException {
     Optional<RangerService> tags =
         hasTagService(service)
-            ? Tables.SERVICES.byName(connection, "", service.getTagService())
+            ? Tables.SERVICES.findByName(connection, "", service.getTagService())
             : Optional.empty();
-    return responseWithoutPolicies(connection, service, tags, Tables.ZONES.all(connection));
+    return responseWithoutPolicies(connection, service, tags, Tables.ZONES.listAll(connection));
   }
 
   ServicePolicies responseWithoutPolicies(
@@ -134,7 +135,8 @@ public final class PluginDownloads {
     servicePolicies.setServiceId(service.getId());
     servicePolicies.setPolicyVersion(service.getPolicyVersion());
     servicePolicies.setPolicyUpdateTime(service.getPolicyUpdateTime());
-    servicePolicies.setServiceDef(definitions.find(connection, service.getType()).orElseThrow());
+    servicePolicies.setServiceDef(
+        definitions.findByName(connection, service.getType()).orElseThrow());
     servicePolicies.setAuditMode(RangerPolicyEngine.AUDIT_ALL);
     servicePolicies.setServiceConfig(
         new HashMap<>(Map.of(PolicySet.EDITORS_ARE_USER_NAMES_KEY, "true")));
@@ -144,7 +146,8 @@ public final class PluginDownloads {
       tags.setServiceId(tagService.get().getId());
       tags.setPolicyVersion(tagService.get().getPolicyVersion());
       tags.setPolicyUpdateTime(tagService.get().getPolicyUpdateTime());
-      tags.setServiceDef(definitions.find(connection, TagServiceDefinition.NAME).orElseThrow());
+      tags.setServiceDef(
+          definitions.findByName(connection, TagServiceDefinition.NAME).orElseThrow());
       tags.setAuditMode(RangerPolicyEngine.AUDIT_ALL);
       tags.setServiceConfig(new HashMap<>());
       servicePolicies.setTagPolicies(tags);
@@ -222,7 +225,7 @@ public final class PluginDownloads {
    * @param knownVersion the version from the plugin's last download; -1 for the first download
    * @throws PolicyAdminException 404 if there is no such service
    */
-  public Optional<RangerRoles> roles(String service, long knownVersion) {
+  public Optional<RangerRoles> rolesIfChanged(String service, long knownVersion) {
     return transactions.read(
         connection -> {
           Services.getOrThrow(connection, service);
@@ -234,7 +237,7 @@ public final class PluginDownloads {
           roles.setServiceName(service);
           roles.setRoleVersion(version);
           roles.setRoleUpdateTime(versionedObjects.now());
-          roles.setRangerRoles(new HashSet<>(Tables.ROLES.all(connection)));
+          roles.setRangerRoles(new HashSet<>(Tables.ROLES.listAll(connection)));
           return Optional.of(roles);
         });
   }
@@ -245,18 +248,18 @@ public final class PluginDownloads {
    * @param knownVersion the version from the plugin's last download; -1 for the first download
    * @throws PolicyAdminException 404 if there is no such service
    */
-  public Optional<ServiceTags> tags(String name, long knownVersion) {
-    return tags(name, knownVersion, null);
+  public Optional<ServiceTags> tagsIfChanged(String name, long knownVersion) {
+    return tagsIfChanged(name, knownVersion, null);
   }
 
   /**
-   * Returns the tags of a service's resources, like {@link #tags(String, long)}. The plugin counts
-   * as up to date only if both its version and its update time match.
+   * Returns the tags of a service's resources, like {@link #tagsIfChanged(String, long)}. The
+   * plugin counts as up to date only if both its version and its update time match.
    *
    * @param knownUpdateMillis the time of the last change of the plugin's tags, in epoch
    *     milliseconds; null if the plugin sent no time
    */
-  public Optional<ServiceTags> tags(
+  public Optional<ServiceTags> tagsIfChanged(
       String name, long knownVersion, @Nullable Long knownUpdateMillis) {
     return transactions.read(
         connection -> {

@@ -50,8 +50,8 @@ public final class Policies {
           List<RangerPolicy> found =
               new ArrayList<>(
                   service == null || service.isEmpty()
-                      ? Tables.POLICIES.all(connection)
-                      : Tables.POLICIES.ofService(connection, service));
+                      ? Tables.POLICIES.listAll(connection)
+                      : Tables.POLICIES.listOfService(connection, service));
           ServiceStore rangerStore =
               RangerStoreAdapter.createProxy(ServiceStore.class, connection, definitions);
           new ServicePredicateUtil(rangerStore).applyFilter(found, filter);
@@ -62,27 +62,27 @@ public final class Policies {
   /**
    * @throws PolicyAdminException 404 if there is no such service
    */
-  public List<RangerPolicy> ofService(String service) {
+  public List<RangerPolicy> listOfService(String service) {
     return transactions.read(
         connection -> {
           Services.getOrThrow(connection, service);
-          return Tables.POLICIES.ofService(connection, service);
+          return Tables.POLICIES.listOfService(connection, service);
         });
   }
 
   /**
    * @throws PolicyAdminException 404 if there is no such policy
    */
-  public RangerPolicy byId(long id) {
+  public RangerPolicy getById(long id) {
     return transactions.read(connection -> getOrThrow(connection, id));
   }
 
   /**
    * @throws PolicyAdminException 404 if there is no such policy
    */
-  public RangerPolicy byGuid(String guid) {
+  public RangerPolicy getByGuid(String guid) {
     return transactions
-        .read(connection -> Tables.POLICIES.byGuid(connection, guid))
+        .read(connection -> Tables.POLICIES.findByGuid(connection, guid))
         .orElseThrow(() -> PolicyAdminException.notFound("Policy " + guid));
   }
 
@@ -92,8 +92,8 @@ public final class Policies {
    * @param zone null for policies outside all zones
    * @throws PolicyAdminException 404 if there is no such policy
    */
-  public RangerPolicy byName(String service, @Nullable String zone, String name) {
-    return find(service, zone, name)
+  public RangerPolicy getByName(String service, @Nullable String zone, String name) {
+    return findByName(service, zone, name)
         .orElseThrow(() -> PolicyAdminException.notFound("Policy " + name + " of " + service));
   }
 
@@ -102,15 +102,15 @@ public final class Policies {
    *
    * @param zone null for policies outside all zones
    */
-  public Optional<RangerPolicy> find(String service, @Nullable String zone, String name) {
+  public Optional<RangerPolicy> findByName(String service, @Nullable String zone, String name) {
     return transactions.read(
         connection ->
-            Tables.POLICIES.byName(connection, service, Tables.policyNameKey(zone, name)));
+            Tables.POLICIES.findByName(connection, service, Tables.policyNameKey(zone, name)));
   }
 
   private static RangerPolicy getOrThrow(Connection connection, long id) throws SQLException {
     return Tables.POLICIES
-        .byId(connection, id)
+        .findById(connection, id)
         .orElseThrow(() -> PolicyAdminException.notFound("Policy " + id));
   }
 
@@ -176,7 +176,7 @@ public final class Policies {
           if (deletesOtherPolicies) {
             for (String service :
                 imported.stream().map(RangerPolicy::getService).distinct().toList()) {
-              for (RangerPolicy old : Tables.POLICIES.ofService(connection, service)) {
+              for (RangerPolicy old : Tables.POLICIES.listOfService(connection, service)) {
                 delete(connection, old, user);
               }
             }
@@ -201,7 +201,7 @@ public final class Policies {
       String key = Tables.policyNameKey(policy.getZoneName(), policy.getName());
       id =
           Tables.POLICIES
-              .byName(connection, policy.getService(), key)
+              .findByName(connection, policy.getService(), key)
               .map(RangerPolicy::getId)
               .orElse(null);
     }
@@ -242,8 +242,10 @@ public final class Policies {
     RangerStoreAdapter.runValidation(
         () -> new RangerPolicyValidator(rangerStore).validate(policy, action, true));
     RangerService service = Services.getOrThrow(connection, policy.getService());
-    RangerServiceDef definition = definitions.find(connection, service.getType()).orElseThrow();
-    List<String> roles = Tables.ROLES.all(connection).stream().map(RangerRole::getName).toList();
+    RangerServiceDef definition =
+        definitions.findByName(connection, service.getType()).orElseThrow();
+    List<String> roles =
+        Tables.ROLES.listAll(connection).stream().map(RangerRole::getName).toList();
     new PolicyValidation(definition, roles).validate(policy);
     policy.setServiceType(service.getType());
     policy.setResourceSignature(new RangerPolicyResourceSignature(policy).getSignature());

@@ -18,12 +18,12 @@ public final class PolicyAdminException extends RuntimeException {
     this.details = List.copyOf(details);
   }
 
-  public static PolicyAdminException invalid(List<String> details) {
+  public static PolicyAdminException invalidRequest(List<String> details) {
     return new PolicyAdminException(400, details);
   }
 
-  public static PolicyAdminException invalid(String detail) {
-    return invalid(List.of(detail));
+  public static PolicyAdminException invalidRequest(String detail) {
+    return invalidRequest(List.of(detail));
   }
 
   public static PolicyAdminException notFound(String description) {

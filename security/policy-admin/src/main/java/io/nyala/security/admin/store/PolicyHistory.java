@@ -48,7 +48,7 @@ public final class PolicyHistory {
   }
 
   /** Returns the current policies, roles and tags of a service. */
-  public PolicySet current(String service) {
+  public PolicySet currentPolicies(String service) {
     return transactions.read(connection -> policiesAt(connection, service, Long.MAX_VALUE));
   }
 
@@ -120,7 +120,7 @@ public final class PolicyHistory {
   private static <T extends RangerBaseModelObject> List<T> objectsAt(
       Connection connection, EntityTable<T> table, String service, long time) throws SQLException {
     List<T> objects = new ArrayList<>();
-    for (Revision revision : Revisions.currentAt(connection, table.kind(), service, time)) {
+    for (Revision revision : Revisions.listCurrentAt(connection, table.kind(), service, time)) {
       objects.add(PolicyJson.read(revision.json(), table.type()));
     }
     return objects;

@@ -11,7 +11,7 @@ import org.apache.ranger.plugin.util.RangerPurgeResult;
  */
 public final class PolicyStore {
   private final PolicyTransactions transactions;
-  private final ServiceDefinitions definitions;
+  private final ServiceDefinitions serviceDefinitions;
   private final Services services;
   private final Policies policies;
   private final Roles roles;
@@ -24,18 +24,18 @@ public final class PolicyStore {
   public PolicyStore(DataSource database, InstantSource clock) {
     VersionedObjects versionedObjects = new VersionedObjects(clock);
     this.transactions = new PolicyTransactions(database);
-    this.definitions = new ServiceDefinitions(transactions, versionedObjects);
-    this.services = new Services(transactions, versionedObjects, definitions);
-    this.policies = new Policies(transactions, versionedObjects, definitions, services);
+    this.serviceDefinitions = new ServiceDefinitions(transactions, versionedObjects);
+    this.services = new Services(transactions, versionedObjects, serviceDefinitions);
+    this.policies = new Policies(transactions, versionedObjects, serviceDefinitions, services);
     this.roles = new Roles(transactions, versionedObjects, services);
-    this.zones = new Zones(transactions, versionedObjects, definitions, services, policies);
-    this.tags = new Tags(transactions, versionedObjects, definitions, services);
-    this.downloads = new PluginDownloads(transactions, versionedObjects, definitions);
+    this.zones = new Zones(transactions, versionedObjects, serviceDefinitions, services, policies);
+    this.tags = new Tags(transactions, versionedObjects, serviceDefinitions, services);
+    this.downloads = new PluginDownloads(transactions, versionedObjects, serviceDefinitions);
     this.history = new PolicyHistory(transactions, policies, downloads);
   }
 
-  public ServiceDefinitions definitions() {
-    return definitions;
+  public ServiceDefinitions serviceDefinitions() {
+    return serviceDefinitions;
   }
 
   public Services services() {
@@ -68,7 +68,7 @@ public final class PolicyStore {
 
   /** Returns all recorded versions of an object, the oldest first. */
   public List<Revision> revisions(String kind, long id) {
-    return transactions.read(connection -> Revisions.ofObject(connection, kind, id));
+    return transactions.read(connection -> Revisions.listOfObject(connection, kind, id));
   }
 
   /**
@@ -87,7 +87,7 @@ public final class PolicyStore {
    * client whose policy version is older than the remaining entries then downloads all policies.
    */
   public void purgeChangeLog(long beforeMillis) {
-    transactions.write(connection -> ChangeLog.purge(connection, beforeMillis));
+    transactions.write(connection -> ChangeLog.deleteChangesBefore(connection, beforeMillis));
   }
 
   /** Deletes old revisions of objects. The latest revision of each existing object is kept. */
@@ -95,7 +95,7 @@ public final class PolicyStore {
     return transactions.write(
         connection -> {
           long countBeforePurge = Revisions.count(connection);
-          long purgedCount = Revisions.purge(connection, beforeMillis);
+          long purgedCount = Revisions.deleteObsoleteBefore(connection, beforeMillis);
           return new RangerPurgeResult("trx_records", countBeforePurge, purgedCount);
         });
   }

@@ -88,8 +88,9 @@ final class PolicyTransactions {
       }
     } catch (SQLException e) {
       if (String.valueOf(e.getSQLState()).startsWith(DATA_EXCEPTION_SQLSTATE_PREFIX)) {
-        throw PolicyAdminException.invalid(
-            "The policy database refused a name in the request: the name is too long or contains an unsupported character");
+        throw PolicyAdminException.invalidRequest(
+            "The policy database refused a name in the request: the name is too long or contains"
+                + " an unsupported character");
       }
       throw new UncheckedIOException(
           new IOException("The policy database cannot be read or written", e));

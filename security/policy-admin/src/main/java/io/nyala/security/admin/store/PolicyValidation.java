@@ -70,21 +70,21 @@ final class PolicyValidation {
     PolicyJson.fillAbsentLists(policy);
     Integer type = policy.getPolicyType();
     if (type == null || type < 0 || type > RangerPolicy.POLICY_TYPE_ROWFILTER) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "policyType: must be 0 (access), 1 (mask) or 2 (row filter)");
     }
     if (policy.getName() != null && policy.getName().length() > 255) {
-      throw PolicyAdminException.invalid("name: must have 1 to 255 characters");
+      throw PolicyAdminException.invalidRequest("name: must have 1 to 255 characters");
     }
     if (policy.getResources() == null
         || policy.getResources().isEmpty()
         || policy.getResources().containsValue(null)) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           ValidationErrorCode.POLICY_VALIDATION_ERR_MISSING_RESOURCE_LIST.getMessage());
     }
-    if (PolicyJson.resources(policy).stream()
+    if (PolicyJson.allResourcesOf(policy).stream()
         .anyMatch(resources -> resources == null || hasNullResource(resources))) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The policy contains a null resource or resource value. Remove the null");
     }
     List<RangerPolicyItem> items = new ArrayList<>(policy.getPolicyItems());
@@ -94,7 +94,7 @@ final class PolicyValidation {
     items.addAll(policy.getDataMaskPolicyItems());
     items.addAll(policy.getRowFilterPolicyItems());
     if (items.stream().anyMatch(PolicyValidation::hasNull) || hasNull(policy.getConditions())) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The policy contains a null item, user, group, role, access or condition. Remove the"
               + " null from its list");
     }
@@ -114,7 +114,7 @@ final class PolicyValidation {
     checkItems(policy, type);
     checkConditions("conditions", policy.getConditions());
     if (!errors.isEmpty()) {
-      throw PolicyAdminException.invalid(errors);
+      throw PolicyAdminException.invalidRequest(errors);
     }
   }
 

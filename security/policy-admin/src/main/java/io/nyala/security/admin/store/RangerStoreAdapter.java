@@ -76,15 +76,15 @@ final class RangerStoreAdapter {
       validation.run();
     } catch (RuntimeException e) {
       log.info("Ranger's validation failed", e);
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The object cannot be validated. Check it for missing fields and invalid values");
     } catch (Exception e) {
-      throw PolicyAdminException.invalid(String.valueOf(e.getMessage()).strip());
+      throw PolicyAdminException.invalidRequest(String.valueOf(e.getMessage()).strip());
     }
   }
 
   public @Nullable RangerServiceDef getServiceDef(Long id) throws SQLException {
-    return serviceDefinitions.all(connection).stream()
+    return serviceDefinitions.listAll(connection).stream()
         .filter(each -> each.getId().equals(id))
         .findFirst()
         .map(ServiceDefUtil::normalize)
@@ -102,11 +102,14 @@ final class RangerStoreAdapter {
    * masks and row filters.
    */
   public @Nullable RangerServiceDef getServiceDefByName(String name) throws SQLException {
-    return serviceDefinitions.find(connection, name).map(ServiceDefUtil::normalize).orElse(null);
+    return serviceDefinitions
+        .findByName(connection, name)
+        .map(ServiceDefUtil::normalize)
+        .orElse(null);
   }
 
   public @Nullable RangerServiceDef getServiceDefByDisplayName(String name) throws SQLException {
-    return serviceDefinitions.all(connection).stream()
+    return serviceDefinitions.listAll(connection).stream()
         .filter(each -> Objects.equals(name, each.getDisplayName()))
         .findFirst()
         .map(ServiceDefUtil::normalize)
@@ -114,19 +117,19 @@ final class RangerStoreAdapter {
   }
 
   public @Nullable RangerService getService(Long id) throws SQLException {
-    return Tables.SERVICES.byId(connection, id).orElse(null);
+    return Tables.SERVICES.findById(connection, id).orElse(null);
   }
 
   public @Nullable RangerService getServiceByName(String name) throws SQLException {
-    return Tables.SERVICES.byName(connection, "", name).orElse(null);
+    return Tables.SERVICES.findByName(connection, "", name).orElse(null);
   }
 
   public boolean policyExists(Long id) throws SQLException {
-    return Tables.POLICIES.byId(connection, id).isPresent();
+    return Tables.POLICIES.findById(connection, id).isPresent();
   }
 
   public @Nullable RangerPolicy getPolicy(Long id) throws SQLException {
-    return id == null ? null : Tables.POLICIES.byId(connection, id).orElse(null);
+    return id == null ? null : Tables.POLICIES.findById(connection, id).orElse(null);
   }
 
   public @Nullable Long getPolicyId(Long service, String name, Long zone) throws SQLException {
@@ -135,7 +138,7 @@ final class RangerStoreAdapter {
     return owningService == null
         ? null
         : Tables.POLICIES
-            .byName(
+            .findByName(
                 connection,
                 owningService.getName(),
                 Tables.policyNameKey(policyZone == null ? null : policyZone.getName(), name))
@@ -146,17 +149,17 @@ final class RangerStoreAdapter {
   public List<RangerPolicy> getPoliciesByResourceSignature(
       String service, String signature, Boolean enabled) throws SQLException {
     List<RangerPolicy> matchingPolicies =
-        new ArrayList<>(Tables.POLICIES.bySignature(connection, service, signature));
+        new ArrayList<>(Tables.POLICIES.findBySignature(connection, service, signature));
     matchingPolicies.removeIf(policy -> !enabled.equals(policy.getIsEnabled()));
     return matchingPolicies;
   }
 
   public @Nullable RangerSecurityZone getSecurityZone(Long id) throws SQLException {
-    return Tables.ZONES.byId(connection, id).orElse(null);
+    return Tables.ZONES.findById(connection, id).orElse(null);
   }
 
   public @Nullable RangerSecurityZone getSecurityZone(String name) throws SQLException {
-    return Tables.ZONES.byName(connection, "", name).orElse(null);
+    return Tables.ZONES.findByName(connection, "", name).orElse(null);
   }
 
   /**
@@ -164,7 +167,7 @@ final class RangerStoreAdapter {
    * {@code NOT_ZONE_NAME} holds the name of the zone that is being validated. That zone is omitted.
    */
   public List<RangerSecurityZone> getSecurityZones(SearchFilter filter) throws SQLException {
-    List<RangerSecurityZone> zones = new ArrayList<>(Tables.ZONES.all(connection));
+    List<RangerSecurityZone> zones = new ArrayList<>(Tables.ZONES.listAll(connection));
     zones.removeIf(
         zone ->
             zone.getName().equals(filter.getParam(SearchFilter.NOT_ZONE_NAME))

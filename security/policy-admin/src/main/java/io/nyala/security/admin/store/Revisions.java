@@ -34,7 +34,8 @@ final class Revisions {
   }
 
   /** Returns all revisions of one object, the oldest first. */
-  static List<Revision> ofObject(Connection connection, String kind, long id) throws SQLException {
+  static List<Revision> listOfObject(Connection connection, String kind, long id)
+      throws SQLException {
     return query(connection, "kind = ? AND id = ? ORDER BY version", kind, id);
   }
 
@@ -46,7 +47,7 @@ final class Revisions {
    *     service, such as roles
    * @param timeMillis the point in time, in milliseconds since the epoch
    */
-  static List<Revision> currentAt(
+  static List<Revision> listCurrentAt(
       Connection connection, String kind, String service, long timeMillis) throws SQLException {
     List<Revision> latest =
         query(
@@ -76,7 +77,7 @@ final class Revisions {
    *
    * @return number of deleted revisions
    */
-  static int purge(Connection connection, long timeMillis) throws SQLException {
+  static int deleteObsoleteBefore(Connection connection, long timeMillis) throws SQLException {
     try (PreparedStatement delete =
         connection.prepareStatement(
             "DELETE FROM revision WHERE time_millis < ? AND (action = 'delete' OR EXISTS (SELECT 1"

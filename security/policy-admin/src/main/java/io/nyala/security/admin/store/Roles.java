@@ -24,8 +24,8 @@ public final class Roles {
     this.services = services;
   }
 
-  public List<RangerRole> all() {
-    return transactions.read(Tables.ROLES::all);
+  public List<RangerRole> listAll() {
+    return transactions.read(Tables.ROLES::listAll);
   }
 
   /**
@@ -33,7 +33,7 @@ public final class Roles {
    *
    * @throws PolicyAdminException 404 if there is no such role
    */
-  public RangerRole byId(long id) {
+  public RangerRole getById(long id) {
     return transactions.read(connection -> getOrThrow(connection, id));
   }
 
@@ -42,15 +42,15 @@ public final class Roles {
    *
    * @throws PolicyAdminException 404 if there is no such role
    */
-  public RangerRole byName(String name) {
+  public RangerRole getByName(String name) {
     return transactions
-        .read(connection -> Tables.ROLES.byName(connection, "", name))
+        .read(connection -> Tables.ROLES.findByName(connection, "", name))
         .orElseThrow(() -> PolicyAdminException.notFound("Role " + name));
   }
 
   private static RangerRole getOrThrow(Connection connection, long id) throws SQLException {
     return Tables.ROLES
-        .byId(connection, id)
+        .findById(connection, id)
         .orElseThrow(() -> PolicyAdminException.notFound("Role " + id));
   }
 
@@ -58,9 +58,9 @@ public final class Roles {
     return transactions.write(
         connection -> {
           validate(connection, role);
-          Optional<RangerRole> existing = Tables.ROLES.byName(connection, "", role.getName());
+          Optional<RangerRole> existing = Tables.ROLES.findByName(connection, "", role.getName());
           if (existing.isPresent()) {
-            throw PolicyAdminException.invalid(
+            throw PolicyAdminException.invalidRequest(
                 ValidationErrorCode.ROLE_VALIDATION_ERR_ROLE_NAME_CONFLICT.getMessage(
                     role.getName()));
           }
@@ -76,7 +76,7 @@ public final class Roles {
         connection -> {
           RangerRole old = getOrThrow(connection, id);
           if (!old.getName().equals(role.getName())) {
-            throw PolicyAdminException.invalid("name: a role cannot be renamed");
+            throw PolicyAdminException.invalidRequest("name: a role cannot be renamed");
           }
           validate(connection, role);
           versionedObjects.update(connection, Tables.ROLES, role, old, user);
@@ -98,9 +98,9 @@ public final class Roles {
   }
 
   private static void requireUnused(Connection connection, String role) throws SQLException {
-    for (RangerPolicy policy : Tables.POLICIES.all(connection)) {
+    for (RangerPolicy policy : Tables.POLICIES.listAll(connection)) {
       if (RoleReferences.policyMentionsRole(policy, role)) {
-        throw PolicyAdminException.invalid(
+        throw PolicyAdminException.invalidRequest(
             "The role "
                 + role
                 + " is still used in policy "
@@ -110,9 +110,9 @@ public final class Roles {
                 + "). Remove the role from that policy first");
       }
     }
-    for (RangerRole other : Tables.ROLES.all(connection)) {
+    for (RangerRole other : Tables.ROLES.listAll(connection)) {
       if (other.getRoles().stream().anyMatch(member -> role.equals(member.getName()))) {
-        throw PolicyAdminException.invalid(
+        throw PolicyAdminException.invalidRequest(
             "The role "
                 + role
                 + " is still a member of the role "
@@ -124,16 +124,18 @@ public final class Roles {
 
   private static void validate(Connection connection, RangerRole role) throws SQLException {
     if (role.getName() == null || !role.getName().matches("[A-Za-z0-9_.@-]{1,255}")) {
-      throw PolicyAdminException.invalid(
-          "name: must have 1 to 255 characters. Use only letters, digits and the characters _ . @ -");
+      throw PolicyAdminException.invalidRequest(
+          "name: must have 1 to 255 characters. Use only letters, digits and the characters _ . @"
+              + " -");
     }
     for (RangerRole.RoleMember member : role.getRoles()) {
-      boolean exists = Tables.ROLES.byName(connection, "", member.getName()).isPresent();
+      boolean exists = Tables.ROLES.findByName(connection, "", member.getName()).isPresent();
       if (!exists || member.getName().equals(role.getName())) {
-        throw PolicyAdminException.invalid(
+        throw PolicyAdminException.invalidRequest(
             "roles: the role "
                 + member.getName()
-                + " cannot be a member. A member role must exist, and a role cannot be a member of itself");
+                + " cannot be a member. A member role must exist, and a role cannot be a member"
+                + " of itself");
       }
     }
   }

@@ -160,7 +160,7 @@ final class Schema {
         connection,
         "INSERT INTO counter (name, last_value) SELECT 'zone', 1 WHERE NOT EXISTS (SELECT 1 FROM"
             + " counter WHERE name = 'zone')");
-    if (Tables.ZONES.byId(connection, NO_ZONE_ID).isPresent()) {
+    if (Tables.ZONES.findById(connection, NO_ZONE_ID).isPresent()) {
       long id = PolicyTransactions.incrementCounter(connection, "zone");
       renumberZoneOne(connection, "entity", id);
       renumberZoneOne(connection, "revision", id);

@@ -27,14 +27,14 @@ public final class ServiceDefinitions {
     this.versionedObjects = versionedObjects;
   }
 
-  public List<RangerServiceDef> all() {
-    return transactions.read(this::all);
+  public List<RangerServiceDef> listAll() {
+    return transactions.read(this::listAll);
   }
 
   /** Returns the Hive definition, the definitions that users have added, and the tag definition. */
-  List<RangerServiceDef> all(Connection connection) throws SQLException {
+  List<RangerServiceDef> listAll(Connection connection) throws SQLException {
     List<RangerServiceDef> components = new ArrayList<>(List.of(PolicyJson.hiveServiceDef()));
-    components.addAll(Tables.SERVICE_DEFINITIONS.all(connection));
+    components.addAll(Tables.SERVICE_DEFINITIONS.listAll(connection));
     List<RangerServiceDef> all = new ArrayList<>(components);
     all.add(TagServiceDefinition.forComponents(components));
     return all;
@@ -45,11 +45,11 @@ public final class ServiceDefinitions {
    *
    * @throws PolicyAdminException 404 if there is no such definition
    */
-  public RangerServiceDef byId(long id) {
+  public RangerServiceDef getById(long id) {
     return transactions
         .read(
             connection ->
-                all(connection).stream().filter(each -> each.getId().equals(id)).findFirst())
+                listAll(connection).stream().filter(each -> each.getId().equals(id)).findFirst())
         .orElseThrow(() -> PolicyAdminException.notFound("Service definition " + id));
   }
 
@@ -58,17 +58,17 @@ public final class ServiceDefinitions {
    *
    * @throws PolicyAdminException 404 if there is no such definition
    */
-  public RangerServiceDef byName(String name) {
+  public RangerServiceDef getByName(String name) {
     return transactions
-        .read(connection -> find(connection, name))
+        .read(connection -> findByName(connection, name))
         .orElseThrow(() -> PolicyAdminException.notFound("Service definition " + name));
   }
 
-  Optional<RangerServiceDef> find(Connection connection, String name) throws SQLException {
+  Optional<RangerServiceDef> findByName(Connection connection, String name) throws SQLException {
     // Ranger's classes modify the definitions that are passed to them, so every caller gets a copy.
     return name.equals("hive")
         ? Optional.of(PolicyJson.hiveServiceDef())
-        : all(connection).stream().filter(each -> each.getName().equals(name)).findFirst();
+        : listAll(connection).stream().filter(each -> each.getName().equals(name)).findFirst();
   }
 
   public RangerServiceDef create(RangerServiceDef definition, String user) {
@@ -87,7 +87,8 @@ public final class ServiceDefinitions {
           definition.setId(id);
           validate(connection, definition, RangerValidator.Action.UPDATE);
           if (!old.getName().equals(definition.getName())) {
-            throw PolicyAdminException.invalid("name: a service definition cannot be renamed");
+            throw PolicyAdminException.invalidRequest(
+                "name: a service definition cannot be renamed");
           }
           versionedObjects.update(connection, Tables.SERVICE_DEFINITIONS, definition, old, user);
           return definition;
@@ -98,9 +99,9 @@ public final class ServiceDefinitions {
     transactions.write(
         connection -> {
           RangerServiceDef old = requireUserDefined(connection, id);
-          if (Tables.SERVICES.all(connection).stream()
+          if (Tables.SERVICES.listAll(connection).stream()
               .anyMatch(service -> old.getName().equals(service.getType()))) {
-            throw PolicyAdminException.invalid(
+            throw PolicyAdminException.invalidRequest(
                 "The service definition "
                     + old.getName()
                     + " cannot be deleted, because services of this type still exist."
@@ -112,10 +113,10 @@ public final class ServiceDefinitions {
   }
 
   private RangerServiceDef requireUserDefined(Connection connection, long id) throws SQLException {
-    Optional<RangerServiceDef> userDefined = Tables.SERVICE_DEFINITIONS.byId(connection, id);
+    Optional<RangerServiceDef> userDefined = Tables.SERVICE_DEFINITIONS.findById(connection, id);
     if (userDefined.isEmpty()
-        && all(connection).stream().anyMatch(each -> each.getId().equals(id))) {
-      throw PolicyAdminException.invalid(
+        && listAll(connection).stream().anyMatch(each -> each.getId().equals(id))) {
+      throw PolicyAdminException.invalidRequest(
           "The service definition "
               + id
               + " is built into Ranger and cannot be changed or deleted");

@@ -29,8 +29,8 @@ public final class Services {
     this.serviceDefinitions = serviceDefinitions;
   }
 
-  public List<RangerService> all() {
-    return transactions.read(Tables.SERVICES::all);
+  public List<RangerService> listAll() {
+    return transactions.read(Tables.SERVICES::listAll);
   }
 
   /**
@@ -38,7 +38,7 @@ public final class Services {
    *
    * @throws PolicyAdminException 404 if there is no such service
    */
-  public RangerService byId(long id) {
+  public RangerService getById(long id) {
     return transactions.read(connection -> getOrThrow(connection, id));
   }
 
@@ -47,19 +47,19 @@ public final class Services {
    *
    * @throws PolicyAdminException 404 if there is no such service
    */
-  public RangerService byName(String name) {
+  public RangerService getByName(String name) {
     return transactions.read(connection -> getOrThrow(connection, name));
   }
 
   static RangerService getOrThrow(Connection connection, String name) throws SQLException {
     return Tables.SERVICES
-        .byName(connection, "", name)
+        .findByName(connection, "", name)
         .orElseThrow(() -> PolicyAdminException.notFound("Service " + name));
   }
 
   private static RangerService getOrThrow(Connection connection, long id) throws SQLException {
     return Tables.SERVICES
-        .byId(connection, id)
+        .findById(connection, id)
         .orElseThrow(() -> PolicyAdminException.notFound("Service " + id));
   }
 
@@ -67,8 +67,8 @@ public final class Services {
     return transactions.write(
         connection -> {
           validate(connection, service);
-          if (Tables.SERVICES.byName(connection, "", service.getName()).isPresent()) {
-            throw PolicyAdminException.invalid(
+          if (Tables.SERVICES.findByName(connection, "", service.getName()).isPresent()) {
+            throw PolicyAdminException.invalidRequest(
                 ValidationErrorCode.SERVICE_VALIDATION_ERR_SERVICE_NAME_CONFICT.getMessage(
                     service.getName()));
           }
@@ -86,10 +86,11 @@ public final class Services {
         connection -> {
           RangerService old = getOrThrow(connection, id);
           if (!old.getName().equals(service.getName())) {
-            throw PolicyAdminException.invalid("name: a service cannot be renamed");
+            throw PolicyAdminException.invalidRequest("name: a service cannot be renamed");
           }
           if (!old.getType().equals(service.getType())) {
-            throw PolicyAdminException.invalid("type: the type of a service cannot be changed");
+            throw PolicyAdminException.invalidRequest(
+                "type: the type of a service cannot be changed");
           }
           validate(connection, service);
           service.setPolicyVersion(old.getPolicyVersion());
@@ -108,11 +109,11 @@ public final class Services {
         connection -> {
           RangerService old = getOrThrow(connection, id);
           requireUnused(connection, old.getName());
-          for (RangerPolicy policy : Tables.POLICIES.ofService(connection, old.getName())) {
+          for (RangerPolicy policy : Tables.POLICIES.listOfService(connection, old.getName())) {
             versionedObjects.delete(connection, Tables.POLICIES, policy, user);
           }
           for (TaggedResource tagged :
-              Tables.TAGGED_RESOURCES.ofService(connection, old.getName())) {
+              Tables.TAGGED_RESOURCES.listOfService(connection, old.getName())) {
             versionedObjects.delete(connection, Tables.TAGGED_RESOURCES, tagged, user);
           }
           versionedObjects.delete(connection, Tables.SERVICES, old, user);
@@ -122,9 +123,9 @@ public final class Services {
   }
 
   private static void requireUnused(Connection connection, String name) throws SQLException {
-    for (RangerService other : Tables.SERVICES.all(connection)) {
+    for (RangerService other : Tables.SERVICES.listAll(connection)) {
       if (name.equals(other.getTagService())) {
-        throw PolicyAdminException.invalid(
+        throw PolicyAdminException.invalidRequest(
             "The service "
                 + name
                 + " cannot be deleted, because it is the tag service of the service "
@@ -134,9 +135,9 @@ public final class Services {
                 + " first");
       }
     }
-    for (RangerSecurityZone zone : Tables.ZONES.all(connection)) {
+    for (RangerSecurityZone zone : Tables.ZONES.listAll(connection)) {
       if (zone.getServices().containsKey(name) || zone.getTagServices().contains(name)) {
-        throw PolicyAdminException.invalid(
+        throw PolicyAdminException.invalidRequest(
             "The service "
                 + name
                 + " cannot be deleted, because it belongs to the security zone "
@@ -149,12 +150,13 @@ public final class Services {
   private void validate(Connection connection, RangerService service) throws SQLException {
     String name = service.getName();
     if (name == null || !name.matches("[A-Za-z0-9_][A-Za-z0-9_.-]{0,254}")) {
-      throw PolicyAdminException.invalid(
-          "name: must have 1 to 255 characters. Use only letters, digits and the characters _ . -, and start with a letter, digit or underscore");
+      throw PolicyAdminException.invalidRequest(
+          "name: must have 1 to 255 characters. Use only letters, digits and the characters _ ."
+              + " -, and start with a letter, digit or underscore");
     }
     if (service.getType() == null
-        || serviceDefinitions.find(connection, service.getType()).isEmpty()) {
-      throw PolicyAdminException.invalid(
+        || serviceDefinitions.findByName(connection, service.getType()).isEmpty()) {
+      throw PolicyAdminException.invalidRequest(
           ValidationErrorCode.SERVICE_VALIDATION_ERR_MISSING_SERVICE_DEF.getMessage(
               service.getType()));
     }
@@ -162,14 +164,15 @@ public final class Services {
     if (tagService != null && !tagService.isBlank()) {
       boolean isTagService =
           Tables.SERVICES
-              .byName(connection, "", tagService)
+              .findByName(connection, "", tagService)
               .filter(each -> each.getType().equals(TagServiceDefinition.NAME))
               .isPresent();
       if (!isTagService || service.getType().equals(TagServiceDefinition.NAME)) {
-        throw PolicyAdminException.invalid(
+        throw PolicyAdminException.invalidRequest(
             "tagService: "
                 + tagService
-                + " cannot be used as the tag service. The field must name an existing service of type tag, and must be empty if this service is itself of type tag");
+                + " cannot be used as the tag service. The field must name an existing service of"
+                + " type tag, and must be empty if this service is itself of type tag");
       }
     }
   }
@@ -183,7 +186,7 @@ public final class Services {
       throws SQLException {
     incrementPolicyVersionOfSingleService(connection, service, change);
     if (service.getType().equals(TagServiceDefinition.NAME)) {
-      for (RangerService other : Tables.SERVICES.all(connection)) {
+      for (RangerService other : Tables.SERVICES.listAll(connection)) {
         if (Objects.equals(other.getTagService(), service.getName())) {
           incrementPolicyVersionOfSingleService(connection, other, change);
         }
@@ -203,7 +206,7 @@ public final class Services {
 
   void incrementPolicyVersionOfAllServices(Connection connection, Change change)
       throws SQLException {
-    for (RangerService service : Tables.SERVICES.all(connection)) {
+    for (RangerService service : Tables.SERVICES.listAll(connection)) {
       incrementPolicyVersionOfSingleService(connection, service, change);
     }
   }

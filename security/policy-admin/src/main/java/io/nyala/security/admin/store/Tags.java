@@ -46,7 +46,7 @@ public final class Tags {
    * attributes of that type.
    */
   public List<RangerTagDef> tagDefinitions() {
-    return transactions.read(Tables.TAG_DEFINITIONS::all);
+    return transactions.read(Tables.TAG_DEFINITIONS::listAll);
   }
 
   /**
@@ -54,7 +54,7 @@ public final class Tags {
    *
    * @throws PolicyAdminException 404 if there is no such service
    */
-  public RangerServiceTags ofService(String service) {
+  public RangerServiceTags listOfService(String service) {
     return transactions.read(
         connection -> readServiceTags(connection, Services.getOrThrow(connection, service)));
   }
@@ -62,11 +62,11 @@ public final class Tags {
   static RangerServiceTags readServiceTags(Connection connection, RangerService service)
       throws SQLException {
     Map<String, RangerTagDef> existing = new HashMap<>();
-    for (RangerTagDef definition : Tables.TAG_DEFINITIONS.all(connection)) {
+    for (RangerTagDef definition : Tables.TAG_DEFINITIONS.listAll(connection)) {
       existing.put(definition.getName(), definition);
     }
     return toServiceTags(
-        service, Tables.TAGGED_RESOURCES.ofService(connection, service.getName()), existing);
+        service, Tables.TAGGED_RESOURCES.listOfService(connection, service.getName()), existing);
   }
 
   static RangerServiceTags toServiceTags(
@@ -128,12 +128,12 @@ public final class Tags {
         connection -> {
           RangerService owningService = Services.getOrThrow(connection, service);
           if (operation.equals(RangerServiceTags.OP_REPLACE)) {
-            for (TaggedResource old : Tables.TAGGED_RESOURCES.ofService(connection, service)) {
+            for (TaggedResource old : Tables.TAGGED_RESOURCES.listOfService(connection, service)) {
               versionedObjects.delete(connection, Tables.TAGGED_RESOURCES, old, user);
             }
           } else if (!operation.equals(RangerServiceTags.OP_SET)
               && !operation.equals(RangerServiceTags.OP_DELETE)) {
-            throw PolicyAdminException.invalid(
+            throw PolicyAdminException.invalidRequest(
                 "op: must be set, delete or replace, but is " + operation);
           }
           requireNoNulls(request);
@@ -162,7 +162,7 @@ public final class Tags {
         || hasNullValue(request.getResourceToTagIds())
         || (request.getServiceResources() != null
             && request.getServiceResources().stream().anyMatch(Tags::hasNull))) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "The request contains a null tag, tag definition, list of tag ids, resource or resource"
               + " value. Remove the null");
     }
@@ -196,7 +196,7 @@ public final class Tags {
     if (request.getTags() != null) {
       for (RangerTag tag : request.getTags().values()) {
         if (tag.getType() == null || !tag.getType().matches("[\\w.@ -]{1,255}")) {
-          throw PolicyAdminException.invalid(
+          throw PolicyAdminException.invalidRequest(
               "tags: "
                   + tag.getType()
                   + " is not a valid tag type. Use 1 to 255 characters, and only letters, digits,"
@@ -208,7 +208,7 @@ public final class Tags {
     }
     for (RangerTagDef definition : requestedDefinitions.values()) {
       if (definition.getName() != null
-          && Tables.TAG_DEFINITIONS.byName(connection, "", definition.getName()).isEmpty()) {
+          && Tables.TAG_DEFINITIONS.findByName(connection, "", definition.getName()).isEmpty()) {
         versionedObjects.create(connection, Tables.TAG_DEFINITIONS, definition, user);
       }
     }
@@ -223,7 +223,7 @@ public final class Tags {
             : ids.getOrDefault(resource.getId(), List.of())) {
       RangerTag tag = request.getTags() == null ? null : request.getTags().get(id);
       if (tag == null) {
-        throw PolicyAdminException.invalid(
+        throw PolicyAdminException.invalidRequest(
             "resourceToTagIds: the request contains no tag with the id "
                 + id
                 + ". Add a tag with this id to the field 'tags' of the request");
@@ -269,22 +269,22 @@ public final class Tags {
       Connection connection, RangerService owningService, RangerServiceResource resource)
       throws SQLException {
     if (resource.getResourceElements() != null && !resource.getResourceElements().isEmpty()) {
-      return Tables.TAGGED_RESOURCES.byName(
+      return Tables.TAGGED_RESOURCES.findByName(
           connection, owningService.getName(), resourceSignature(resource));
     }
     if (isBlank(resource.getGuid())) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "serviceResources: each resource needs either the field resourceElements or the field"
               + " guid");
     }
     Optional<TaggedResource> existing =
         Tables.TAGGED_RESOURCES
-            .byGuid(connection, resource.getGuid())
+            .findByGuid(connection, resource.getGuid())
             .filter(stored -> owningService.getName().equals(stored.getServiceName()));
     return Optional.of(
         existing.orElseThrow(
             () ->
-                PolicyAdminException.invalid(
+                PolicyAdminException.invalidRequest(
                     "serviceResources: the resource with the guid "
                         + resource.getGuid()
                         + " does not exist in the service "
@@ -299,10 +299,10 @@ public final class Tags {
       Connection connection, RangerService owningService, RangerServiceResource resource)
       throws SQLException {
     RangerServiceDef definition =
-        serviceDefinitions.find(connection, owningService.getType()).orElseThrow();
+        serviceDefinitions.findByName(connection, owningService.getType()).orElseThrow();
     if (!new RangerServiceDefHelper(definition, false)
         .isValidHierarchy(0, resource.getResourceElements().keySet(), false)) {
-      throw PolicyAdminException.invalid(
+      throw PolicyAdminException.invalidRequest(
           "serviceResources: the resource levels "
               + resource.getResourceElements().keySet()
               + " cannot be combined in a resource of the service type "

@@ -29,7 +29,7 @@ record VersionedObjects(InstantSource clock) {
     String guid = object.getGuid();
     if (guid == null
         || !VALID_GUID.matcher(guid).matches()
-        || table.byGuid(connection, guid).isPresent()) {
+        || table.findByGuid(connection, guid).isPresent()) {
       object.setGuid(UUID.randomUUID().toString());
     }
     Date now = now();

@@ -50,8 +50,8 @@ public final class Zones {
     this.policies = policies;
   }
 
-  public List<RangerSecurityZone> all() {
-    return transactions.read(Tables.ZONES::all);
+  public List<RangerSecurityZone> listAll() {
+    return transactions.read(Tables.ZONES::listAll);
   }
 
   /**
@@ -59,7 +59,7 @@ public final class Zones {
    *
    * @throws PolicyAdminException 404 if there is no such zone
    */
-  public RangerSecurityZone byId(long id) {
+  public RangerSecurityZone getById(long id) {
     return transactions.read(connection -> getOrThrow(connection, id));
   }
 
@@ -68,15 +68,15 @@ public final class Zones {
    *
    * @throws PolicyAdminException 404 if there is no such zone
    */
-  public RangerSecurityZone byName(String name) {
+  public RangerSecurityZone getByName(String name) {
     return transactions
-        .read(connection -> Tables.ZONES.byName(connection, "", name))
+        .read(connection -> Tables.ZONES.findByName(connection, "", name))
         .orElseThrow(() -> PolicyAdminException.notFound("Security zone " + name));
   }
 
   private static RangerSecurityZone getOrThrow(Connection connection, long id) throws SQLException {
     return Tables.ZONES
-        .byId(connection, id)
+        .findById(connection, id)
         .orElseThrow(() -> PolicyAdminException.notFound("Security zone " + id));
   }
 
@@ -95,7 +95,7 @@ public final class Zones {
         connection -> {
           RangerSecurityZone old = getOrThrow(connection, id);
           if (!old.getName().equals(zone.getName())) {
-            throw PolicyAdminException.invalid("name: a security zone cannot be renamed");
+            throw PolicyAdminException.invalidRequest("name: a security zone cannot be renamed");
           }
           zone.setId(id);
           validate(connection, zone, RangerValidator.Action.UPDATE);
@@ -103,10 +103,11 @@ public final class Zones {
           removedServices.removeAll(servicesOf(zone));
           for (RangerPolicy policy : policiesOf(connection, old)) {
             if (removedServices.contains(policy.getService())) {
-              throw PolicyAdminException.invalid(
+              throw PolicyAdminException.invalidRequest(
                   "services: the service "
                       + policy.getService()
-                      + " cannot be removed from the zone, because the zone still has policies for this service. Delete those policies first");
+                      + " cannot be removed from the zone, because the zone still has policies"
+                      + " for this service. Delete those policies first");
             }
           }
           versionedObjects.update(connection, Tables.ZONES, zone, old, user);
@@ -134,7 +135,7 @@ public final class Zones {
 
   private static List<RangerPolicy> policiesOf(Connection connection, RangerSecurityZone zone)
       throws SQLException {
-    return Tables.POLICIES.all(connection).stream()
+    return Tables.POLICIES.listAll(connection).stream()
         .filter(policy -> zone.getName().equals(policy.getZoneName()))
         .toList();
   }
@@ -160,8 +161,9 @@ public final class Zones {
       Connection connection, RangerSecurityZone zone, RangerValidator.Action action)
       throws SQLException {
     if (zone.getName() == null || !zone.getName().matches("[A-Za-z0-9_][A-Za-z0-9_. -]{0,254}")) {
-      throw PolicyAdminException.invalid(
-          "name: must have 1 to 255 characters. Use only letters, digits, spaces and the characters _ . -, and start with a letter, digit or underscore");
+      throw PolicyAdminException.invalidRequest(
+          "name: must have 1 to 255 characters. Use only letters, digits, spaces and the"
+              + " characters _ . -, and start with a letter, digit or underscore");
     }
     ServiceStore serviceStore =
         RangerStoreAdapter.createProxy(ServiceStore.class, connection, serviceDefinitions);
@@ -171,7 +173,7 @@ public final class Zones {
         () -> new RangerSecurityZoneValidator(serviceStore, zoneStore).validate(zone, action));
     for (RangerSecurityZoneService zoneService : zone.getServices().values()) {
       if (zoneService.getResources().stream().anyMatch(Map::isEmpty)) {
-        throw PolicyAdminException.invalid(
+        throw PolicyAdminException.invalidRequest(
             "services: a resource of the zone has no names. Each resource must name at least one"
                 + " object, such as a database");
       }
@@ -187,26 +189,26 @@ public final class Zones {
    * @param resource the name on each resource level, such as {@code database=sales}
    */
   public List<String> findOverlappingZones(String service, Map<String, Object> resource) {
-    return matchingZones(service, resource, match -> match != MatchType.NONE);
+    return findMatchingZones(service, resource, match -> match != MatchType.NONE);
   }
 
   /** Returns the name of the zone that contains the whole resource. */
   public Optional<String> findContainingZone(String service, Map<String, Object> resource) {
-    return matchingZones(
+    return findMatchingZones(
             service, resource, match -> match != MatchType.NONE && match != MatchType.DESCENDANT)
         .stream()
         .findFirst();
   }
 
-  private List<String> matchingZones(
+  private List<String> findMatchingZones(
       String service, Map<String, Object> resource, Predicate<MatchType> isAcceptedMatch) {
     return transactions.read(
         connection -> {
           RangerService owningService = Services.getOrThrow(connection, service);
           RangerServiceDef definition =
-              serviceDefinitions.find(connection, owningService.getType()).orElseThrow();
+              serviceDefinitions.findByName(connection, owningService.getType()).orElseThrow();
           List<String> names = new ArrayList<>();
-          for (RangerSecurityZone zone : Tables.ZONES.all(connection)) {
+          for (RangerSecurityZone zone : Tables.ZONES.listAll(connection)) {
             RangerSecurityZoneService zoneService = zone.getServices().get(service);
             if (zoneService != null
                 && zoneService.getResources().stream()

@@ -76,7 +76,7 @@ class PolicyStoreTest {
   }
 
   private ServicePolicies download(long known) {
-    return store.downloads().policies(SERVICE, known, true).orElseThrow();
+    return store.downloads().policiesIfChanged(SERVICE, known, true).orElseThrow();
   }
 
   private static String users(PolicySet policies) {
@@ -113,7 +113,7 @@ class PolicyStoreTest {
   void whoCannotBeToldTheDifferencesGetsEverything() {
     store.policies().create(policy("a", "alice"), "root");
     long known = download(-1).getPolicyVersion();
-    RangerService service = store.services().byName(SERVICE);
+    RangerService service = store.services().getByName(SERVICE);
     service.setDescription("changed");
     store.services().update(service, service.getId(), "root");
     assertThat(download(known).getPolicyDeltas()).isNull();
@@ -137,7 +137,7 @@ class PolicyStoreTest {
         .isEqualTo("[p=[alice]]");
     assertThat(users(store.history().policiesAt(SERVICE, Instant.parse(TUESDAY))))
         .isEqualTo("[p=[bob]]");
-    assertThat(users(store.history().current(SERVICE))).isEqualTo("[]");
+    assertThat(users(store.history().currentPolicies(SERVICE))).isEqualTo("[]");
     assertThat(store.revisions("policy", policy.getId()))
         .extracting(Revision::author)
         .containsExactly("anna", "ben", "carl");
@@ -178,9 +178,9 @@ class PolicyStoreTest {
         {"op":"delete","serviceResources":[{"guid":"g"}]}""";
     assertThatThrownBy(() -> changeTags("other", deletion))
         .hasMessageContaining("does not exist in the service other");
-    assertThat(store.tags().ofService(SERVICE).getServiceResources()).hasSize(1);
+    assertThat(store.tags().listOfService(SERVICE).getServiceResources()).hasSize(1);
     changeTags(SERVICE, deletion);
-    assertThat(store.tags().ofService(SERVICE).getServiceResources()).isEmpty();
+    assertThat(store.tags().listOfService(SERVICE).getServiceResources()).isEmpty();
   }
 
   @Test
@@ -217,7 +217,7 @@ class PolicyStoreTest {
                     .history()
                     .previewChanges(SERVICE, List.of(), List.of(policy.getId()), "root")))
         .isEqualTo("[]");
-    assertThat(users(store.history().current(SERVICE))).isEqualTo("[p=[alice]]");
+    assertThat(users(store.history().currentPolicies(SERVICE))).isEqualTo("[p=[alice]]");
     assertThat(download(-1).getPolicyVersion()).isEqualTo(version);
   }
 
@@ -306,12 +306,12 @@ class PolicyStoreTest {
     }
     PolicyStore upgraded = new PolicyStore(old, now::get);
     assertThat(upgraded.revisions("role", 7)).extracting(Revision::author).containsExactly("anna");
-    RangerSecurityZone gold = upgraded.zones().all().get(0);
+    RangerSecurityZone gold = upgraded.zones().listAll().get(0);
     assertThat(gold.getId()).isGreaterThan(1L); // which Ranger takes for no zone
     assertThat(upgraded.revisions("zone", gold.getId())).hasSize(1);
     upgraded.roles().delete(7, "ben");
     assertThat(upgraded.revisions("role", 7)).extracting(Revision::version).containsExactly(3L, 4L);
-    assertThat(new PolicyStore(old, now::get).roles().all()).isEmpty();
+    assertThat(new PolicyStore(old, now::get).roles().listAll()).isEmpty();
     old.dispose();
   }
 }

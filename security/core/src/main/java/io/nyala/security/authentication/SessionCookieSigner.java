@@ -1,0 +1,109 @@
+package io.nyala.security.authentication;
+
+import io.nyala.security.identity.AuthenticatedName;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Issues and verifies signed, short-lived cookies that prove a previous login. A cookie contains
+ * the identity, the expiry and optionally the client's address, signed with an HMAC. The signing
+ * key is random and kept only in memory, so a restart invalidates all cookies. Thread-safe.
+ */
+public final class SessionCookieSigner {
+  private static final String ALGORITHM = "HmacSHA256";
+
+  private final SecretKeySpec key;
+  private final Duration lifetime;
+  private final InstantSource clock;
+
+  public SessionCookieSigner(Duration lifetime, InstantSource clock) {
+    byte[] random = new byte[32];
+    new SecureRandom().nextBytes(random);
+    this.key = new SecretKeySpec(random, ALGORITHM);
+    this.lifetime = lifetime;
+    this.clock = clock;
+  }
+
+  /**
+   * Issues a cookie that is valid only for requests from {@code address}.
+   *
+   * @param credentialsExpiry when the credentials of the login expire; the cookie expires at that
+   *     time at the latest
+   */
+  public String issue(AuthenticatedName name, String address, Instant credentialsExpiry) {
+    return issue(address + " " + name.encode(), credentialsExpiry);
+  }
+
+  /**
+   * Returns the authenticated name in the cookie; empty if the cookie is forged, expired, or used
+   * from another address.
+   */
+  public Optional<AuthenticatedName> verify(String cookie, String address) {
+    return verify(cookie)
+        .filter(content -> content.startsWith(address + " "))
+        .map(content -> AuthenticatedName.parse(content.substring(address.length() + 1)));
+  }
+
+  /** Issues a cookie for a principal. The cookie is valid from any address. */
+  public String issue(String principal) {
+    return issue(principal, Instant.MAX);
+  }
+
+  private String issue(String principal, Instant credentialsExpiry) {
+    Instant end = clock.instant().plus(lifetime);
+    String content =
+        (credentialsExpiry.isBefore(end) ? credentialsExpiry : end).toEpochMilli()
+            + ":"
+            + principal;
+    return encode(content.getBytes(StandardCharsets.UTF_8)) + "." + encode(computeMac(content));
+  }
+
+  /**
+   * Returns the signed text of a cookie without its expiry time; empty if the cookie is forged or
+   * expired. If {@link #issue(String)} created the cookie, this text is the principal.
+   */
+  public Optional<String> verify(String cookie) {
+    try {
+      int dot = cookie.indexOf('.');
+      if (dot < 0) {
+        return Optional.empty();
+      }
+      String content = new String(decode(cookie.substring(0, dot)), StandardCharsets.UTF_8);
+      if (!MessageDigest.isEqual(computeMac(content), decode(cookie.substring(dot + 1)))) {
+        return Optional.empty();
+      }
+      int colon = content.indexOf(':');
+      boolean isUnexpired = clock.millis() < Long.parseLong(content.substring(0, colon));
+      return isUnexpired ? Optional.of(content.substring(colon + 1)) : Optional.empty();
+    } catch (IllegalArgumentException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  private byte[] computeMac(String content) {
+    try {
+      Mac mac = Mac.getInstance(ALGORITHM);
+      mac.init(key);
+      return mac.doFinal(content.getBytes(StandardCharsets.UTF_8));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("The Java runtime lacks " + ALGORITHM, e);
+    }
+  }
+
+  private static String encode(byte[] bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+
+  private static byte[] decode(String text) {
+    return Base64.getUrlDecoder().decode(text);
+  }
+}

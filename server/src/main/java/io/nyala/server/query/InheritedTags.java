@@ -1,0 +1,139 @@
+package io.nyala.server.query;
+
+import io.nyala.planner.analyzer.Analysis;
+import io.nyala.planner.analyzer.Analysis.ReadTable;
+import io.nyala.planner.logical.ColumnLineage.SourceColumn;
+import io.nyala.spi.catalog.CatalogSnapshot;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.security.SecurableObject.ColumnObject;
+import io.nyala.spi.security.TagPolicies;
+import io.nyala.storage.metastore.model.NewTable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Determines the tags (security classifications) that a table inherits when it receives rows of
+ * other tables. Each column gets the tags of its source columns. Tags can be stored in a table's
+ * parameters in the catalog, or in the policy store that holds the access policies. Tags from both
+ * places are inherited.
+ */
+final class InheritedTags {
+  private InheritedTags() {}
+
+  /**
+   * Returns the definition of a new table, with the inherited tags added. The tags come from the
+   * source columns of the query that fills the table.
+   */
+  static NewTable withInheritedTags(
+      NewTable newTable, Analysis analysis, CatalogSnapshot catalog, TagPolicies policies) {
+    List<Column> columns = new ArrayList<>(newTable.columns());
+    columns.addAll(newTable.partitionColumns());
+    TableTags storedTags = new TableTags(newTable.parameters());
+    return new NewTable(
+        newTable.name(),
+        newTable.external(),
+        newTable.owner(),
+        newTable.location(),
+        newTable.storage(),
+        newTable.columns(),
+        newTable.partitionColumns(),
+        newTable.buckets(),
+        newTable.skew(),
+        storedTags.parametersWithAddedTags(
+            missingTags(newTable.name(), columns, storedTags, analysis, catalog, policies)));
+  }
+
+  /**
+   * Returns the tags that a table must get before it receives the rows of a statement.
+   *
+   * @param columns the target columns, in the order of the query's output
+   * @param storedTags the tags in the table's parameters
+   * @param catalog the catalog as the statement sees it
+   * @return the missing tags by column name; contains only the columns that lack a tag
+   */
+  static Map<String, Set<String>> missingTags(
+      TableName table,
+      List<Column> columns,
+      TableTags storedTags,
+      Analysis analysis,
+      CatalogSnapshot catalog,
+      TagPolicies policies) {
+    List<Set<SourceColumn>> lineage = analysis.lineage();
+    Set<String> tagsFromViews = viewTags(analysis, catalog);
+    Map<String, Set<String>> missing = new HashMap<>();
+    for (int i = 0; i < columns.size(); i++) {
+      String column = columns.get(i).name();
+      Set<String> tags = new TreeSet<>(tagsFromViews);
+      for (SourceColumn origin : lineage.get(i)) {
+        catalog
+            .table(origin.table())
+            .ifPresent(
+                source -> {
+                  tags.addAll(sourceTags(source, origin.column(), policies));
+                  tags.addAll(metadataTableTags(source, analysis, policies));
+                });
+      }
+      Set<String> missingColumnTags =
+          policies.missingTags(
+              tags, new ColumnObject(table.database(), table.table(), column), storedTags);
+      if (!missingColumnTags.isEmpty()) {
+        missing.put(column, missingColumnTags);
+      }
+    }
+    return missing;
+  }
+
+  /**
+   * Returns the tags of a source column. A query on an old snapshot of an Iceberg table can read a
+   * column whose name is no longer in the schema. Any current column could be that column under a
+   * new name. In that case, the result includes the tags of all current columns.
+   */
+  private static Set<String> sourceTags(TableSnapshot source, String name, TagPolicies policies) {
+    Set<String> tags = new TreeSet<>(policies.tagsOfColumn(source, name));
+    if (source.isIceberg()
+        && source.columns().stream().noneMatch(column -> column.name().equals(name))) {
+      source.columns().forEach(column -> tags.addAll(policies.tagsOfColumn(source, column.name())));
+    }
+    return tags;
+  }
+
+  /**
+   * Returns the tags that apply because the statement reads a metadata table of an Iceberg table. A
+   * metadata table reveals column values, as lower and upper bounds and as partition values. The
+   * result therefore has the tags of all current and former columns of the Iceberg table.
+   */
+  private static Set<String> metadataTableTags(
+      TableSnapshot source, Analysis analysis, TagPolicies policies) {
+    Set<String> tags = new TreeSet<>();
+    analysis.tables().stream()
+        .filter(readTable -> readTable.name().equals(source.name()))
+        .flatMap(readTable -> readTable.columnsExposedByMetadataTable().stream())
+        .forEach(column -> tags.addAll(policies.tagsOfColumn(source, column.name())));
+    return tags;
+  }
+
+  /**
+   * Returns the tags of all view columns that the statement reads. These tags apply to every result
+   * column, because the origin of a result column cannot be traced through a view.
+   */
+  private static Set<String> viewTags(Analysis analysis, CatalogSnapshot catalog) {
+    Set<String> tags = new TreeSet<>();
+    for (ReadTable readTable : analysis.tables()) {
+      Map<String, String> parameters =
+          readTable.isView()
+              ? catalog.table(readTable.name()).map(TableSnapshot::parameters).orElse(Map.of())
+              : Map.of();
+      readTable
+          .columns()
+          .forEach(column -> tags.addAll(new TableTags(parameters).effectiveTagsOfColumn(column)));
+    }
+    return tags;
+  }
+}

@@ -1,0 +1,89 @@
+package io.nyala.server.query.execution;
+
+import io.nyala.engine.coordinator.QueryExecution;
+import io.nyala.server.profile.ProfileDocument;
+import io.nyala.server.profile.ProfileSource;
+import io.nyala.server.profile.ProfiledPlan;
+import io.nyala.server.profile.RunMeasurements;
+import io.nyala.server.profile.StatementFacts;
+import io.nyala.server.statement.ResultConsumer;
+import io.nyala.spi.vector.VectorBatch;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Collects the measurements of one run of a plan, without the parts that access policies hide from
+ * the statement's user. The thread that runs the statement calls {@link #deliver} and {@link
+ * #finish}. Any thread may read the measurements.
+ */
+final class RunMeasurementCollector {
+  private final Set<Integer> hiddenNodes;
+  private final Set<Integer> nodesWithoutRowCount;
+  private volatile Supplier<RunMeasurements> measurements;
+
+  // guarded by this
+  private long clientWaitNanos;
+  private long deliveryStartNanos;
+  private boolean isDelivering;
+
+  /**
+   * @param hiddenNodes ids of the plan nodes that access policies hide from the user
+   * @param nodesWithoutRowCount ids of the plan nodes whose row counts the user must not see
+   */
+  RunMeasurementCollector(
+      QueryExecution execution, Set<Integer> hiddenNodes, Set<Integer> nodesWithoutRowCount) {
+    this.hiddenNodes = hiddenNodes;
+    this.nodesWithoutRowCount = nodesWithoutRowCount;
+    this.measurements = () -> measure(execution);
+  }
+
+  private RunMeasurements measure(QueryExecution execution) {
+    return new RunMeasurements(
+        execution.profile().redact(hiddenNodes, nodesWithoutRowCount),
+        hiddenNodes,
+        nodesWithoutRowCount,
+        execution.runningNanos(),
+        clientWaitNanos());
+  }
+
+  private synchronized long clientWaitNanos() {
+    return clientWaitNanos + (isDelivering ? System.nanoTime() - deliveryStartNanos : 0);
+  }
+
+  /**
+   * Passes a batch of result rows to the consumer that delivers them to the client, and measures
+   * how long the query has to wait until the batch is accepted.
+   */
+  void deliver(VectorBatch batch, ResultConsumer consumer) {
+    synchronized (this) {
+      deliveryStartNanos = System.nanoTime();
+      isDelivering = true;
+    }
+    try {
+      consumer.accept(batch);
+    } finally {
+      synchronized (this) {
+        clientWaitNanos = clientWaitNanos();
+        isDelivering = false;
+      }
+    }
+  }
+
+  /**
+   * Takes the final measurements. Afterwards this object does not refer to the execution, so a
+   * profile that is kept does not keep the query's splits in memory.
+   */
+  RunMeasurements finish() {
+    RunMeasurements last = measurements.get();
+    measurements = () -> last;
+    return last;
+  }
+
+  ProfileSource sourceFor(ProfiledPlan plan) {
+    return facts -> document(plan, facts);
+  }
+
+  private ProfileDocument document(ProfiledPlan plan, StatementFacts facts) {
+    return plan.buildDocument(measurements.get(), facts);
+  }
+}

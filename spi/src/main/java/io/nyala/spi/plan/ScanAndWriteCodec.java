@@ -1,0 +1,345 @@
+package io.nyala.spi.plan;
+
+import io.nyala.spi.catalog.BucketSpec;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
+import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.security.AccessDecision;
+import io.nyala.spi.source.AcidRowVisibility;
+import io.nyala.spi.source.AcidWrite;
+import io.nyala.spi.source.AuthorizedRead;
+import io.nyala.spi.source.FileReference;
+import io.nyala.spi.source.IcebergWrite;
+import io.nyala.spi.source.NestedColumnSelection;
+import io.nyala.spi.source.RemoteWork;
+import io.nyala.spi.source.ScanColumn;
+import io.nyala.spi.source.ScanSpec;
+import io.nyala.spi.source.Split;
+import io.nyala.spi.source.StatisticsSpec;
+import io.nyala.spi.source.WriteSpec;
+import io.nyala.spi.wire.WireReader;
+import io.nyala.spi.wire.WireWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Encodes and decodes the parts of plans that scans and writes need: specifications, splits and
+ * access decisions.
+ */
+final class ScanAndWriteCodec {
+  private ScanAndWriteCodec() {}
+
+  static void writeScanSpec(WireWriter out, ScanSpec scan) {
+    out.writeList(scan.fileColumns(), ScanAndWriteCodec::writeColumn);
+    out.writeList(
+        scan.outputColumns(),
+        (w, column) -> {
+          w.writeString(column.name());
+          TypeCodec.write(w, column.type());
+          w.writeEnum(column.origin());
+          w.writeCount(column.ordinal());
+          writeNestedParts(w, column.parts());
+        });
+    out.writeList(scan.pushedConditions(), ExpressionCodec::write);
+    out.writeMap(scan.tableParameters());
+    out.writeOptional(scan.buckets(), ScanAndWriteCodec::writeBucketSpec);
+    out.writeList(
+        scan.remoteReads(),
+        (w, read) -> {
+          w.writeString(read.table());
+          w.writeStrings(read.columns());
+          writeDecision(w, read.decision());
+        });
+  }
+
+  static ScanSpec readScanSpec(WireReader in) {
+    return new ScanSpec(
+        in.readList(ScanAndWriteCodec::readColumn),
+        in.readList(
+            r ->
+                new ScanColumn(
+                    r.readString(),
+                    TypeCodec.read(r),
+                    r.readEnum(ScanColumn.Origin.values()),
+                    r.readNonNegativeInt(),
+                    readNestedParts(r))),
+        ExpressionCodec.readExpressions(in),
+        in.readMap(),
+        in.readOptional(ScanAndWriteCodec::readBucketSpec),
+        in.readList(r -> new AuthorizedRead(r.readString(), r.readStrings(), readDecision(r))));
+  }
+
+  private static void writeNestedParts(WireWriter out, NestedColumnSelection parts) {
+    out.writeBoolean(parts.whole());
+    if (!parts.whole()) {
+      out.writeList(
+          List.copyOf(parts.children().entrySet()),
+          (w, child) -> {
+            w.writeCount(child.getKey());
+            writeNestedParts(w, child.getValue());
+          });
+    }
+  }
+
+  private static NestedColumnSelection readNestedParts(WireReader in) {
+    if (in.readBoolean()) {
+      return NestedColumnSelection.WHOLE;
+    }
+    in.enterNesting();
+    Map<Integer, NestedColumnSelection> children = new HashMap<>();
+    for (int remaining = in.readCount(); remaining > 0; remaining--) {
+      children.put(in.readNonNegativeInt(), readNestedParts(in));
+    }
+    in.leaveNesting();
+    return new NestedColumnSelection(false, children);
+  }
+
+  private static void writeColumn(WireWriter out, Column column) {
+    out.writeString(column.name());
+    TypeCodec.write(out, column.type());
+    out.writeString(column.comment());
+  }
+
+  private static Column readColumn(WireReader in) {
+    return new Column(in.readString(), TypeCodec.read(in), in.readString());
+  }
+
+  static void writeDecision(WireWriter out, AccessDecision decision) {
+    out.writeString(decision.user());
+    out.writeString(decision.queryId());
+    out.writeString(decision.table());
+    out.writeStrings(decision.columns());
+    out.writeString(decision.filterDigest());
+    out.writeString(decision.maskDigest());
+    out.writeBoolean(decision.isPolicySubqueryScan());
+    out.writeString(decision.hdfsUser());
+    out.writeSignedLong(decision.policyVersion());
+    out.writeSignedLong(decision.expiresAtMillis());
+    out.writeString(decision.mac());
+  }
+
+  static AccessDecision readDecision(WireReader in) {
+    return new AccessDecision(
+        in.readString(),
+        in.readString(),
+        in.readString(),
+        in.readStrings(),
+        in.readString(),
+        in.readString(),
+        in.readBoolean(),
+        in.readString(),
+        in.readSignedLong(),
+        in.readSignedLong(),
+        in.readString());
+  }
+
+  private static void writeBucketSpec(WireWriter out, BucketSpec buckets) {
+    out.writeStrings(buckets.columns());
+    out.writeList(
+        buckets.sortColumns(),
+        (column, sorted) -> {
+          column.writeString(sorted.name());
+          column.writeBoolean(sorted.descending());
+        });
+    out.writeCount(buckets.count());
+    out.writeCount(buckets.version());
+  }
+
+  private static BucketSpec readBucketSpec(WireReader in) {
+    return new BucketSpec(
+        in.readStrings(),
+        in.readList(column -> new BucketSpec.SortColumn(column.readString(), column.readBoolean())),
+        in.readNonNegativeInt(),
+        in.readNonNegativeInt());
+  }
+
+  private static void writeStorageFormat(WireWriter out, StorageFormat storage) {
+    out.writeEnum(storage.kind());
+    out.writeString(storage.inputFormat());
+    out.writeString(storage.outputFormat());
+    out.writeString(storage.serdeLibrary());
+    out.writeMap(storage.serdeProperties());
+  }
+
+  private static StorageFormat readStorageFormat(WireReader in) {
+    return new StorageFormat(
+        in.readEnum(StorageFormat.Kind.values()),
+        in.readString(),
+        in.readString(),
+        in.readString(),
+        in.readMap());
+  }
+
+  static void writeSplit(WireWriter out, Split split) {
+    out.writeCount(split.ordinal());
+    out.writeString(split.path());
+    out.writeSignedLong(split.fileId());
+    out.writeSignedLong(split.fileLength());
+    out.writeSignedLong(split.modificationTime());
+    out.writeSignedLong(split.start());
+    out.writeSignedLong(split.length());
+    writeStorageFormat(out, split.storage());
+    out.writeStrings(split.hosts());
+    out.writeStrings(split.racks());
+    out.writeList(split.partitionValues(), ExpressionCodec::writeLiteral);
+    out.writeOptionalInt(split.bucket());
+    out.writeOptional(split.rowVersions(), ScanAndWriteCodec::writeRowVersions);
+    out.writeOptional(split.icebergFile(), IcebergFileCodec::write);
+    out.writeOptional(split.remote(), ScanAndWriteCodec::writeRemoteWork);
+  }
+
+  private static void writeRemoteWork(WireWriter out, RemoteWork work) {
+    RemoteTable table = work.table();
+    out.writeEnum(table.kind());
+    out.writeString(table.name().database());
+    out.writeString(table.name().table());
+    out.writeString(table.owner());
+    out.writeList(table.columns(), ScanAndWriteCodec::writeColumn);
+    out.writeMap(table.properties());
+    out.writeMap(work.details());
+  }
+
+  private static RemoteWork readRemoteWork(WireReader in) {
+    return new RemoteWork(
+        new RemoteTable(
+            in.readEnum(RemoteTableKind.values()),
+            new TableName(in.readString(), in.readString()),
+            in.readString(),
+            in.readList(ScanAndWriteCodec::readColumn),
+            in.readMap()),
+        in.readMap());
+  }
+
+  static Split readSplit(WireReader in) {
+    return new Split(
+        in.readNonNegativeInt(),
+        in.readString(),
+        in.readSignedLong(),
+        in.readSignedLong(),
+        in.readSignedLong(),
+        in.readSignedLong(),
+        in.readSignedLong(),
+        readStorageFormat(in),
+        in.readStrings(),
+        in.readStrings(),
+        in.readList(ExpressionCodec::readLiteral),
+        in.readOptionalInt(),
+        in.readOptional(ScanAndWriteCodec::readRowVersions),
+        in.readOptional(IcebergFileCodec::read),
+        in.readOptional(ScanAndWriteCodec::readRemoteWork));
+  }
+
+  private static void writeRowVersions(WireWriter out, AcidRowVisibility versions) {
+    out.writeSignedLong(versions.writeId());
+    out.writeSignedLong(versions.encodedBucketId());
+    out.writeSignedLong(versions.firstRowNumber());
+    out.writeString(versions.visibleWriteIds());
+    out.writeList(versions.deleteFiles(), ScanAndWriteCodec::writeFileReference);
+  }
+
+  private static AcidRowVisibility readRowVersions(WireReader in) {
+    return new AcidRowVisibility(
+        in.readSignedLong(),
+        in.readSignedInt(),
+        in.readSignedLong(),
+        in.readString(),
+        in.readList(ScanAndWriteCodec::readFileReference));
+  }
+
+  static void writeFileReference(WireWriter out, FileReference file) {
+    out.writeString(file.path());
+    out.writeSignedLong(file.fileId());
+    out.writeSignedLong(file.length());
+    out.writeSignedLong(file.modificationTime());
+  }
+
+  static FileReference readFileReference(WireReader in) {
+    return new FileReference(
+        in.readString(), in.readSignedLong(), in.readSignedLong(), in.readSignedLong());
+  }
+
+  static void writeWriteSpec(WireWriter out, WriteSpec write) {
+    out.writeString(write.table().database());
+    out.writeString(write.table().table());
+    out.writeString(write.tableLocation());
+    out.writeString(write.stagingLocation());
+    writeStorageFormat(out, write.storage());
+    out.writeList(write.columns(), ScanAndWriteCodec::writeColumn);
+    out.writeString(write.staticPartition());
+    out.writeList(write.dynamicPartitionColumns(), ScanAndWriteCodec::writeColumn);
+    out.writeOptional(write.buckets(), ScanAndWriteCodec::writeBucketSpec);
+    out.writeMap(write.tableParameters());
+    out.writeSignedLong(write.maxPartitionsPerTask());
+    out.writeBoolean(write.overwrite());
+    out.writeBoolean(write.statistics().gathersColumnStatistics());
+    out.writeCount(write.statistics().histogramSketchAccuracy());
+    out.writeBoolean(write.statistics().writesNoFiles());
+    out.writeBoolean(write.statistics().gathersThetaSketches());
+    out.writeOptional(write.decision(), ScanAndWriteCodec::writeDecision);
+    out.writeOptional(write.acidWrite(), ScanAndWriteCodec::writeAcidWrite);
+    out.writeOptional(write.icebergWrite(), ScanAndWriteCodec::writeIcebergWrite);
+    out.writeOptional(write.remoteWrite(), ScanAndWriteCodec::writeRemoteWork);
+  }
+
+  private static void writeIcebergWrite(WireWriter out, IcebergWrite write) {
+    out.writeString(write.schemaJson());
+    out.writeString(write.partitionSpecJson());
+    out.writeList(
+        write.partitionFunctions(),
+        (to, function) -> {
+          to.writeSignedLong(function.column());
+          to.writeString(function.name());
+          to.writeSignedLong(function.size());
+        });
+    out.writeEnum(write.rowOrigin());
+    out.writeSignedLong(write.targetFileBytes());
+  }
+
+  private static IcebergWrite readIcebergWrite(WireReader in) {
+    return new IcebergWrite(
+        in.readString(),
+        in.readString(),
+        in.readList(
+            from ->
+                new IcebergWrite.PartitionFunction(
+                    from.readSignedInt(), from.readString(), from.readSignedInt())),
+        in.readEnum(IcebergWrite.RowOrigin.values()),
+        in.readSignedLong());
+  }
+
+  private static void writeAcidWrite(WireWriter out, AcidWrite write) {
+    out.writeSignedLong(write.writeId());
+    out.writeCount(write.statementId());
+    out.writeBoolean(write.isUpdateDeleteOrMerge());
+    out.writeCount(write.taskIndex());
+  }
+
+  private static AcidWrite readAcidWrite(WireReader in) {
+    return new AcidWrite(
+        in.readSignedLong(), in.readNonNegativeInt(), in.readBoolean(), in.readNonNegativeInt());
+  }
+
+  static WriteSpec readWriteSpec(WireReader in) {
+    return new WriteSpec(
+        new TableName(in.readString(), in.readString()),
+        in.readString(),
+        in.readString(),
+        readStorageFormat(in),
+        in.readList(ScanAndWriteCodec::readColumn),
+        in.readString(),
+        in.readList(ScanAndWriteCodec::readColumn),
+        in.readOptional(ScanAndWriteCodec::readBucketSpec),
+        in.readMap(),
+        in.readSignedInt(),
+        in.readBoolean(),
+        new StatisticsSpec(
+            in.readBoolean(), in.readNonNegativeInt(), in.readBoolean(), in.readBoolean()),
+        in.readOptional(ScanAndWriteCodec::readDecision),
+        in.readOptional(ScanAndWriteCodec::readAcidWrite),
+        in.readOptional(ScanAndWriteCodec::readIcebergWrite),
+        in.readOptional(ScanAndWriteCodec::readRemoteWork));
+  }
+}

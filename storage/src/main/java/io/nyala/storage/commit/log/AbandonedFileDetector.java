@@ -1,0 +1,48 @@
+package io.nyala.storage.commit.log;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+
+/**
+ * Finds temporary files whose writer died before it could rename them. A live writer renames its
+ * file within milliseconds. A file therefore counts as abandoned once directory listings have shown
+ * it unchanged for {@link #MINIMUM_AGE}.
+ *
+ * <p>The age is measured with this process's monotonic clock. The file's modification time cannot
+ * tell the age, because the NameNode's clock may differ from the local clock. Thread-safe.
+ */
+final class AbandonedFileDetector {
+  static final Duration MINIMUM_AGE = Duration.ofSeconds(30);
+
+  private record FileVersion(Path path, long modificationTime) {}
+
+  private final LongSupplier nanoClock;
+  private Map<FileVersion, Long> firstListedNanos = Map.of();
+
+  AbandonedFileDetector(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  /** Takes a new listing of all temporary files, and returns the abandoned files among them. */
+  synchronized List<FileStatus> findAbandoned(List<FileStatus> temporaryFiles) {
+    long now = nanoClock.getAsLong();
+    Map<FileVersion, Long> listed = new HashMap<>();
+    List<FileStatus> abandoned = new ArrayList<>();
+    for (FileStatus file : temporaryFiles) {
+      FileVersion version = new FileVersion(file.getPath(), file.getModificationTime());
+      long firstListed = firstListedNanos.getOrDefault(version, now);
+      listed.put(version, firstListed);
+      if (now - firstListed >= MINIMUM_AGE.toNanos()) {
+        abandoned.add(file);
+      }
+    }
+    firstListedNanos = listed;
+    return abandoned;
+  }
+}

@@ -1,0 +1,137 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.ParallelCalls;
+import io.nyala.storage.partition.DataFile;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.hadoop.fs.LocatedFileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.RemoteIterator;
+
+/**
+ * Looks up file attributes that Iceberg manifests lack: the block locations, the inode id and the
+ * modification time. Executors use the inode id and the modification time in cache keys. The
+ * attributes are cached, because Iceberg never changes a file. Lookups for impersonated users
+ * bypass the cache. Thread-safe; blocks on the NameNode.
+ */
+final class FileStatusCache {
+  private static final int MAX_CACHED_FILES = 200_000;
+
+  /**
+   * If at least this many files of a directory are needed, the directory is listed once instead of
+   * making one NameNode call per file.
+   */
+  private static final int MIN_FILES_TO_LIST_DIRECTORY = 32;
+
+  private final ParallelCalls parallelCalls;
+  private final WeightedLruCache<String, DataFile> cache = new WeightedLruCache<>(MAX_CACHED_FILES);
+
+  FileStatusCache(ParallelCalls parallelCalls) {
+    this.parallelCalls = parallelCalls;
+  }
+
+  /**
+   * Looks up the attributes of the given files, and returns them by path.
+   *
+   * @param recordedLengthsByPath maps the normalized path of each file to its length according to
+   *     the Iceberg metadata
+   * @throws NyalaException STALE_SNAPSHOT if a file is missing, CORRUPT_FILE if its actual length
+   *     differs from the length in the metadata
+   */
+  Map<String, DataFile> lookUpFiles(HdfsAccess hdfs, Map<String, Long> recordedLengthsByPath) {
+    boolean usesCache = hdfs.user().isEmpty();
+    Map<String, DataFile> found = new ConcurrentHashMap<>();
+    Map<String, List<String>> byDirectory = new HashMap<>();
+    recordedLengthsByPath.forEach(
+        (path, length) -> {
+          DataFile file = usesCache ? cache.get(path) : null;
+          if (file != null && file.length() == length) {
+            found.put(path, file);
+          } else {
+            byDirectory
+                .computeIfAbsent(parentDirectoryOf(path), name -> new ArrayList<>())
+                .add(path);
+          }
+        });
+    List<Runnable> calls = new ArrayList<>();
+    byDirectory.forEach(
+        (directory, paths) -> {
+          for (String pathToList :
+              paths.size() >= MIN_FILES_TO_LIST_DIRECTORY ? List.of(directory) : paths) {
+            calls.add(() -> list(hdfs, pathToList, directory, recordedLengthsByPath, found));
+          }
+        });
+    parallelCalls.forEach(calls, Runnable::run);
+    for (List<String> paths : byDirectory.values()) {
+      for (String path : paths) {
+        DataFile file = found.get(path);
+        if (file == null) {
+          throw new NyalaException(
+              ErrorCode.STALE_SNAPSHOT,
+              "File "
+                  + path
+                  + " of an Iceberg table does not exist. If its snapshot has just expired, run"
+                  + " the query again");
+        }
+        if (file.length() != recordedLengthsByPath.get(path)) {
+          throw new NyalaException(
+              ErrorCode.CORRUPT_FILE,
+              "File "
+                  + path
+                  + " has "
+                  + file.length()
+                  + " bytes, but the metadata of its Iceberg table records "
+                  + recordedLengthsByPath.get(path)
+                  + " bytes. Restore the original file");
+        }
+        if (usesCache) {
+          cache.put(path, file, 1);
+        }
+      }
+    }
+    return found;
+  }
+
+  private static String parentDirectoryOf(String path) {
+    return path.substring(0, path.lastIndexOf('/') + 1);
+  }
+
+  private static void list(
+      HdfsAccess hdfs,
+      String pathToList,
+      String directory,
+      Map<String, Long> recordedLengthsByPath,
+      Map<String, DataFile> foundFilesByPath) {
+    RemoteIterator<LocatedFileStatus> entries = hdfs.listOrNull(new Path(pathToList));
+    try {
+      while (entries != null && entries.hasNext()) {
+        LocatedFileStatus entry = entries.next();
+        String path = directory + entry.getPath().getName();
+        // A path that should be a file may turn out to be a directory. The listing then returns the
+        // directory's children, which must be ignored.
+        boolean isRequestedEntry =
+            pathToList.equals(directory)
+                || (pathToList.equals(path) && entry.getPath().depth() == new Path(path).depth());
+        if (entry.isFile() && isRequestedEntry && recordedLengthsByPath.containsKey(path)) {
+          foundFilesByPath.put(path, DataFile.of(entry));
+        }
+      }
+    } catch (FileNotFoundException e) {
+      // the caller reports the files that are missing
+    } catch (IOException e) {
+      throw HdfsAccess.storageError("list", new Path(pathToList), e);
+    }
+  }
+
+  void clear() {
+    cache.clear();
+  }
+}

@@ -1,0 +1,211 @@
+package io.nyala.storage.metastore.client;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.session.ChangeStep;
+import io.nyala.spi.session.ChangeStep.Effect;
+import io.nyala.spi.session.ChangeStep.Kind;
+import io.nyala.storage.metastore.model.ProcessorCapabilities;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.hadoop.hive.metastore.api.ClientCapabilities;
+import org.apache.hadoop.hive.metastore.api.ClientCapability;
+import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesRequest;
+import org.apache.hadoop.hive.metastore.api.GetTableRequest;
+import org.apache.hadoop.hive.metastore.api.NoSuchObjectException;
+import org.apache.hadoop.hive.metastore.api.Partition;
+import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
+import org.apache.hadoop.hive.metastore.api.Table;
+import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
+import org.apache.thrift.TException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes changes of the catalog as {@link ChangeStep}s, and looks up whether they took effect.
+ *
+ * <p>The metastore has no request ids. To distinguish its own change from an identical change by
+ * another client, Nyala puts a random stamp on each table or partition that it creates or alters.
+ * The stamp is stored in the field {@code SerDeInfo.name}, which has no influence on how files are
+ * read. Unlike a table property, that field is not copied by SHOW CREATE TABLE. A stamp has the
+ * form {@code nyala-<creation>} or {@code nyala-<creation>.<last change>}. Both parts are random
+ * ids: the first is chosen when the object is created, and the second at each alteration.
+ *
+ * <p>A {@link ChangeStep} describes one change. Its evidence is a list of values, such as the
+ * stamp, with which any coordinator can check after a failure whether the change took effect.
+ */
+public final class CatalogChangeTracer {
+  private static final String STAMP_PREFIX = "nyala-";
+
+  private CatalogChangeTracer() {}
+
+  /** Puts a random stamp on a table that is about to be created, and describes the creation. */
+  public static ChangeStep stampNewTable(Table table) {
+    return ChangeStep.of(Kind.TABLE_CREATED, nameOf(table), putCreationStamp(table.getSd()));
+  }
+
+  /**
+   * Puts a random stamp on a partition that is about to be added, and describes the addition. If a
+   * call adds several partitions, stamping one of them is enough.
+   */
+  public static ChangeStep stampNewPartition(TableName table, String name, Partition partition) {
+    return ChangeStep.of(Kind.PARTITIONS_ADDED, table, name, putCreationStamp(partition.getSd()));
+  }
+
+  private static String putCreationStamp(StorageDescriptor storage) {
+    String stamp = STAMP_PREFIX + UUID.randomUUID();
+    storage.getSerdeInfo().setName(stamp);
+    return stamp;
+  }
+
+  /** Puts a new stamp on the altered definition of a table, and describes the alteration. */
+  public static ChangeStep stampAlteredTable(Table before, Table after) {
+    if (after.getSd() == null || !after.getSd().isSetSerdeInfo()) {
+      return ChangeStep.UNTRACEABLE;
+    }
+    String oldStamp = stampOf(before.getSd());
+    String stamp = creationPart(oldStamp) + "." + UUID.randomUUID();
+    after.getSd().getSerdeInfo().setName(stamp);
+    return ChangeStep.of(
+        Kind.TABLE_ALTERED,
+        nameOf(after),
+        stamp,
+        oldStamp,
+        before.getDbName(),
+        before.getTableName());
+  }
+
+  /** Describes the dropping of a table. */
+  public static ChangeStep describeDrop(Table table) {
+    return ChangeStep.of(Kind.TABLE_DROPPED, nameOf(table), identityOf(table));
+  }
+
+  /** Removes Nyala's stamp from a storage descriptor that is shown to a user or copied. */
+  public static void removeStamp(StorageDescriptor storage) {
+    if (stampOf(storage).startsWith(STAMP_PREFIX)) {
+      storage.getSerdeInfo().unsetName();
+    }
+  }
+
+  private static TableName nameOf(Table table) {
+    return new TableName(table.getDbName(), table.getTableName());
+  }
+
+  private static String stampOf(@Nullable StorageDescriptor storage) {
+    return storage == null || !storage.isSetSerdeInfo()
+        ? ""
+        : requireNonNullElse(storage.getSerdeInfo().getName(), "");
+  }
+
+  private static String creationPart(String stamp) {
+    return stamp.startsWith(STAMP_PREFIX) ? stamp.split("\\.", 2)[0] : STAMP_PREFIX;
+  }
+
+  /**
+   * Returns a value that distinguishes a table from a later table of the same name: with Hive 4,
+   * this is the table id. With Hive 3.1, it is the creation time plus the part of the stamp that
+   * was set at creation.
+   */
+  private static String identityOf(Table table) {
+    return table.getId() > 0
+        ? Long.toString(table.getId())
+        : table.getCreateTime() + " " + creationPart(stampOf(table.getSd()));
+  }
+
+  /**
+   * Returns whether the given change is visible in the catalog at this moment. NOT_APPLIED is not
+   * final, because the call that makes the change may still be in flight.
+   */
+  static Effect lookUpEffect(ThriftHiveMetastore.Iface client, ChangeStep step) throws TException {
+    TableName name = step.object();
+    List<String> evidence = step.evidence();
+    return switch (step.kind()) {
+      case TABLE_CREATED ->
+          appliedIfPresent(
+              stampOfTable(client, name).filter(stamp -> stamp.startsWith(evidence.get(0))));
+      case TABLE_ALTERED -> lookUpAlteration(client, step);
+      case TABLE_DROPPED ->
+          appliedIfAbsent(table(client, name).filter(t -> identityOf(t).equals(evidence.get(0))));
+      case PARTITIONS_ADDED ->
+          appliedIfPresent(
+              partition(client, step).filter(p -> stampOf(p.getSd()).equals(evidence.get(1))));
+      case PARTITIONS_DROPPED -> appliedIfAbsent(partition(client, step));
+      case DATABASE_CREATED ->
+          appliedIfPresent(
+              find(client, c -> c.get_database(name.database()))
+                  .filter(database -> evidence.get(0).equals(database.getOwnerName())));
+      case DATABASE_DROPPED -> appliedIfAbsent(find(client, c -> c.get_database(name.database())));
+      case FUNCTION_CREATED ->
+          appliedIfPresent(
+              find(client, c -> c.get_function(name.database(), name.table()))
+                  .filter(function -> evidence.get(0).equals(function.getOwnerName()))
+                  .filter(function -> evidence.get(1).equals(function.getClassName())));
+      case FUNCTION_DROPPED ->
+          appliedIfAbsent(find(client, c -> c.get_function(name.database(), name.table())));
+      case REPEATABLE,
+          UNTRACEABLE,
+          COMMIT_RECORD,
+          TRANSACTION,
+          ICEBERG_METADATA,
+          PROVISIONAL_TABLE ->
+          Effect.UNKNOWN;
+    };
+  }
+
+  /**
+   * Looks up an ALTER TABLE. The effect is unknown if a later change has replaced the table's
+   * stamp, because the stamp then no longer shows whether this change was applied.
+   */
+  private static Effect lookUpAlteration(ThriftHiveMetastore.Iface client, ChangeStep step)
+      throws TException {
+    List<String> evidence = step.evidence();
+    TableName oldName = new TableName(evidence.get(2), evidence.get(3));
+    // The old state is read first, so that a change between the two reads counts as applied.
+    boolean isUnchanged = stampOfTable(client, oldName).equals(Optional.of(evidence.get(1)));
+    if (stampOfTable(client, step.object()).equals(Optional.of(evidence.get(0)))) {
+      return Effect.APPLIED;
+    }
+    return isUnchanged ? Effect.NOT_APPLIED : Effect.UNKNOWN;
+  }
+
+  private static Effect appliedIfPresent(Optional<?> found) {
+    return found.isPresent() ? Effect.APPLIED : Effect.NOT_APPLIED;
+  }
+
+  private static Effect appliedIfAbsent(Optional<?> found) {
+    return found.isPresent() ? Effect.NOT_APPLIED : Effect.APPLIED;
+  }
+
+  private static Optional<String> stampOfTable(ThriftHiveMetastore.Iface client, TableName name)
+      throws TException {
+    return table(client, name).map(table -> stampOf(table.getSd()));
+  }
+
+  private static Optional<Table> table(ThriftHiveMetastore.Iface client, TableName name)
+      throws TException {
+    GetTableRequest request = new GetTableRequest(name.database(), name.table());
+    request.setCapabilities(new ClientCapabilities(List.of(ClientCapability.INSERT_ONLY_TABLES)));
+    request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
+    request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
+    return find(client, c -> c.get_table_req(request).getTable());
+  }
+
+  private static Optional<Partition> partition(ThriftHiveMetastore.Iface client, ChangeStep step)
+      throws TException {
+    GetPartitionsByNamesRequest request =
+        new GetPartitionsByNamesRequest(step.object().database(), step.object().table());
+    request.setNames(List.of(step.evidence().get(0)));
+    return find(client, c -> c.get_partitions_by_names_req(request).getPartitions())
+        .flatMap(found -> found.stream().findFirst());
+  }
+
+  private static <T> Optional<T> find(ThriftHiveMetastore.Iface client, MetastoreCall<T> call)
+      throws TException {
+    try {
+      return Optional.of(call.run(client));
+    } catch (NoSuchObjectException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,288 @@
+package io.nyala.storage.parquet;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
+import io.airlift.compress.MalformedInputException;
+import io.airlift.compress.lz4.Lz4Compressor;
+import io.airlift.compress.lz4.Lz4Decompressor;
+import io.airlift.compress.snappy.SnappyCompressor;
+import io.airlift.compress.snappy.SnappyDecompressor;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.parquet.page.CorruptPageException;
+import io.nyala.storage.parquet.page.PageDecompressor;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.BiFunction;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.apache.parquet.bytes.BytesInput;
+import org.apache.parquet.compression.CompressionCodecFactory;
+import org.apache.parquet.hadoop.metadata.CompressionCodecName;
+import org.brotli.dec.BrotliInputStream;
+
+/**
+ * Compresses and decompresses Parquet pages that are held in byte arrays, without Hadoop's native
+ * libraries. The Parquet library also uses these codecs, to write files and to read dictionaries
+ * for row group filtering. Stateless.
+ */
+final class ParquetCodecs implements CompressionCodecFactory {
+  private static final int ZSTD_LEVEL = 3;
+
+  /**
+   * Returns the decompressor of a codec.
+   *
+   * @throws NyalaException NOT_SUPPORTED if the codec is not supported
+   */
+  static PageDecompressor decompressor(CompressionCodecName codec) {
+    return switch (codec) {
+      case UNCOMPRESSED -> ParquetCodecs::copyUncompressed;
+      case SNAPPY -> ParquetCodecs::decompressSnappy;
+      case GZIP -> ParquetCodecs::decompressGzip;
+      case ZSTD -> ParquetCodecs::decompressZstd;
+      case BROTLI -> ParquetCodecs::decompressBrotli;
+      case LZ4_RAW -> ParquetCodecs::decompressLz4;
+      case LZ4 -> ParquetCodecs::decompressFramedLz4;
+      default -> throw unsupportedCodecError(codec);
+    };
+  }
+
+  private static NyalaException unsupportedCodecError(CompressionCodecName codec) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        "The Parquet compression codec "
+            + codec
+            + " is not supported. The supported codecs are UNCOMPRESSED, SNAPPY, GZIP, ZSTD,"
+            + " BROTLI, LZ4 and LZ4_RAW");
+  }
+
+  private static void checkDecompressedSize(long produced, int size) {
+    if (produced != size) {
+      throw new CorruptPageException(
+          "a page decompresses to " + produced + " bytes, but its header declares " + size);
+    }
+  }
+
+  private static void copyUncompressed(
+      byte[] bytes, int from, int length, byte[] target, int targetOffset, int size) {
+    checkDecompressedSize(length, size);
+    System.arraycopy(bytes, from, target, targetOffset, size);
+  }
+
+  private static void decompressSnappy(
+      byte[] bytes, int from, int length, byte[] target, int targetOffset, int size) {
+    try {
+      checkDecompressedSize(
+          new SnappyDecompressor().decompress(bytes, from, length, target, targetOffset, size),
+          size);
+    } catch (MalformedInputException | IllegalArgumentException e) {
+      throw corruptPageError(e);
+    }
+  }
+
+  private static void decompressLz4(
+      byte[] bytes, int from, int length, byte[] target, int targetOffset, int size) {
+    try {
+      checkDecompressedSize(
+          new Lz4Decompressor().decompress(bytes, from, length, target, targetOffset, size), size);
+    } catch (MalformedInputException | IllegalArgumentException e) {
+      throw corruptPageError(e);
+    }
+  }
+
+  /**
+   * Decompresses LZ4 data. For the codec LZ4, the Parquet format prescribes the framing of Hadoop's
+   * {@code BlockCompressorStream}, but some writers omit the framing.
+   */
+  private static void decompressFramedLz4(
+      byte[] bytes, int from, int length, byte[] target, int targetOffset, int size) {
+    if (!tryDecompressHadoopLz4Frames(bytes, from, length, target, targetOffset, size)) {
+      decompressLz4(bytes, from, length, target, targetOffset, size);
+    }
+  }
+
+  /**
+   * Decompresses LZ4 blocks in Hadoop's framing. A block consists of its decompressed length and
+   * one or more chunks. Each chunk begins with its compressed length. Returns false if the bytes do
+   * not have this form.
+   */
+  private static boolean tryDecompressHadoopLz4Frames(
+      byte[] bytes, int from, int length, byte[] target, int targetOffset, int size) {
+    ByteBuffer in = ByteBuffer.wrap(bytes, from, length);
+    int done = 0;
+    while (done < size) {
+      int block = in.remaining() < Integer.BYTES ? -1 : in.getInt();
+      if (block < 0 || block > size - done) {
+        return false;
+      }
+      int end = done + block;
+      while (done < end) {
+        int compressedLength = in.remaining() < Integer.BYTES ? -1 : in.getInt();
+        if (compressedLength <= 0 || compressedLength > in.remaining()) {
+          return false;
+        }
+        try {
+          done +=
+              new Lz4Decompressor()
+                  .decompress(
+                      bytes,
+                      in.position(),
+                      compressedLength,
+                      target,
+                      targetOffset + done,
+                      end - done);
+        } catch (MalformedInputException | IllegalArgumentException e) {
+          return false;
+        }
+        in.position(in.position() + compressedLength);
+      }
+    }
+    return true; // Any remaining input is ignored. Some writers append an empty block.
+  }
+
+  private static void decompressGzip(
+      byte[] bytes, int from, int length, byte[] target, int targetOffset, int size) {
+    try (GZIPInputStream in =
+        new GZIPInputStream(new ByteArrayInputStream(bytes, from, length), 8 << 10)) {
+      int read = in.readNBytes(target, targetOffset, size);
+      checkDecompressedSize(in.read() < 0 ? read : size + 1L, size);
+    } catch (IOException e) {
+      throw corruptPageError(e);
+    }
+  }
+
+  private static void decompressBrotli(
+      byte[] bytes, int from, int length, byte[] target, int targetOffset, int size) {
+    try (BrotliInputStream in =
+        new BrotliInputStream(new ByteArrayInputStream(bytes, from, length))) {
+      int read = in.readNBytes(target, targetOffset, size);
+      checkDecompressedSize(in.read() < 0 ? read : size + 1L, size);
+    } catch (IOException | IndexOutOfBoundsException | IllegalStateException e) {
+      throw corruptPageError(e);
+    }
+  }
+
+  private static void decompressZstd(
+      byte[] bytes, int from, int length, byte[] target, int targetOffset, int size) {
+    try {
+      long produced = Zstd.decompressByteArray(target, targetOffset, size, bytes, from, length);
+      if (Zstd.isError(produced)) {
+        throw new CorruptPageException(
+            "a page cannot be decompressed: " + Zstd.getErrorName(produced));
+      }
+      checkDecompressedSize(produced, size);
+    } catch (ZstdException e) {
+      throw corruptPageError(e);
+    }
+  }
+
+  private static CorruptPageException corruptPageError(Exception cause) {
+    return new CorruptPageException("a page cannot be decompressed", cause);
+  }
+
+  private static byte[] compressSnappy(byte[] bytes, int length) {
+    SnappyCompressor compressor = new SnappyCompressor();
+    byte[] out = new byte[compressor.maxCompressedLength(length)];
+    return Arrays.copyOf(out, compressor.compress(bytes, 0, length, out, 0, out.length));
+  }
+
+  private static byte[] compressLz4(byte[] bytes, int length) {
+    Lz4Compressor compressor = new Lz4Compressor();
+    byte[] out = new byte[compressor.maxCompressedLength(length)];
+    return Arrays.copyOf(out, compressor.compress(bytes, 0, length, out, 0, out.length));
+  }
+
+  private static byte[] compressZstd(byte[] bytes, int length) {
+    byte[] out = new byte[Math.toIntExact(Zstd.compressBound(length))];
+    long size = Zstd.compressByteArray(out, 0, out.length, bytes, 0, length, ZSTD_LEVEL);
+    if (Zstd.isError(size)) {
+      throw new IllegalStateException(
+          "Zstandard compression of a Parquet page failed: " + Zstd.getErrorName(size));
+    }
+    return Arrays.copyOf(out, (int) size);
+  }
+
+  private static byte[] compressGzip(byte[] bytes, int length) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(length / 2 + 64);
+    try (GZIPOutputStream zip = new GZIPOutputStream(out)) {
+      zip.write(bytes, 0, length);
+    } catch (IOException e) {
+      throw new IllegalStateException("Compressing into a memory buffer failed", e);
+    }
+    return out.toByteArray();
+  }
+
+  /**
+   * Returns the compressor of a codec.
+   *
+   * @throws NyalaException NOT_SUPPORTED if the codec is not supported
+   */
+  @Override
+  public BytesInputCompressor getCompressor(CompressionCodecName codec) {
+    return switch (codec) {
+      case UNCOMPRESSED -> new Compressor(codec, (bytes, length) -> bytes);
+      case SNAPPY -> new Compressor(codec, ParquetCodecs::compressSnappy);
+      case GZIP -> new Compressor(codec, ParquetCodecs::compressGzip);
+      case ZSTD -> new Compressor(codec, ParquetCodecs::compressZstd);
+      case LZ4_RAW -> new Compressor(codec, ParquetCodecs::compressLz4);
+      default -> throw unsupportedCodecError(codec);
+    };
+  }
+
+  @Override
+  public BytesInputDecompressor getDecompressor(CompressionCodecName codec) {
+    return new Decompressor(decompressor(codec));
+  }
+
+  @Override
+  public void release() {}
+
+  private static byte[] bytesOf(BytesInput input) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(Math.toIntExact(input.size()));
+    input.writeAllTo(out);
+    return out.toByteArray();
+  }
+
+  private record Compressor(
+      CompressionCodecName codec, BiFunction<byte[], Integer, byte[]> function)
+      implements BytesInputCompressor {
+    @Override
+    public BytesInput compress(BytesInput bytes) throws IOException {
+      byte[] uncompressed = bytesOf(bytes);
+      return BytesInput.from(function.apply(uncompressed, uncompressed.length));
+    }
+
+    @Override
+    public CompressionCodecName getCodecName() {
+      return codec;
+    }
+
+    @Override
+    public void release() {}
+  }
+
+  private record Decompressor(PageDecompressor codec) implements BytesInputDecompressor {
+    @Override
+    public BytesInput decompress(BytesInput bytes, int size) throws IOException {
+      byte[] compressed = bytesOf(bytes);
+      byte[] uncompressed = new byte[size];
+      codec.decompress(compressed, 0, compressed.length, uncompressed, 0, size);
+      return BytesInput.from(uncompressed);
+    }
+
+    @Override
+    public void decompress(ByteBuffer input, int length, ByteBuffer output, int size) {
+      byte[] compressed = new byte[length];
+      input.get(compressed);
+      byte[] uncompressed = new byte[size];
+      codec.decompress(compressed, 0, length, uncompressed, 0, size);
+      output.put(uncompressed);
+    }
+
+    @Override
+    public void release() {}
+  }
+}

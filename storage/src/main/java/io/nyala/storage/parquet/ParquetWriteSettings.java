@@ -1,0 +1,114 @@
+package io.nyala.storage.parquet;
+
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.source.WriteSpec;
+import io.nyala.storage.config.StorageConfig;
+import java.util.Locale;
+import java.util.Map;
+import org.apache.parquet.column.ParquetProperties;
+import org.apache.parquet.hadoop.metadata.CompressionCodecName;
+
+/**
+ * The settings for writing a Parquet file. They come from the table's properties ({@code
+ * parquet.compression}, {@code parquet.block.size}, {@code parquet.page.size}, {@code
+ * parquet.enable.dictionary}, {@code parquet.bloom.filter.enabled}) or, if these are not set, from
+ * the server's configuration.
+ */
+record ParquetWriteSettings(
+    CompressionCodecName codec, long rowGroupBytes, ParquetProperties writerProperties) {
+  private static final String COMPRESSION_PROPERTY = "parquet.compression";
+  private static final String ROW_GROUP_SIZE_PROPERTY = "parquet.block.size";
+  private static final String PAGE_SIZE_PROPERTY = "parquet.page.size";
+  private static final String DICTIONARY_PROPERTY = "parquet.enable.dictionary";
+
+  /**
+   * The table property that enables Bloom filters for all columns. If {@code #} and a column name
+   * are appended to the key, the property applies only to that column.
+   */
+  private static final String BLOOM_FILTER_PROPERTY = "parquet.bloom.filter.enabled";
+
+  private static final String BLOOM_FILTER_DISTINCT_VALUES_PREFIX =
+      "parquet.bloom.filter.expected.ndv#";
+
+  /**
+   * Reads the settings.
+   *
+   * @throws NyalaException NOT_SUPPORTED if a table property has an invalid value
+   */
+  static ParquetWriteSettings of(StorageConfig config, WriteSpec write) {
+    Map<String, String> properties =
+        write.storage().withTableParameters(write.tableParameters()).serdeProperties();
+    long pageBytes =
+        positiveNumberProperty(properties, PAGE_SIZE_PROPERTY, ParquetProperties.DEFAULT_PAGE_SIZE);
+    ParquetProperties.Builder propertiesBuilder =
+        ParquetProperties.builder()
+            .withPageSize((int) Math.min(pageBytes, 1 << 30))
+            // By default the Parquet library first checks the page size after 100 rows, which makes
+            // pages of wide rows too large.
+            .withMinRowCountForPageSizeCheck(1)
+            .withDictionaryEncoding(!"false".equalsIgnoreCase(properties.get(DICTIONARY_PROPERTY)))
+            .withBloomFilterEnabled("true".equalsIgnoreCase(properties.get(BLOOM_FILTER_PROPERTY)));
+    for (Column column : write.columns()) {
+      String name = column.name();
+      String bloomFilterSetting = properties.get(BLOOM_FILTER_PROPERTY + "#" + name);
+      if (bloomFilterSetting != null) {
+        propertiesBuilder.withBloomFilterEnabled(name, "true".equalsIgnoreCase(bloomFilterSetting));
+      }
+      if (properties.containsKey(BLOOM_FILTER_DISTINCT_VALUES_PREFIX + name)) {
+        propertiesBuilder.withBloomFilterNDV(
+            name,
+            positiveNumberProperty(properties, BLOOM_FILTER_DISTINCT_VALUES_PREFIX + name, 1));
+      }
+    }
+    return new ParquetWriteSettings(
+        codec(properties.getOrDefault(COMPRESSION_PROPERTY, config.write().parquetCompression())),
+        positiveNumberProperty(
+            properties, ROW_GROUP_SIZE_PROPERTY, config.write().parquetRowGroupBytes()),
+        propertiesBuilder.build());
+  }
+
+  private static CompressionCodecName codec(String name) {
+    return switch (name.trim().toUpperCase(Locale.ROOT)) {
+      case "NONE", "UNCOMPRESSED" -> CompressionCodecName.UNCOMPRESSED;
+      case "SNAPPY" -> CompressionCodecName.SNAPPY;
+      case "GZIP" -> CompressionCodecName.GZIP;
+      case "ZSTD" -> CompressionCodecName.ZSTD;
+      case "LZ4", "LZ4_RAW" -> CompressionCodecName.LZ4_RAW;
+      default ->
+          throw invalidPropertyError(
+              COMPRESSION_PROPERTY, name, "ZSTD, SNAPPY, GZIP, LZ4 or UNCOMPRESSED");
+    };
+  }
+
+  private static long positiveNumberProperty(
+      Map<String, String> properties, String key, long defaultValue) {
+    String text = properties.get(key);
+    if (text == null) {
+      return defaultValue;
+    }
+    try {
+      long value = Long.parseLong(text.trim());
+      if (value > 0) {
+        return value;
+      }
+    } catch (NumberFormatException e) {
+      // The error is thrown below, as for any other invalid value.
+    }
+    String unit = key.startsWith(BLOOM_FILTER_DISTINCT_VALUES_PREFIX) ? "distinct values" : "bytes";
+    throw invalidPropertyError(key, text, "a positive number of " + unit);
+  }
+
+  private static NyalaException invalidPropertyError(String key, String value, String expected) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        "Table property "
+            + key
+            + " is '"
+            + value
+            + "', but must be "
+            + expected
+            + ". Change the table property, or use SET if the value comes from the session");
+  }
+}

@@ -1,0 +1,104 @@
+package io.nyala.storage.split;
+
+import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.source.Split;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates splits that contain their rows, as lines of text, instead of referring to a file. Used
+ * for tables whose rows are in memory and not in files, such as system tables.
+ */
+final class InlineRowSplits {
+  /** The SerDe property in which a split carries its lines. */
+  private static final String LINES_PROPERTY = "nyala.inline.lines";
+
+  /** A split is complete as soon as it contains at least this many characters. */
+  private static final int TARGET_SPLIT_CHARACTERS = 1 << 20;
+
+  /**
+   * Largest total number of characters in the splits of one scan. The limit exists because all
+   * these splits may be sent to one task in a single message.
+   */
+  private static final int MAX_SCAN_CHARACTERS = 32 << 20;
+
+  private InlineRowSplits() {}
+
+  /**
+   * Creates splits for the rows of a table.
+   *
+   * @throws NyalaException MEMORY_LIMIT if the rows exceed the size limit
+   */
+  static List<Split> createSplits(TableName table, StorageFormat format, List<String> lines) {
+    List<Split> splits = new ArrayList<>();
+    addSplits(table, new PartitionSnapshot("", List.of(), "", format, Map.of()), lines, splits);
+    return splits;
+  }
+
+  /** Like {@link #createSplits}, but appends the splits of one partition to {@code splits}. */
+  static void addSplits(
+      TableName table, PartitionSnapshot partition, List<String> lines, List<Split> splits) {
+    StringBuilder text = new StringBuilder();
+    long totalCharacters = 0;
+    for (String line : lines) {
+      text.append(line).append('\n');
+      if (text.length() >= TARGET_SPLIT_CHARACTERS) {
+        totalCharacters += text.length();
+        splits.add(createSplit(table, partition, splits.size(), text));
+      }
+      if (totalCharacters > MAX_SCAN_CHARACTERS) {
+        throw new NyalaException(
+            ErrorCode.MEMORY_LIMIT,
+            "Cannot read a table that is generated in memory: the rows of "
+                + table
+                + " exceed the limit of "
+                + MAX_SCAN_CHARACTERS
+                + " characters for one scan");
+      }
+    }
+    if (!text.isEmpty()) {
+      splits.add(createSplit(table, partition, splits.size(), text));
+    }
+  }
+
+  /** Creates a split from the lines in {@code text}, and then clears {@code text}. */
+  private static Split createSplit(
+      TableName table, PartitionSnapshot partition, int ordinal, StringBuilder text) {
+    StorageFormat format = partition.storage();
+    Map<String, String> properties = new HashMap<>(format.serdeProperties());
+    properties.put(LINES_PROPERTY, text.toString());
+    long length = text.length();
+    text.setLength(0);
+    return new Split(
+        ordinal,
+        table.toString(),
+        0,
+        length,
+        0,
+        0,
+        length,
+        new StorageFormat(
+            format.kind(),
+            format.inputFormat(),
+            format.outputFormat(),
+            format.serdeLibrary(),
+            properties),
+        List.of(),
+        List.of(),
+        partition.values(),
+        OptionalInt.empty());
+  }
+
+  /** Returns the lines of a split, or null if the split refers to a file. */
+  static @Nullable String linesOf(Split split) {
+    return split.storage().serdeProperties().get(LINES_PROPERTY);
+  }
+}

@@ -1,0 +1,98 @@
+package io.nyala.storage.statistics;
+
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.vector.BytesVector;
+import io.nyala.spi.vector.Decimal128Vector;
+import io.nyala.spi.vector.DoubleVector;
+import io.nyala.spi.vector.FlatVector;
+import io.nyala.spi.vector.LongVector;
+import io.nyala.spi.vector.TimestampVector;
+import java.nio.ByteBuffer;
+
+/**
+ * Adds the values of one column to a {@link ThetaSketch}, which estimates the number of distinct
+ * values. Each value is added in the "binary single-value serialization" of Iceberg's
+ * specification. Puffin, Iceberg's file format for statistics, requires this serialization. Not
+ * thread-safe.
+ */
+final class ThetaSketchGatherer {
+  private final DataType type;
+  private final ThetaSketch sketch = new ThetaSketch();
+  private final ByteBuffer scratch = ByteBuffer.allocate(2 * Long.BYTES);
+
+  ThetaSketchGatherer(DataType type) {
+    this.type = type;
+  }
+
+  ThetaSketch sketch() {
+    return sketch;
+  }
+
+  /** Adds the values at the first {@code count} positions. The values must not be NULL. */
+  void add(FlatVector values, int[] positions, int count) {
+    for (int i = 0; i < count; i++) {
+      add(values, positions[i]);
+    }
+  }
+
+  private void add(FlatVector values, int position) {
+    switch (type.kind()) {
+      case BOOLEAN -> addLittleEndian(((LongVector) values).values()[position], 1);
+      case INT, DATE -> addLittleEndian(((LongVector) values).values()[position], Integer.BYTES);
+      case BIGINT -> addLittleEndian(((LongVector) values).values()[position], Long.BYTES);
+      case FLOAT ->
+          addLittleEndian(
+              Float.floatToIntBits((float) ((DoubleVector) values).values()[position]),
+              Float.BYTES);
+      case DOUBLE ->
+          addLittleEndian(
+              Double.doubleToLongBits(((DoubleVector) values).values()[position]), Double.BYTES);
+      case TIMESTAMP, TIMESTAMPLOCALTZ -> addTimestamp((TimestampVector) values, position);
+      case DECIMAL -> addDecimal(values, position);
+      case STRING, BINARY -> {
+        BytesVector bytes = (BytesVector) values;
+        sketch.add(bytes.data(), bytes.starts()[position], bytes.lengths()[position]);
+      }
+      default ->
+          throw new IllegalArgumentException(
+              "cannot build a theta sketch for the type "
+                  + type
+                  + ", which is not a primitive type of Iceberg");
+    }
+  }
+
+  private void addLittleEndian(long value, int length) {
+    sketch.add(scratch.putLong(0, Long.reverseBytes(value)).array(), 0, length);
+  }
+
+  /**
+   * Adds a timestamp as microseconds since 1970. A timestamp with sub-microsecond digits is added
+   * as nanoseconds since 1970 instead.
+   */
+  private void addTimestamp(TimestampVector values, int position) {
+    long seconds = values.seconds()[position];
+    int nanos = values.nanos()[position];
+    addLittleEndian(
+        nanos % 1_000 == 0 ? seconds * 1_000_000 + nanos / 1_000 : seconds * 1_000_000_000 + nanos,
+        Long.BYTES);
+  }
+
+  /**
+   * Adds a decimal as its unscaled value in big-endian two's complement, with as few bytes as
+   * possible.
+   */
+  private void addDecimal(FlatVector values, int position) {
+    if (values instanceof Decimal128Vector wide) {
+      scratch.putLong(0, wide.high()[position]).putLong(Long.BYTES, wide.low()[position]);
+    } else {
+      long unscaled = ((LongVector) values).values()[position];
+      scratch.putLong(0, unscaled >> (Long.SIZE - 1)).putLong(Long.BYTES, unscaled);
+    }
+    byte[] bytes = scratch.array();
+    int start = 0;
+    while (start < bytes.length - 1 && bytes[start] == bytes[start + 1] >> (Byte.SIZE - 1)) {
+      start++;
+    }
+    sketch.add(bytes, start, bytes.length - start);
+  }
+}
