@@ -146,7 +146,8 @@ public final class LedgerCheck implements Callable<Integer> {
         work.runRound();
       }
       Map<String, Double> growth = readFigures.call();
-      // Long queries hide errors per statement, so small queries are also measured on their own.
+      // A fixed measuring error per statement is lost in the cost of long queries, so small queries
+      // are also measured separately.
       for (int i = 0; i < SMALL_QUERY_ROUNDS; i++) {
         work.runSmallQueries();
       }

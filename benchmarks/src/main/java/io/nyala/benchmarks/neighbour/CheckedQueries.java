@@ -74,7 +74,8 @@ final class CheckedQueries {
   }
 
   /**
-   * Lets DuckDB answer all queries, unless it has done so before. Returns the answers' directory.
+   * Computes the expected results of all queries with DuckDB, unless an earlier run has stored
+   * them. Returns the directory of the result files.
    */
   static Path computeAnswers(BenchmarkSettings settings) throws IOException, SQLException {
     List<String> queries = allQueries();

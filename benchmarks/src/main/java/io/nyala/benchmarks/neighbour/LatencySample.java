@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The latencies of the victim under one condition. They are kept in blocks of consecutive queries,
- * because slow queries tend to follow each other.
+ * Holds the latencies of the measured query (the victim), either without background load or under
+ * one kind of load. The latencies are kept in blocks of consecutive queries, because slow queries
+ * tend to follow each other.
  */
 final class LatencySample {
   private static final int RESAMPLINGS = 2000;

@@ -18,13 +18,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Main class of the process that runs the JDBC clients of the neighbours. {@link NeighbourProcess}
- * controls it with pairs of lines on the standard input:
+ * Main class of the process that runs the JDBC clients that generate the background load (the noisy
+ * neighbour). {@link NeighbourProcess} controls the process with pairs of lines on the standard
+ * input:
  *
  * <ol>
- *   <li>The name of a {@link BackgroundLoadKind} starts its load.
- *   <li>The begin and the end of a period stop the load. The process answers with the units of work
- *       that were completed in the period. On Linux, all processes share {@link System#nanoTime}.
+ *   <li>The first line is the name of a {@link BackgroundLoadKind}, and starts that load.
+ *   <li>The second line holds the start and the end of the measured period, and stops the load. The
+ *       process answers with the units of work, such as queries, that were completed in the period.
+ *       Both times are values of {@link System#nanoTime}, which all processes share on Linux.
  * </ol>
  */
 public final class NeighbourClientMain {

@@ -14,16 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts and controls the process of {@link NeighbourClientMain}. That process stands in for the
- * machines of other users. It therefore shares no heap with the victim's client, and can be given
- * the lowest priority. Needs Linux with {@code setsid} and {@code chrt} of util-linux.
+ * Starts and controls the process of {@link NeighbourClientMain}, which generates the background
+ * load (the noisy neighbour). That process stands in for the machines of other users. It therefore
+ * shares no heap with the client of the measured query, and can be given the lowest priority. Needs
+ * Linux with {@code setsid} and {@code chrt} of util-linux.
  */
 final class NeighbourProcess implements AutoCloseable {
   private final Process process;
   private final Writer commands;
   private final BufferedReader answers;
 
-  /** Starts the process, and waits until it has opened its sessions. */
+  /** Starts the process, and waits until it has opened its JDBC connections. */
   NeighbourProcess(Path sandboxDirectory, Path answerDirectory) throws IOException {
     List<String> command = new ArrayList<>();
     command.add("setsid");
@@ -49,8 +50,8 @@ final class NeighbourProcess implements AutoCloseable {
   /** Lets the process use only the processor time that no other process wants. */
   void lowerPriority() throws IOException, InterruptedException {
     String id = Long.toString(process.pid());
-    // With autogroups, Linux first divides the processors among sessions. The priority of a thread
-    // counts only within its session; see "The autogroup feature" in sched(7).
+    // With autogroups, Linux first divides the processors among process sessions (see setsid). The
+    // priority of a thread counts only within its session; see "The autogroup feature" in sched(7).
     Path autogroup = Path.of("/proc", id, "autogroup");
     if (Files.exists(autogroup)) {
       Files.writeString(autogroup, "19");
@@ -88,7 +89,7 @@ final class NeighbourProcess implements AutoCloseable {
     return line;
   }
 
-  /** Lets the process close its sessions and end. */
+  /** Tells the process to close its JDBC connections, and waits until it has exited. */
   @Override
   public void close() throws IOException {
     commands.close();

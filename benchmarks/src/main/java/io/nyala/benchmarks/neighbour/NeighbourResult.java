@@ -3,20 +3,23 @@ package io.nyala.benchmarks.neighbour;
 import java.util.Locale;
 import java.util.Map;
 
-/** The sums over all rounds for one condition: the victim alone, or beside one neighbour. */
+/**
+ * Sums up the measurements of all rounds for one condition: the measured query (the victim) runs
+ * either alone, or beside one kind of background load (a neighbour).
+ */
 final class NeighbourResult {
   private static final int GOAL_PERCENT = 10;
 
   private final LatencySample latencies = new LatencySample();
   private int discardedQueries;
-  private long undisturbedNanos;
+  private long keptBlockWallNanos;
   private long clusterCpuNanos;
   private long loadNanos;
   private double neighbourUnits;
 
   void addBlock(long[] latencyNanos, long wallNanos, long cpuNanos) {
     latencies.addBlock(latencyNanos);
-    undisturbedNanos += wallNanos;
+    keptBlockWallNanos += wallNanos;
     clusterCpuNanos += cpuNanos;
   }
 
@@ -88,6 +91,6 @@ final class NeighbourResult {
   }
 
   private double clusterProcessors() {
-    return (double) clusterCpuNanos / undisturbedNanos;
+    return (double) clusterCpuNanos / keptBlockWallNanos;
   }
 }

@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Measures the victim in rounds. In each round, the victim runs alone and beside each neighbour.
- * The neighbours come in random order, so a slow change of the machine's speed affects all of them
- * alike.
+ * Measures the latency of one query (the victim) in rounds. In each round, the victim runs alone
+ * and beside each kind of background load (a neighbour). The neighbours come in random order, so a
+ * slow change of the machine's speed affects all of them alike.
  */
 final class NeighbourRounds {
   private static final int MIN_PAUSE_MILLIS = 50;
@@ -38,7 +38,10 @@ final class NeighbourRounds {
   private final StringBuilder samples =
       new StringBuilder("neighbour\tbegin_nanos\tlatency_nanos\tother_processors\n");
 
-  /** The clock, and the CPU time so far of the cluster and of programs that are not measured. */
+  /**
+   * One reading of three counters: the wall clock, the CPU time of the cluster, and the CPU time of
+   * programs that are not part of the benchmark.
+   */
   private record Usage(long wallNanos, long clusterNanos, long otherNanos) {}
 
   NeighbourRounds(
@@ -79,8 +82,8 @@ final class NeighbourRounds {
   /**
    * Runs the rounds, and returns the results as Markdown tables.
    *
-   * @param duration how long the victim is measured beside each neighbour in each round. Each
-   *     comparison needs the victim alone, so that phase is half as long again
+   * @param duration how long the victim is measured beside each neighbour in each round. The phase
+   *     without a neighbour is the baseline of every comparison, so it lasts 1.5 times as long
    */
   String measure(List<BackgroundLoadKind> neighbours, int rounds, Duration duration)
       throws Exception {
@@ -107,7 +110,10 @@ final class NeighbourRounds {
     return samples.toString();
   }
 
-  /** Runs one block without measuring it, so that the load is steady, and then measures blocks. */
+  /**
+   * Runs one block of queries without measuring it, so that the load is steady, and then measures
+   * blocks.
+   */
   private Period runPhase(String label, NeighbourResult result, Duration duration)
       throws Exception {
     List<Period> unused = runBlock();
@@ -156,8 +162,8 @@ final class NeighbourRounds {
     long cluster = ProcessCpu.nanos(clusterProcessIds);
     long clients =
         ProcessCpu.nanos(List.of(ProcessHandle.current().pid(), neighbourClients.processId()));
-    // The first line sums all processors. Its numbers 4 and 5 are idle and iowait; see
-    // proc_stat(5).
+    // The first line of /proc/stat sums all processors. Its fourth and fifth numbers are idle and
+    // iowait; see proc_stat(5).
     List<String> lines = Files.readAllLines(Path.of("/proc/stat"));
     long processors = lines.stream().filter(line -> line.startsWith("cpu")).count() - 1;
     String[] ticks = lines.get(0).split(" +");

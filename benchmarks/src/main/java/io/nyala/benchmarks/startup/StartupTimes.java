@@ -165,8 +165,8 @@ public final class StartupTimes implements Callable<Integer> {
         "hdfs,metastore,policy-admin,coordinator,executor1",
         "--executor-heap",
         "4g");
-    // The figures are those of a new coordinator in a running cluster, so the client and the other
-    // processes have seen the query before.
+    // The goal is to measure a new coordinator in a running cluster. The query therefore runs once
+    // before the restart, to warm up the client and the other processes.
     KerberosUser user = KerberosUser.login(sandbox, SandboxPrincipals.ADMINISTRATOR);
     try (Connection connection = user.connect("tpch")) {
       run(connection, FIRST_QUERY);

@@ -140,7 +140,10 @@ public final class DriverRunner {
     }
   }
 
-  /** A time slice also ends when its query has become a bulk query, which has a lower priority. */
+  /**
+   * Returns whether the time slice must end early: either the worker pool asks for that, or the
+   * query has become a bulk query (one with a large result), which has a lower priority.
+   */
   private boolean shouldYield() {
     return pool.shouldYield(queryTime) || queryTime.isBulk() != isQueuedAsBulk;
   }

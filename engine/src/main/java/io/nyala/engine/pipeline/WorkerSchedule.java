@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A pool is light if it is below its CPU share, and heavy if it has used up that share. Light
  *       pools go before heavy pools. While a light pool is busy (has work), heavy pools also leave
  *       some threads idle (see {@link ProcessorShares}). A light pool that has only {@linkplain
- *       QueryWorkerTime#isBulk bulk queries} yields to other light pools in the same way.
+ *       QueryWorkerTime#isBulk bulk queries} (queries with a large result) yields to other light
+ *       pools as a heavy pool does.
  *   <li>The {@link FairQueue} chooses among the remaining pools by their weights.
  * </ol>
  *

@@ -204,7 +204,7 @@ final class QueryTasks {
   }
 
   /** Runs work on the calling thread, and charges its CPU time to the query. */
-  <T> T charged(Supplier<T> work) {
+  <T> T callAndCharge(Supplier<T> work) {
     return queryCost.meter().callWithoutIo(work);
   }
 

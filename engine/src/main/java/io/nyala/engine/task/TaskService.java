@@ -137,7 +137,8 @@ public final class TaskService implements RpcHandler, AutoCloseable {
   }
 
   /**
-   * Answers a call that belongs to no query, so that the thread's next query does not pay for it.
+   * Answers a call that belongs to no query. The work runs under {@link CostMeter#NONE}, because
+   * its CPU time would otherwise be charged to the next query that uses this thread.
    */
   private static CompletableFuture<ByteBuffer> answerAsOverhead(Supplier<ByteBuffer> answer) {
     return CompletableFuture.completedFuture(CostMeter.NONE.call(answer));
@@ -233,7 +234,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     }
     QueryTasks query = create(request);
     Task resultTask = query.task(request.tasks().get(request.tasks().size() - 1).id());
-    return query.charged(
+    return query.callAndCharge(
         () -> {
           query.start();
           return query
@@ -294,7 +295,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
 
   private CompletableFuture<ByteBuffer> status(WireReader in) {
     QueryTasks query = requireQuery(QueryTasks.QueryAttemptId.read(in));
-    return query.charged(
+    return query.callAndCharge(
         () ->
             query
                 .status(in.readSignedLong(), services.config().longPollTimeout())
@@ -320,7 +321,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
       return CompletableFuture.completedFuture(
           new QueryStatus(0, true, Optional.empty(), List.of(), Cost.ZERO).encode());
     }
-    return query.charged(() -> cancelAndRelease(query));
+    return query.callAndCharge(() -> cancelAndRelease(query));
   }
 
   private static CompletableFuture<ByteBuffer> cancelAndRelease(QueryTasks query) {
@@ -348,7 +349,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     if (task.output() instanceof OutputBuffer buffer) {
       buffer.setNetworkSpeed(partition, bytesPerSecond);
     }
-    return query.charged(
+    return query.callAndCharge(
         () -> {
           CompletableFuture<FetchedPages> pages =
               task.output().fetch(partition, token, maxBytes, services.config().longPollTimeout());

@@ -10,7 +10,7 @@ import java.util.Set;
  * class never calls the server. Thread-safe.
  */
 public final class StatementWarnings {
-  /** The SQLSTATE of a warning without a subclass. */
+  /** The SQLSTATE of a general warning: class 01, no subclass. */
   private static final String SQL_STATE = "01000";
 
   private final Set<String> messages = new LinkedHashSet<>(); // guarded by this

@@ -16,8 +16,9 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 
 /**
- * Reads the TLS key and the database password of the policy admin. The process and {@code nyala
- * check} both use this class, so they accept the same files. No message contains a password.
+ * Reads the TLS key and the database password of the policy admin. The policy admin and the command
+ * {@code nyala check} both use this class, so they accept the same files. No message contains a
+ * password.
  */
 public final class PolicyAdminCredentials {
   private PolicyAdminCredentials() {}
@@ -67,7 +68,7 @@ public final class PolicyAdminCredentials {
     }
   }
 
-  /** Returns the first line of the file that the key names; empty if the key is empty. */
+  /** Returns the first line of the file that a setting names; empty if the setting is empty. */
   private static String readPassword(SiteConfiguration configuration, ConfigKey<String> key) {
     String file = configuration.get(key);
     try {

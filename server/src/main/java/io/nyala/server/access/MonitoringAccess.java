@@ -32,7 +32,7 @@ public record MonitoringAccess(AccessControl accessControl, Set<String> listedAd
   private static final AccessRequest ADMINISTER_SERVICE =
       new AccessRequest(AccessAction.SERVICEADMIN, new ServiceObject());
 
-  /** Stands in place of the statement in the audit record of a refusal. */
+  /** The text that the audit record of a refusal shows in place of a SQL statement. */
   private static final String AUDITED_REQUEST =
       "refused: request of the web interface, the REST API or a replay bundle";
 
@@ -53,7 +53,8 @@ public record MonitoringAccess(AccessControl accessControl, Set<String> listedAd
    *
    * @param table the name of a table in the database {@code sys}
    * @throws NyalaException ACCESS_DENIED if the user has a row filter or a mask on the table, or
-   *     has SELECT on the table but not on all of its columns; POLICY_UNAVAILABLE without policies
+   *     has SELECT on the table but not on all of its columns; POLICY_UNAVAILABLE if the policies
+   *     are not available
    */
   public void requireUnrestricted(UserIdentity user, String table, List<Column> columns) {
     AccessContext context = new AccessContext(user, "", "", AUDITED_REQUEST);

@@ -44,8 +44,10 @@ public record HistoryConfig(Duration retention, long maxBytes) {
   public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, RETENTION, MAX_SIZE);
 
   /**
-   * Returns how many bytes of one user a coordinator stores per day in regular segments. Over the
-   * whole retention period, these bytes add up to a sixteenth of the maximum size.
+   * Returns a user's daily share: how many bytes of the user's statements a coordinator stores per
+   * day in regular history files. Further statements go into {@linkplain HistorySegment.Kind#EXCESS
+   * excess segments}. Over the whole retention period, the daily shares of one user add up to a
+   * sixteenth of the maximum size.
    */
   long dailyShareBytes() {
     return maxBytes / 16 / retention.toDays();

@@ -66,7 +66,7 @@ final class HistoryReader {
   private record DayListing(List<SegmentState> segments, long generation, long listedAtMillis) {}
 
   private final HistoryDirectory directory;
-  private final Function<HistorySegment, Optional<QueryFileContent>> ownQueries;
+  private final Function<HistorySegment, Optional<QueryFileContent>> queriesOfOwnSegment;
   private final Clock clock;
   private final ReentrantLock listingLock = new ReentrantLock();
 
@@ -85,14 +85,15 @@ final class HistoryReader {
       new LinkedHashMap<>(16, 0.75f, true);
 
   /**
-   * @param ownQueries returns the statements of the segment that this coordinator is writing.
-   *     Reading them from the file again would be the largest cost of an open web page
+   * @param queriesOfOwnSegment returns the statements of the segment that this coordinator is
+   *     writing. They come from memory, because reading them from the file again would be the
+   *     largest cost of serving an open web page
    */
   HistoryReader(
       HistoryDirectory directory,
-      Function<HistorySegment, Optional<QueryFileContent>> ownQueries,
+      Function<HistorySegment, Optional<QueryFileContent>> queriesOfOwnSegment,
       Clock clock) {
-    this.ownQueries = ownQueries;
+    this.queriesOfOwnSegment = queriesOfOwnSegment;
     this.directory = directory;
     this.clock = clock;
   }
@@ -197,7 +198,7 @@ final class HistoryReader {
 
   private SegmentState readNewLines(SegmentState before) {
     HistorySegment segment = before.segment();
-    QueryFileContent own = ownQueries.apply(segment).orElse(null);
+    QueryFileContent own = queriesOfOwnSegment.apply(segment).orElse(null);
     if (own != null) {
       return own.endOffset() == before.index().queryBytes() && before.isReadable()
           ? before

@@ -16,9 +16,11 @@ import org.slf4j.LoggerFactory;
  * closes the segments that dead coordinators have left open. A segment is a group of history files,
  * and is closed by writing its index file.
  *
- * <p>If the history is too large, regular segments keep up to three quarters of the maximum size,
- * and excess segments up to a quarter. Each kind may use the room that the other kind leaves free.
- * A flood of statements from one user therefore displaces mainly excess segments.
+ * <p>Each user has a daily share of bytes. Regular segments hold the statements within that share,
+ * and excess segments hold the statements beyond it. If the history is too large, regular segments
+ * keep up to three quarters of the maximum size, and excess segments up to a quarter. Each kind may
+ * use the room that the other kind leaves free. A flood of statements from one user therefore
+ * displaces mainly excess segments.
  */
 final class HistoryRetention {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRetention.class);

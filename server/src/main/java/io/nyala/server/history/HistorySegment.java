@@ -26,7 +26,10 @@ record HistorySegment(long createdAtMillis, String writerId) {
 
   /** The two kinds of segments. Each kind has its own part of the history's maximum size. */
   enum Kind {
-    /** Holds the statements that fit into the daily share of their user. */
+    /**
+     * Holds the statements that fit into the {@linkplain HistoryConfig#dailyShareBytes daily share}
+     * of bytes of their user.
+     */
     REGULAR,
     /** Holds the further statements of users who have used up their daily share. */
     EXCESS

@@ -97,7 +97,7 @@ final class HistoryStorage {
 
   @SuppressWarnings("GuardedBy") // this method of the writer is thread-safe
   void pauseWritesWith(Consumer<String> pause) {
-    writer.pauseWith(pause);
+    writer.setPauseAction(pause);
   }
 
   HistoryReader reader() {

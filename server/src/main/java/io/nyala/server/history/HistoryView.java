@@ -158,7 +158,8 @@ public final class HistoryView {
    * if its count is 0.
    *
    * @param fromMillis ended statements that started before this time are not counted; unfinished
-   *     statements are always counted. Under high load, the limit can be up to a minute earlier
+   *     statements are always counted. Under high load, the count can include statements that
+   *     started up to a minute before this time
    */
   public Map<StatementState, Long> countByState(long fromMillis) {
     Map<StatementState, Long> counts = new EnumMap<>(StatementState.class);

@@ -35,7 +35,10 @@ import org.slf4j.LoggerFactory;
 final class HistoryWriter {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryWriter.class);
 
-  /** A batch that has taken this long makes no more pauses, so that the history keeps up. */
+  /**
+   * After a batch has taken this long, the writer stops pausing between its statements, so that the
+   * history does not fall behind.
+   */
   private static final Duration MAX_PAUSED_TIME = Duration.ofMillis(500);
 
   private final HistoryDirectory directory;
@@ -53,7 +56,10 @@ final class HistoryWriter {
 
   private LocalDate countedDay = LocalDate.EPOCH;
 
-  /** The segments that were open when the last write failed. They may hold a part of its batch. */
+  /**
+   * The segments that were open when the last write failed. They may hold a part of the batch of
+   * that write.
+   */
   private final Deque<HistorySegment> failedSegments = new ArrayDeque<>();
 
   /**
@@ -70,8 +76,11 @@ final class HistoryWriter {
     this.clock = clock;
   }
 
-  /** Sets the action that runs before each statement, and receives its pool. Thread-safe. */
-  void pauseWith(Consumer<String> action) {
+  /**
+   * Sets the action that can delay the writer. The action runs before each statement is written,
+   * and receives the name of the statement's resource pool. Thread-safe.
+   */
+  void setPauseAction(Consumer<String> action) {
     pause = action;
   }
 

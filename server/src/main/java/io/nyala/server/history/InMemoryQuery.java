@@ -14,7 +14,7 @@ interface InMemoryQuery {
   /** Builds the statement's current profile; empty if no profile is kept. */
   Optional<ProfileDocument> profileDocument();
 
-  /** Frees the memory from which the profile would be built. Must not block. */
+  /** Releases the data from which the statement's profile would be built. Must not block. */
   default void dropProfile() {}
 
   static InMemoryQuery withoutProfile(QueryRecord query) {

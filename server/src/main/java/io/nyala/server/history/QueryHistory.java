@@ -129,8 +129,8 @@ public final class QueryHistory {
   }
 
   /**
-   * Sets the action that delays the writing of a statement while other pools need the processors.
-   * The action receives the statement's pool.
+   * Sets the action that delays the writing of a statement while other resource pools need the
+   * processors. The action receives the name of the statement's pool.
    */
   public void pauseWritesWith(Consumer<String> pause) {
     storage.ifPresent(stored -> stored.pauseWritesWith(pause));

@@ -37,7 +37,8 @@ final class QueryRecorder {
 
   /**
    * A successful statement counts as quick if it takes less time than this. Only a limited number
-   * of quick statements per second keep their profile, and in addition the first one of each user.
+   * of quick statements per second keep their profile. Each user's first quick statement in a
+   * second keeps its profile even above that limit.
    */
   private static final long QUICK_STATEMENT_MILLIS = 100;
 
@@ -151,7 +152,7 @@ final class QueryRecorder {
     }
   }
 
-  /** Drops the oldest profile of the user who has the most profiles. The statement stays. */
+  /** Drops the oldest profile of the user who has the most profiles. The statement is kept. */
   @GuardedBy("this")
   private void dropOneProfile() {
     UserBacklog largest =

@@ -99,9 +99,10 @@ record SegmentIndex(
   }
 
   /**
-   * Returns whether a count of the statements since a time includes the whole segment. That is also
-   * the case for a large segment that begins slightly too early. On a busy cluster, the limit lies
-   * in another segment every few seconds, and an exact count would read each of them.
+   * Returns whether a count of the statements that started at or after {@code fromMillis} includes
+   * the whole segment. A large segment also counts whole if it begins slightly before that time. On
+   * a busy cluster, {@code fromMillis} moves into another segment every few seconds, and an exact
+   * count would have to read each of these segments.
    */
   boolean isCountedWhole(long fromMillis) {
     return firstStartMillis >= fromMillis

@@ -60,7 +60,8 @@ final class SegmentWriter {
   }
 
   /**
-   * Returns what a reader of the file would get. Call this method directly after {@link #flush}.
+   * Returns, from memory, the statements that a reader of the segment's query file would get. Call
+   * this method directly after {@link #flush}.
    */
   QueryFileContent flushedQueries() {
     return new QueryFileContent(List.copyOf(statements), lengthOf(FileKind.QUERIES));

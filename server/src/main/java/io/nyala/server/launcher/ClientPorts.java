@@ -172,9 +172,7 @@ final class ClientPorts implements AutoCloseable {
         .collect(toUnmodifiableMap(ClientListener::name, ClientListener::port));
   }
 
-  /**
-   * Returns the addresses under which clients reach these ports and those of other coordinators.
-   */
+  /** Returns the addresses at which clients reach these ports and those of other coordinators. */
   ClusterAddresses addresses(
       KerberosLogin login, KerberosLogin httpLogin, CoordinatorNames running) {
     ServicePrincipal own = ServicePrincipal.parse(login.principal());

@@ -447,7 +447,7 @@ public final class Coordinator implements AutoCloseable {
                 sql));
     publishPorts(execution.zooKeeper(), discovery, cluster, startupTimeout);
     cluster.acceptDrainRequests();
-    warmUp.continueUnless(
+    warmUp.continueUnlessBusy(
         () ->
             operations.unclosedOperations().stream().anyMatch(each -> !each.state().isTerminal()));
   }

@@ -189,7 +189,10 @@ final class StatementCompilerAndRunner {
     }
   }
 
-  /** Returns a consumer that fills the spool. For a heavy pool, it pauses before each batch. */
+  /**
+   * Returns a consumer that fills the operation's result spool. If the resource pool has used up
+   * its CPU share, the consumer may pause before each batch (see {@link ProcessorGate#pause}).
+   */
   private static ResultConsumer resultConsumer(Operation operation, ProcessorGate gate) {
     if (operation.resultSpool().isEmpty()) {
       return ResultConsumer.DISCARDING;

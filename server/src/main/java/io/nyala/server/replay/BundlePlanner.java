@@ -63,7 +63,10 @@ final class BundlePlanner {
   /** The current database, the query id and the current time of a statement. */
   record Origin(String database, String queryId, Instant time) {}
 
-  /** Returns the plan itself. Its scans are not authorized, so executors would refuse it. */
+  /**
+   * Plans a statement, and returns the plan as an object rather than as text. Its scans are not
+   * authorized, so executors would refuse it.
+   */
   PlannedQuery plan(Origin origin, String text, Map<String, String> settings, int executors) {
     SessionSettings session = new SessionSettings().withOverrides(settings);
     Statement query = extractQuery(planner.parse(text, session.parseSettings()));

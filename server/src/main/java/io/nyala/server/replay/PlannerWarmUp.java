@@ -60,9 +60,10 @@ public final class PlannerWarmUp implements AutoCloseable {
    * Lets the warm-up go on after its first query, which loads most classes. Call this method when
    * the coordinator has started, so that the other queries do not delay the start.
    *
-   * @param condition the warm-up waits before each query for as long as this holds
+   * @param condition tells whether the coordinator is busy. The warm-up waits before each query
+   *     while this condition holds
    */
-  public void continueUnless(BooleanSupplier condition) {
+  public void continueUnlessBusy(BooleanSupplier condition) {
     isBusy = condition;
   }
 
@@ -83,7 +84,10 @@ public final class PlannerWarmUp implements AutoCloseable {
     }
   }
 
-  /** Plans each query {@code rounds} times, and returns the number of plans made in time. */
+  /**
+   * Plans each query {@code rounds} times, and returns the number of plans that were begun within
+   * the time limit.
+   */
   int run(int rounds) throws InterruptedException {
     long deadline = System.nanoTime() + timeLimit.toNanos();
     BundlePlanner planner = new BundlePlanner(new Planner(), PlannerWarmUp::table);

@@ -197,7 +197,7 @@ final class ClientCalls extends MetadataCalls {
     return costAttribution.beginMeasuring();
   }
 
-  /** Returns the meter of the latest call. */
+  /** Returns the cost meter of the connection's latest call. */
   CostMeter currentMeter() {
     return costAttribution.currentMeter();
   }
@@ -491,7 +491,10 @@ final class ClientCalls extends MetadataCalls {
     return response;
   }
 
-  /** Runs a call, and adds the warnings of the operation that the call returns to its status. */
+  /**
+   * Runs a call, and returns its status. If the call returns an operation, the status includes that
+   * operation's warnings.
+   */
   private TStatus runForStatusWithWarnings(Supplier<Optional<Operation>> call) {
     List<String> warnings = new ArrayList<>();
     TStatus status =

@@ -97,7 +97,7 @@ public final class ThriftEndpoint implements MessageHandler {
     return new ThriftMessage(calls, message, calls::setCurrentCallHeader, workers).process();
   }
 
-  /** Charges the encryption to the user and pool of the call that is answered. */
+  /** Encrypts a reply, and charges the CPU time to the user and resource pool of the call. */
   @Override
   public void encryptReply(Peer peer, Runnable encryption) {
     ClientCalls calls = callsByConnectionId.get(peer.connectionId());

@@ -3,7 +3,7 @@ package io.nyala.server.web;
 import java.nio.ByteBuffer;
 
 /**
- * The answer of a route that a browser saves as a file.
+ * An HTTP response that the browser saves as a file.
  *
  * @param fileName may contain only ASCII letters, digits and {@code ._+-}, which need no escaping
  *     in a header

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>No work waits longer than {@link #MAX_DELAY}. The limit prevents a deadlock if the light pool
- * waits for something that the heavy pool holds, such as a lock or a query slot. A waiting turn
- * holds no thread. Thread-safe.
+ * waits for something that the heavy pool holds, such as a lock or a query slot. A task that waits
+ * for its {@link Turn} holds no thread. Thread-safe.
  */
 public final class ProcessorGate {
   static final Duration MAX_DELAY = Duration.ofMillis(200);
@@ -50,8 +50,8 @@ public final class ProcessorGate {
   static final Duration GRACE_PERIOD = Duration.ofMillis(3);
 
   /**
-   * How long a statement of a heavy pool keeps its turn after its compilation. A statement that
-   * runs longer mostly waits for executors, which apply the shares themselves.
+   * How long a statement of a heavy pool keeps its {@link Turn} after its compilation. A statement
+   * that runs longer mostly waits for executors, which apply the CPU shares themselves.
    */
   static final Duration MAX_EXTENSION = Duration.ofMillis(25);
 

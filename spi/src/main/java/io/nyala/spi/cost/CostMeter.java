@@ -26,12 +26,15 @@ public final class CostMeter {
   private static final ThreadLocal<@Nullable Scope> CURRENT_SCOPE = new ThreadLocal<>();
 
   /**
-   * For a thread of {@link #chargingHandovers}, its CPU time when its last scope ended; null for
-   * other threads.
+   * The thread's CPU time at the end of its last metered task, which is when the handover to its
+   * next task begins. Null unless {@link #chargingHandovers} has created the thread.
    */
   private static final ThreadLocal<@Nullable AtomicLong> HANDOVER_START_NANOS = new ThreadLocal<>();
 
-  /** A thread that uses more CPU time between two tasks has done other work than a handover. */
+  /**
+   * The most CPU time that a task is charged for its handover (see {@link #chargingHandovers}). A
+   * thread that uses more CPU time between two tasks has also done other work.
+   */
   static final long MAX_HANDOVER_NANOS = 1_000_000;
 
   private final IoCounters ioCounters;
@@ -76,10 +79,10 @@ public final class CostMeter {
   }
 
   /**
-   * Returns a factory for the threads of a pool that works for statements. Such a thread also
-   * charges each task for its handover: waking up, taking the task from the queue, and decoding the
-   * request. For small statements, handovers take several percent of the CPU time. Work that
-   * belongs to no statement should run through {@link #NONE} on these threads.
+   * Returns a factory for the threads of a thread pool that works for statements. Such a thread
+   * also charges each task for its handover: waking up, taking the task from the queue, and
+   * decoding the request. For small statements, handovers take several percent of the CPU time.
+   * Work that belongs to no statement should run through {@link #NONE} on these threads.
    */
   public static ThreadFactory chargingHandovers(ThreadFactory threads) {
     return loop ->
@@ -150,8 +153,9 @@ public final class CostMeter {
 
   /**
    * Lets the statement's work in this process start without waiting for the NameNode budget. Call
-   * this method while the statement holds a lock that blocks other statements, because those would
-   * have to wait too. The calls still count, so the pool's later work waits longer.
+   * this method while the statement holds a lock that blocks other statements, because those
+   * statements would have to wait too. The calls still count, so the pool's later work waits
+   * longer.
    *
    * @return an idempotent action that ends the exemption
    */

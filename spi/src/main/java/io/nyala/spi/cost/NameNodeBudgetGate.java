@@ -70,7 +70,8 @@ public final class NameNodeBudgetGate {
   }
 
   /**
-   * Lets tasks start without waiting, until the returned action runs. That action is idempotent.
+   * Exempts the statement from the NameNode budget: its tasks start without waiting. Returns an
+   * idempotent action that ends the exemption.
    */
   Runnable exempt() {
     exemptionCount.incrementAndGet();

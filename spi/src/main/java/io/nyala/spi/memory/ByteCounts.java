@@ -3,7 +3,7 @@ package io.nyala.spi.memory;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes numbers of bytes for people. */
+/** Formats byte counts as human-readable text. */
 public final class ByteCounts {
   private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
 

@@ -96,6 +96,7 @@ public final class ProcessorShares {
       return waitingTasks + runningTasks + openStatements > bulkTasks;
     }
 
+    /** Returns whether the pool has work other than bulk tasks, or is in its grace period. */
     private boolean isUrgentAt(long nanos) {
       return hasWorkBesidesBulk() || graceEndNanos - nanos > 0;
     }
@@ -337,7 +338,7 @@ public final class ProcessorShares {
   }
 
   /**
-   * @param bulkTasksYield whether a light pool is busy with other work than bulk tasks
+   * @param bulkTasksYield whether a light pool is busy with work other than bulk tasks
    */
   private void computeHeavyTaskLimit(boolean bulkTasksYield) {
     int lightTasks = 0;

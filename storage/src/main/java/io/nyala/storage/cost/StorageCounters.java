@@ -19,13 +19,17 @@ public final class StorageCounters implements IoCounters {
   private static final Set<Class<?>> KNOWN_FILE_SYSTEMS = ConcurrentHashMap.newKeySet();
 
   /**
-   * Hadoop's statistics, one for each class of file system. Hadoop returns this list only under a
-   * lock of the whole process, and each task of a statement reads the list twice.
+   * A copy of Hadoop's list of statistics, one for each class of file system. The list is copied
+   * because Hadoop returns it only under a process-wide lock, and each task of a statement reads
+   * the list twice.
    */
   private static volatile List<FileSystem.Statistics> knownStatistics = List.of();
 
-  /** Makes sure that the bytes of a file system are counted for each thread, and returns it. */
-  public static FileSystem counted(FileSystem fileSystem) {
+  /**
+   * Makes sure that the bytes that each thread reads from or writes to a file system are counted.
+   * Returns the same file system.
+   */
+  public static FileSystem trackBytesOf(FileSystem fileSystem) {
     if (!KNOWN_FILE_SYSTEMS.contains(fileSystem.getClass())) {
       refreshStatistics();
       KNOWN_FILE_SYSTEMS.add(fileSystem.getClass());

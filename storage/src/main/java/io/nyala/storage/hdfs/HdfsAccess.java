@@ -255,7 +255,7 @@ public final class HdfsAccess {
 
   private FileSystem connect(Path path) throws IOException {
     if (userFileSystems == null || user.isEmpty()) {
-      return StorageCounters.counted(path.getFileSystem(hadoopConfiguration));
+      return StorageCounters.trackBytesOf(path.getFileSystem(hadoopConfiguration));
     }
     if (!fileSystems.kindOf(path).isObjectStore()) {
       return userFileSystems.fileSystemFor(user, path);
@@ -271,7 +271,7 @@ public final class HdfsAccess {
               + "administrator can add the store to "
               + FileSystemConfig.SHARED_CREDENTIALS_KEY_NAME);
     }
-    return StorageCounters.counted(path.getFileSystem(hadoopConfiguration));
+    return StorageCounters.trackBytesOf(path.getFileSystem(hadoopConfiguration));
   }
 
   /**

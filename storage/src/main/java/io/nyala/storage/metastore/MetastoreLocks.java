@@ -102,7 +102,8 @@ public final class MetastoreLocks implements AutoCloseable {
   /**
    * A lock of this process, with the thread that took it and the time of its last confirmation.
    *
-   * @param endBudgetExemption see {@link CostMeter#exemptFromBudget}
+   * @param endBudgetExemption ends the statement's exemption from the limit on NameNode calls; see
+   *     {@link CostMeter#exemptFromBudget}
    */
   private record HeldLock(
       Thread thread, String tableNames, long confirmedNanos, Runnable endBudgetExemption) {}

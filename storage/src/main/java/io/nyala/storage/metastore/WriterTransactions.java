@@ -203,7 +203,8 @@ public final class WriterTransactions implements AutoCloseable {
     private volatile boolean isCommitting;
 
     /**
-     * One action for each lock that blocks other writers; see {@link CostMeter#exemptFromBudget}.
+     * The actions that end the statement's exemptions from the limit on NameNode calls. Each lock
+     * that blocks other writers has one exemption; see {@link CostMeter#exemptFromBudget}.
      */
     private final List<Runnable> endBudgetExemptions = new CopyOnWriteArrayList<>();
 

@@ -191,9 +191,10 @@ public final class SaslFrameServer implements AutoCloseable {
   }
 
   /**
-   * Creates a handler without Netty's own handshake timeout of 10 seconds. {@link SaslConnection}
-   * enforces the configured timeout for the whole login, and logs when it is reached. Hive's driver
-   * needs that time: it connects, then gets its Kerberos ticket, and only then begins with TLS.
+   * Creates a TLS handler without Netty's own handshake timeout of 10 seconds. {@link
+   * SaslConnection} enforces the configured timeout for the whole login, and logs when it is
+   * reached. Hive's driver needs that time: it connects, then gets its Kerberos ticket, and only
+   * then begins with TLS.
    */
   private SslHandler createTlsHandler(ServerTls serverTls) {
     SslHandler tlsHandler = new SslHandler(serverTls.createEngine(), handshakePool);

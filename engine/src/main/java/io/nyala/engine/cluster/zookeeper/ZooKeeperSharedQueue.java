@@ -125,8 +125,8 @@ public final class ZooKeeperSharedQueue implements SharedQueue, AutoCloseable {
   }
 
   /**
-   * Wakes the background thread, which calls the listener once for all changes. During an outage,
-   * that thread may hang, so the calling thread calls the listener.
+   * Wakes the background thread, which calls the listener once for all changes. During a ZooKeeper
+   * outage, the background thread may hang, so the calling thread calls the listener too.
    */
   private void notifyOfLocalChange() {
     synchronizationRequests.release();

@@ -67,8 +67,8 @@ final class VarianceAccumulator implements Accumulator {
     }
     Decimal128Vector vector = (Decimal128Vector) column.base();
     long low = vector.low()[position];
-    // Add the low word as a signed number. As an unsigned double, it would lose the digits of a
-    // small negative value.
+    // Add the low 64 bits of the decimal as a signed number. Converted to a double as an unsigned
+    // number, they would lose the digits of a small negative value.
     long high = vector.high()[position] + (low >>> 63);
     return (high * 0x1p64 + low) / decimalScaleDivisor;
   }

@@ -66,7 +66,8 @@ final class Certificates {
         keyStore);
     String secret = Files.readString(passwordFile);
     try {
-      // A loaded store keeps its iteration counts. Its private key is replaced by the certificate.
+      // Build the trust store from the loaded key store, so that it keeps the low iteration counts.
+      // The entry with the private key is replaced by the certificate alone.
       KeyStore trusted = KeyStore.getInstance(keyStore.toFile(), secret.toCharArray());
       Certificate certificate = trusted.getCertificate("sandbox");
       trusted.deleteEntry("sandbox");

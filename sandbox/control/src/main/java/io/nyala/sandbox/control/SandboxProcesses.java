@@ -30,9 +30,9 @@ final class SandboxProcesses {
   private static final String DATA_NODE_ROLES = "datanode1,datanode2,datanode3,datanode4";
 
   /**
-   * JVM options of the services around Nyala, which are chosen for a quick start. These services
-   * load no code of users. Without a large {@code MetaspaceSize}, loading their classes causes
-   * several full garbage collections.
+   * JVM options of the supporting services, such as HDFS and the metastore. The options are chosen
+   * for a quick start. These services load no code of users. Without a large {@code MetaspaceSize},
+   * loading their classes causes several full garbage collections.
    */
   private static final List<String> SERVICE_OPTIONS =
       List.of(
@@ -42,14 +42,14 @@ final class SandboxProcesses {
           "-XX:-BytecodeVerificationRemote");
 
   /** Leaves out the optimizing JIT compiler, which would take more CPU time than it saves. */
-  private static final List<String> FIRST_COMPILER_ONLY =
+  private static final List<String> NO_OPTIMIZING_JIT =
       List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=128m");
 
   /**
-   * Uses the optimizing JIT compiler ten times later than by default. DataNodes cannot do without
-   * it, because only its code encrypts with the processor's AES instructions.
+   * Uses the optimizing JIT compiler ten times later than by default. DataNodes need this compiler,
+   * because only the code that it generates encrypts with the processor's AES instructions.
    */
-  private static final List<String> SECOND_COMPILER_LATE =
+  private static final List<String> DELAYED_OPTIMIZING_JIT =
       List.of(
           "-XX:Tier4InvocationThreshold=50000",
           "-XX:Tier4MinInvocationThreshold=6000",
@@ -101,7 +101,7 @@ final class SandboxProcesses {
         "hdfs",
         "io.nyala.sandbox.hdfs.HdfsMain",
         serviceOptions(
-            SECOND_COMPILER_LATE,
+            DELAYED_OPTIMIZING_JIT,
             "-Xmx" + heap,
             "-Djava.security.auth.login.config="
                 + layout.configurationDirectory("hdfs").resolve("jaas.conf")),
@@ -125,28 +125,28 @@ final class SandboxProcesses {
             "metastore",
             "metastore",
             "io.nyala.sandbox.metastore.MetastoreMain",
-            serviceOptions(FIRST_COMPILER_ONLY, "-Xmx512m"),
+            serviceOptions(NO_OPTIMIZING_JIT, "-Xmx512m"),
             List.of()),
         new ProcessSpecification(
             "policy-admin",
             "policy-admin",
             "policy-admin",
             "io.nyala.security.admin.PolicyAdminMain",
-            serviceOptions(FIRST_COMPILER_ONLY, "-Xmx256m"),
+            serviceOptions(NO_OPTIMIZING_JIT, "-Xmx256m"),
             List.of()),
         new ProcessSpecification(
             "kafka",
             "kafka",
             "kafka",
             "io.nyala.sandbox.kafka.KafkaMain",
-            serviceOptions(FIRST_COMPILER_ONLY, "-Xmx512m"),
+            serviceOptions(NO_OPTIMIZING_JIT, "-Xmx512m"),
             List.of()),
         new ProcessSpecification(
             "database",
             "database",
             "database",
             "io.nyala.sandbox.database.DatabaseMain",
-            serviceOptions(FIRST_COMPILER_ONLY, "-Xmx128m"),
+            serviceOptions(NO_OPTIMIZING_JIT, "-Xmx128m"),
             List.of()));
   }
 

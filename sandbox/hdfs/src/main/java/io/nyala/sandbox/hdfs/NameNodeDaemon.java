@@ -80,7 +80,7 @@ final class NameNodeDaemon implements Daemon {
 
   /**
    * Gives the second NameNode a copy of the newly formatted directory, so that it need not wait
-   * until the first one runs. The copy appears in one step.
+   * until the first one runs. The copy is moved into place atomically.
    */
   private static void copyFormattedDirectory(Path source, Path target) throws IOException {
     if (Files.exists(target.resolve("current"))) {

@@ -16,8 +16,8 @@ import org.apache.hadoop.security.UserGroupInformation;
 
 /**
  * Counts the Thrift calls that the metastore receives from each user, and publishes the counts
- * through JMX. Hive's own metrics also count the methods that run inside other methods.
- * Thread-safe.
+ * through JMX. Hive's own metrics are unsuitable, because they also count the calls that one
+ * metastore method makes to another. Thread-safe.
  */
 public final class ClientCallCounter {
   private static final Set<String> THRIFT_METHODS =
@@ -25,7 +25,10 @@ public final class ClientCallCounter {
           .map(Method::getName)
           .collect(Collectors.toUnmodifiableSet());
 
-  /** The counter of this process. Hive creates the handlers that use it by reflection. */
+  /**
+   * The counter of this process. It is static because Hive creates the handlers that use it by
+   * reflection.
+   */
   static final ClientCallCounter INSTANCE = new ClientCallCounter();
 
   /** The operations of the JMX bean {@code io.nyala.sandbox:name=MetastoreCalls}. */

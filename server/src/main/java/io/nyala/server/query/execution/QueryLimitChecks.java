@@ -31,8 +31,8 @@ import java.util.Set;
  * <p>The limits leave out the plan nodes that access policies hide from the user, as the query's
  * profile does. Otherwise a user could measure hidden data exactly: the user would add visible data
  * of a known size to a query until the query is refused. A pool can {@linkplain
- * ResourcePool#countsHiddenData accept that risk}. Its messages then still contain no amounts, and
- * its warnings still leave out the hidden nodes. Thread-safe.
+ * ResourcePool#countsHiddenData accept that risk}. Even then, the error messages contain no
+ * measured amounts, and the warnings leave out the hidden nodes. Thread-safe.
  */
 final class QueryLimitChecks {
   private static final String SCAN_ADVICE =

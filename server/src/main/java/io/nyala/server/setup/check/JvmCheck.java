@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks that a JVM starts with the options and the libraries of the checked process. All other
- * steps run with the coordinator's options and libraries, because only these libraries contain the
+ * checks run with the coordinator's options and libraries, because only these libraries contain the
  * clients of all services.
  */
 final class JvmCheck {
@@ -43,7 +43,8 @@ final class JvmCheck {
     if (Files.exists(optionsFile)) {
       command.add("@" + optionsFile);
     }
-    // Other options can start agents, which open the ports and the files of a running process.
+    // Pass on only the -XX: and -Xmx options. Other options can start JVM agents, which would open
+    // the ports and the files that a running server uses.
     Stream.of(userOptions.split("\\s+"))
         .filter(option -> option.startsWith("-XX:") || option.startsWith("-Xmx"))
         .forEach(command::add);

@@ -168,9 +168,9 @@ final class AdministratorTasks {
   private void addZooKeeperTasks() {
     appendHeading("For the administrator of ZooKeeper");
     appendExplanation(
-        "This step is needed only if Nyala may not create its node. If the servers set\n"
-            + "kerberos.removeHostFromPrincipal or kerberos.removeRealmFromPrincipal, shorten the"
-            + " names likewise.");
+        "This step is needed only if Nyala may not create its node. If the ZooKeeper servers set\n"
+            + "kerberos.removeHostFromPrincipal or kerberos.removeRealmFromPrincipal, remove the"
+            + " host or\nthe realm from the principals in this command too.");
     String acl =
         plan.memberPrincipals().stream()
             .map(principal -> "sasl:" + principal + ":cdrwa")

@@ -9,7 +9,7 @@ import java.util.Set;
  *
  * @param name thrift, thrift-ldap or thrift-http
  * @param httpPath the URL path without slashes at its ends; empty for a binary port
- * @param protections the SASL protections of Kerberos on a binary port
+ * @param protections the SASL protection levels (QOP) that a binary port accepts with Kerberos
  * @param namespace the ZooKeeper node below which the port is published, if it is published
  */
 public record ClientListener(
@@ -21,7 +21,7 @@ public record ClientListener(
     Set<QualityOfProtection> protections,
     Optional<String> namespace) {
 
-  /** The login methods for which the page gives settings. */
+  /** The login methods for which the web page "Connect" shows client settings. */
   public enum LoginMethod {
     KERBEROS,
     PASSWORD

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Derives the ways in which clients can reach the cluster from the coordinator's configuration.
+ * Uses the coordinator's configuration to derive the ways in which clients can reach the cluster.
  *
  * <p>Host names come from Kerberos principals, as in the discovery nodes in ZooKeeper. The bind
  * address is of no use, because it is often a wildcard. The list of coordinators also comes from
@@ -32,10 +32,10 @@ public final class ClusterAddresses {
   /**
    * The service principals for which this coordinator accepts tickets.
    *
-   * @param ofBalancers the principals of load balancers, including those of the service HTTP
+   * @param balancerPrincipals the principals of load balancers, including those of the service HTTP
    */
   public record AcceptedPrincipals(
-      ServicePrincipal own, ServicePrincipal ownHttp, List<ServicePrincipal> ofBalancers) {}
+      ServicePrincipal own, ServicePrincipal ownHttp, List<ServicePrincipal> balancerPrincipals) {}
 
   /**
    * The coordinators as they are registered in the cluster.
@@ -91,11 +91,14 @@ public final class ClusterAddresses {
         .toList();
   }
 
-  /** Assumes that the host of a balancer's principal uses the port numbers of the coordinators. */
+  /**
+   * Derives the load balancer's addresses from the host in its Kerberos principal. Assumes that the
+   * load balancer uses the port numbers of the coordinators.
+   */
   private Map<String, HostPort> balancersFromPrincipals() {
     Map<String, HostPort> addresses = new HashMap<>();
-    if (!principals.ofBalancers().isEmpty()) {
-      String host = principals.ofBalancers().get(0).host();
+    if (!principals.balancerPrincipals().isEmpty()) {
+      String host = principals.balancerPrincipals().get(0).host();
       listeners.forEach(
           listener -> addresses.put(listener.name(), new HostPort(host, listener.port())));
     }
@@ -145,7 +148,8 @@ public final class ClusterAddresses {
       return Optional.ofNullable(balancersByListener.get(listener.name()))
           .flatMap(balancer -> choiceThrough(balancer, listener, login));
     }
-    // The discovery nodes announce Kerberos, and Hive's drivers follow them.
+    // The discovery nodes in ZooKeeper name Kerberos as the login method, and Hive's drivers use
+    // the method that they find there.
     if (route == Route.ZOOKEEPER
         && (listener.namespace().isEmpty() || login != LoginMethod.KERBEROS)) {
       return Optional.empty();
@@ -161,7 +165,10 @@ public final class ClusterAddresses {
             Optional.of(principals.ownHttp())));
   }
 
-  /** Returns empty for Kerberos if no principal is valid at all coordinators. */
+  /**
+   * Returns the way to connect through a load balancer. The result is empty for a Kerberos login if
+   * there is no service principal that all coordinators accept.
+   */
   private Optional<ConnectionChoice> choiceThrough(
       HostPort balancer, ClientListener listener, LoginMethod login) {
     Optional<ServicePrincipal> principal = principalOf(balancer, false);
@@ -183,12 +190,12 @@ public final class ClusterAddresses {
    * Returns a Kerberos service principal that all coordinators accept. Prefers a principal that
    * contains the load balancer's host name.
    */
-  private Optional<ServicePrincipal> principalOf(HostPort balancer, boolean ofHttpService) {
-    List<ServicePrincipal> shared = new ArrayList<>(principals.ofBalancers());
+  private Optional<ServicePrincipal> principalOf(HostPort balancer, boolean isHttpService) {
+    List<ServicePrincipal> shared = new ArrayList<>(principals.balancerPrincipals());
     if (coordinatorHosts.size() == 1) {
       shared.addAll(List.of(principals.own(), principals.ownHttp()));
     }
-    shared.removeIf(principal -> principal.primary().equals("HTTP") != ofHttpService);
+    shared.removeIf(principal -> principal.primary().equals("HTTP") != isHttpService);
     return shared.stream()
         .filter(principal -> principal.host().equalsIgnoreCase(balancer.host()))
         .findFirst()
@@ -196,8 +203,9 @@ public final class ClusterAddresses {
   }
 
   /**
-   * Returns the addresses of a port on all coordinators. The name of a running coordinator tells
-   * its Kerberos port. For all other ports, coordinators are expected to use the same number.
+   * Returns the addresses of a port on all coordinators. The registered name {@code host:port} of a
+   * running coordinator contains the number of its Kerberos port. For all other ports, coordinators
+   * are expected to use the same number as this coordinator.
    */
   private List<HostPort> coordinators(ClientListener listener) {
     String ownHost = principals.own().host();
@@ -215,7 +223,10 @@ public final class ClusterAddresses {
     return addresses.stream().distinct().toList();
   }
 
-  /** Returns the ports of the running coordinators on a host. Their names may lack the domain. */
+  /**
+   * Returns the ports of the running coordinators on a host. Their registered names may lack the
+   * domain of the host.
+   */
   private List<Integer> registeredPorts(String host) {
     return running.names().get().stream()
         .filter(name -> name.matches(".+:[0-9]{1,5}"))

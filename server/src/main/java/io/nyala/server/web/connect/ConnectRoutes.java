@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The routes of the page "Connect". Every authenticated user may call them: they show no data and
- * no metadata, only what a client must know to log in. The routes take no parameters, and use
- * nothing of a request except the authenticated user name.
+ * Serves the web page "Connect", which offers the JDBC driver and the settings of client tools.
+ * Every authenticated user may call these routes: they show no data and no metadata, only what a
+ * client must know to log in. The routes take no parameters, and use nothing of a request except
+ * the authenticated user name.
  */
 public final class ConnectRoutes {
   private static final String DRIVER_PATH = "/api/v1/jdbc-driver";

@@ -7,7 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One way to connect to the cluster: a route, a port and a login method.
+ * One way to connect to the cluster: a route (how the client finds a coordinator), a port and a
+ * login method.
  *
  * @param servers the load balancer, or the coordinators with this coordinator first
  * @param zooKeeperQuorum used only by the route {@link Route#ZOOKEEPER}
@@ -24,7 +25,7 @@ record ConnectionChoice(
     ServicePrincipal principal,
     Optional<ServicePrincipal> httpPrincipal) {
 
-  /** How a client finds a coordinator. The page offers the routes in this order. */
+  /** How a client finds a coordinator. The web page "Connect" offers the routes in this order. */
   enum Route {
     BALANCER("Load balancer"),
     DIRECT("Direct"),
@@ -67,7 +68,7 @@ record ConnectionChoice(
     return route == Route.ZOOKEEPER;
   }
 
-  /** Returns the address for a tool that takes only one. */
+  /** Returns the server for a client tool that accepts only one address. */
   HostPort firstServer() {
     return servers.get(0);
   }

@@ -8,13 +8,17 @@ import io.nyala.transport.sasl.ServicePrincipal;
 import java.util.Collections;
 
 /**
- * Writes the settings of the tools that use a JDBC driver. The labels follow the page "Driver
- * manager" of DBeaver's manual and the page "Other Databases (JDBC)" of Tableau's help.
+ * Builds the connection settings that the web page "Connect" shows for the client tools that use a
+ * JDBC driver. The labels follow the page "Driver manager" of DBeaver's manual and the page "Other
+ * Databases (JDBC)" of Tableau's help.
  */
 final class JdbcTools {
   private static final String DRIVER_CLASS = "io.nyala.jdbc.NyalaDriver";
 
-  /** Lets a tool that writes standard SQL quote names with {@code "} and find its columns. */
+  /**
+   * URL settings for a tool that generates standard SQL: names can be quoted with {@code "}, and
+   * the names of result columns have no table prefix.
+   */
   private static final String STANDARD_SQL_SETTINGS =
       ";set.hive.support.quoted.identifiers=standard"
           + ";set.hive.resultset.use.unique.column.names=false";
@@ -68,7 +72,10 @@ final class JdbcTools {
     }
   }
 
-  /** The driver demands a trust store before it sends a reusable login to a discovered server. */
+  /**
+   * Returns whether the URL must name a trust store. Nyala's driver demands one before it sends
+   * reusable credentials to a server that it has found through ZooKeeper.
+   */
   private static boolean needsOwnTrustStore(ConnectionChoice choice) {
     return choice.usesZooKeeper() && choice.listener().usesHttp() && choice.listener().usesTls();
   }
@@ -139,7 +146,10 @@ final class JdbcTools {
     return settings.build();
   }
 
-  /** Names one coordinator, because Hive's driver 3.1 takes a list only of ZooKeeper servers. */
+  /**
+   * Returns the URL for Hive's driver. Without ZooKeeper, the URL names only one server, because
+   * Hive's driver 3.1 accepts a list of hosts only for ZooKeeper.
+   */
   private static String hiveUrl(ConnectionChoice choice) {
     if (choice.usesZooKeeper()) {
       return "jdbc:hive2://" + zooKeeperAddress(choice);

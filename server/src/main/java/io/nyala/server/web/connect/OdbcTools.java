@@ -7,9 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Writes the settings of the tools that use Cloudera's ODBC driver for Hive. The keys follow the
- * sample odbc.ini of that driver. The labels follow the page "ODBC" of Microsoft's documentation of
- * Power Query, and the page "Cloudera Hadoop" of Tableau's help.
+ * Builds the connection settings that the web page "Connect" shows for the client tools that use
+ * Cloudera's ODBC driver for Hive. The keys follow the sample odbc.ini of that driver. The labels
+ * follow the page "ODBC" of Microsoft's documentation of Power Query, and the page "Cloudera
+ * Hadoop" of Tableau's help.
  */
 final class OdbcTools {
   private static final String DRIVER = "Cloudera ODBC Driver for Apache Hive";
@@ -59,7 +60,8 @@ final class OdbcTools {
     }
     keys.put("Schema", "default");
     keys.put("HiveServerType", "2");
-    // 1 is SASL. The driver's transport "Binary" (0) has no authentication.
+    // Transport 1 is SASL, and 2 is HTTP. The driver's transport "Binary" (0) has no
+    // authentication.
     keys.put("ThriftTransport", listener.usesHttp() ? "2" : "1");
     listener.httpPath().ifPresent(path -> keys.put("HTTPPath", "/" + path));
     keys.put("SSL", listener.usesTls() ? "1" : "0");

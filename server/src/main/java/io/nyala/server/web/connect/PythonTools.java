@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes the code with which Python's clients connect. The arguments follow {@code
- * impala.dbapi.connect} of impyla 0.21 and {@code hive.Connection} of PyHive 0.7.
+ * Builds the sample code that the web page "Connect" shows for Python clients. The arguments follow
+ * {@code impala.dbapi.connect} of impyla 0.21 and {@code hive.Connection} of PyHive 0.7.
  */
 final class PythonTools {
   private static final String IMPYLA = "impyla";

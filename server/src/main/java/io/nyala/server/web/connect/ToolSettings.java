@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One part of the instructions for a client tool.
+ * One section of the instructions that the web page "Connect" shows for a client tool.
  *
- * @param steps sentences that say where the fields belong
+ * @param steps sentences that tell the user what to do, and where to enter the fields
  * @param fields the values to copy; empty if the tool cannot connect in the chosen way
  * @param cautions sentences about risks, or the reason why the tool cannot connect
  */
@@ -48,7 +48,10 @@ record ToolSettings(
     return new ToolSettings(title, List.of(), List.of(), List.of(reason));
   }
 
-  /** Returns the answer for a client that needs {@code HTTP/<host>} of a balancer that has none. */
+  /**
+   * Returns a section that says why a tool cannot connect: the tool needs the Kerberos principal
+   * {@code HTTP/<host>}, and the load balancer has no such principal.
+   */
   static ToolSettings withoutHttpPrincipal(String title) {
     return unavailable(
         title,

@@ -72,7 +72,8 @@ public final class ClusterRoutes {
       Optional<ExecutorLoad> load) {}
 
   /**
-   * @param executorsHiddenBecause why {@code executors} is left empty; empty if it is complete
+   * @param executorsHiddenBecause the reason why the list {@code executors} is withheld from the
+   *     user; empty if the list is complete
    */
   private record ClusterAnswer(
       boolean showsUsage,

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The queries of one resource pool in the order of their arrival, divided into running and waiting
- * queries. The oldest queries run, up to the first query that does not fit. No query overtakes an
- * older one, so small queries cannot starve a large query. The oldest query always fits, even if
- * the pool's memory limit was lowered after its arrival.
+ * The queue (the line) of one resource pool. Holds the queries of the pool in the order of their
+ * arrival, divided into running and waiting queries. The oldest queries run, up to the first query
+ * that does not fit. No query overtakes an older one, so small queries cannot starve a large query.
+ * The oldest query always fits, even if the pool's memory limit was lowered after its arrival.
  *
  * <p>Any thread may call {@link #state}. The caller must synchronize the other methods.
  */
@@ -60,7 +60,7 @@ final class PoolLine {
     }
   }
 
-  /** Starts the queries that fit, and returns them. Looks at only one further query. */
+  /** Starts the queries that fit, and returns them. Stops at the first query that does not fit. */
   List<QueueEntry> advance() {
     List<QueueEntry> started = new ArrayList<>();
     int firstWaitingIndex = 0;

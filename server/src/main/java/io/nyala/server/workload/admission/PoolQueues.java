@@ -24,9 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * its end. Every coordinator sees the entries in the same order, and computes from this order which
  * of its own queries may run (see {@link PoolLine}).
  *
- * <p>Only a new listing of the shared queue takes time in proportion to the queue's length, and one
- * listing covers all changes since the previous one. The arrival or end of a query takes constant
- * time on the query's thread.
+ * <p>Only a new listing (a read of all entries) of the shared queue takes time in proportion to the
+ * queue's length, and one listing covers all changes since the previous one. The arrival or end of
+ * a query takes constant time on the query's thread.
  *
  * <p>A query asks for its place among the running queries and for all its memory in one step, and
  * never asks for more while it runs. A running query therefore never waits for a waiting query,
@@ -47,7 +47,10 @@ public final class PoolQueues {
   @GuardedBy("this")
   private PoolDefinitions appliedDefinitions = PoolDefinitions.EMPTY;
 
-  /** Where a waiting query stands: its index in the list from which the line was created. */
+  /**
+   * The position of a waiting query: its pool's {@link PoolLine}, and the query's index in the list
+   * from which that line was created.
+   */
   private record Place(PoolLine line, int index) {}
 
   /** The place of one query in its pool. The query must close its ticket when it ends. */

@@ -26,7 +26,7 @@ public record ResourcePool(
     limits = Collections.unmodifiableMap(sorted);
   }
 
-  /** Returns a pool that has only a share. */
+  /** Returns a pool that has a share of the cluster, but no further limits. */
   public static ResourcePool withoutLimits(PoolShare share) {
     return new ResourcePool(share, Map.of(), false);
   }

@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
     })
 public final class NyalaCommand implements Runnable {
   /**
-   * The commands in which only the Kerberos client logs. Its log is off, so these commands save the
-   * half second that Log4j takes to start.
+   * The commands that run without Log4j. Only the Kerberos client would log in these commands, and
+   * its log is turned off. Leaving out Log4j saves the half second that it takes to start.
    */
   private static final List<String> COMMANDS_WITHOUT_LOG =
       List.of("beeline", "login", "web", HdfsCommand.NAME, "sandbox start");
