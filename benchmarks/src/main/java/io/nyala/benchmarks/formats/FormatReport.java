@@ -91,8 +91,7 @@ final class FormatReport {
         .append(workload.baseline().label())
         .append(" on the same engine:\n\n");
     text.append(
-        "| engine | table format | CPU | wall | CPU ratio | wall ratio | Nyala's goal: CPU ratio"
-            + " at most |\n");
+        "| engine | table format | CPU | wall | CPU ratio | wall ratio | Nyala's limit for the CPU ratio |\n");
     text.append("|---|---|---:|---:|---:|---:|---:|\n");
     for (EngineResults run : runs) {
       for (TableVariant variant : workload.variants()) {

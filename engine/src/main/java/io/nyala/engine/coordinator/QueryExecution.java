@@ -331,9 +331,8 @@ public final class QueryExecution {
     if (released != null) {
       retry(failedAttempt, describedError, released);
     } else if (canRetry) {
-      var unused =
-          failedAttempt
-              .release(); // This wakes the consumer. Its next poll() retries or fails the query.
+      // This wakes the consumer. Its next poll() retries or fails the query.
+      var unused = failedAttempt.release();
     } else {
       endQuery(QueryState.FAILED, describedError);
     }

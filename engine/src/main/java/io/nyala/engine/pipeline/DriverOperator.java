@@ -73,11 +73,8 @@ public final class DriverOperator {
     }
     batchesSinceRevocation = 0;
     revocationCount++;
-    var unused =
-        operator
-            .startRevokingMemory(); // The future can be ignored: the operator stays blocked() until
-                                    // the
-    // memory is freed.
+    // The future can be ignored: the operator stays blocked() until the memory is freed.
+    var unused = operator.startRevokingMemory();
     return true;
   }
 

@@ -141,11 +141,8 @@ final class FairQueue<T> {
     long used = queryTime.usedNanos();
     PoolQueue pool = getOrCreatePool(queryTime.pool());
     if (used == 0) {
-      pool.weight =
-          queryTime
-              .pool()
-              .weight(); // The weight may have been reconfigured, and a new query carries the
-      // latest value.
+      // The weight may have been reconfigured, and a new query carries the latest value.
+      pool.weight = queryTime.pool().weight();
     }
     Level level = pool.levels.get(levelForUsedNanos(used));
     pool.addWaitingEntry(virtualTime);

@@ -128,8 +128,8 @@ public final class FrequentKeyRouter {
     public int[] chooseConsumers(long[] rowHashes, int count) {
       sample(rowHashes, count);
       int[] consumerByRow = PartitionedPositions.partitionNumbers(rowHashes, count, consumerCount);
-      int next =
-          rotationOffset++; // Each batch sends the rows of a spread key to the key's next consumer.
+      // Each batch sends the rows of a spread key to the key's next consumer.
+      int next = rotationOffset++;
       for (SpreadKey key : spreadKeys) {
         int task = key.consumers().get(Math.floorMod(next++, key.consumers().size()));
         long hash = key.hash();

@@ -177,8 +177,8 @@ public final class AllowedFiles {
     }
     if (!allowsAll && isAllowed(ancestor)) {
       if (!Files.exists(ancestor)) {
-        throw notAllowedError(
-            path); // a dangling link gets the same error as a link to a forbidden path
+        // A dangling link gets the same error as a link to a forbidden path.
+        throw notAllowedError(path);
       }
       requireAllowed(ancestor.toRealPath(), path);
     }

@@ -302,8 +302,7 @@ public final class Int128 {
     quotient.set(this);
     quotient.divideTruncated(divisor.high, divisor.low);
     // The remainder is value - quotient * divisor. The magnitude of the product is at most that of
-    // the value,
-    // so the multiplication cannot overflow.
+    // the value, so the multiplication cannot overflow.
     quotient.multiply(divisor);
     subtract(quotient);
   }

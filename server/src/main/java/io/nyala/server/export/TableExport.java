@@ -180,8 +180,8 @@ final class TableExport implements CompiledStatement {
                 .map(context.locations()::normalizeStoredLocation)
                 .allMatch(context::mayReadLocation))
         && locations.stream()
-            .map(context.overlappingTables()) // checked last, because each lookup has to list all
-            // tables
+            // Checked last, because each lookup has to list all tables.
+            .map(context.overlappingTables())
             .allMatch(names -> names.stream().allMatch(table.name()::equals));
   }
 
@@ -252,8 +252,7 @@ final class TableExport implements CompiledStatement {
         tableOverExportedFiles(DirectoryTarget.pseudoTableName(location), location);
     // The write transaction only supplies a lock and a staging directory, which recovery removes
     // after a crash. The transaction is never committed, because a commit could publish the
-    // metadata
-    // file before the data files.
+    // metadata file before the data files.
     WriteTransaction write =
         storage
             .writeTransactions()

@@ -267,8 +267,7 @@ public final class RowIngest {
       Session session, String queryId, TableName table, List<WrittenFile> written) {
     if (batchCounts.size() > MAX_TABLES_WITH_BATCH_COUNT) {
       // Clear the map, so that dropped tables do not accumulate. For tables that still exist, this
-      // only delays
-      // the next merge.
+      // only delays the next merge.
       batchCounts.clear();
     }
     CommittedBatch batch =

@@ -119,8 +119,7 @@ record ServerDiscovery(SiteConfiguration configuration, ServicePrincipal princip
     }
     if (!haNamespace.isEmpty()) {
       // A driver appends "-sasl" to the namespace if its own core-site.xml enables Kerberos, and
-      // "-unsecure" otherwise. The node therefore
-      // is published under both suffixes.
+      // "-unsecure" otherwise. The node therefore is published under both suffixes.
       for (String ending : List.of("-sasl", "-unsecure")) {
         nodes.add(
             new DiscoveryNode(

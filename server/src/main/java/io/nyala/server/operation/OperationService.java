@@ -720,8 +720,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
         operation.session(),
         (session, open) -> open.remove(operation) && open.isEmpty() ? null : open);
     if (!isFinal) {
-      operation.setFailureInterceptor(
-          failure -> failure); // another coordinator may still finish the operation for the client
+      // Another coordinator may still finish the operation for the client.
+      operation.setFailureInterceptor(failure -> failure);
     }
     stopper.stop(operation, new NyalaException(ErrorCode.CANCELED, "The operation was closed"));
     operation.stateMachine().advanceTo(OperationState.CLOSED);

@@ -61,10 +61,7 @@ public final class ResultSpool implements ResultConsumer {
   private final Runnable onRowsReady;
   private final MemoryContext memory;
 
-  /**
-   * The statement's cost meter. When the buffer is closed, the meter is charged for the memory that
-   * the rows have used.
-   */
+  /** The statement's cost meter. Closing the buffer charges it for the memory of the rows. */
   private final CostMeter meter = CostMeter.current();
 
   private final MemoryIntegral memoryOverTime = new MemoryIntegral(System::nanoTime);
@@ -86,10 +83,7 @@ public final class ResultSpool implements ResultConsumer {
   @GuardedBy("lock")
   private long lastFetchNanos = System.nanoTime();
 
-  /**
-   * Whether the client has not fetched for so long that the producer writes rows to disk instead of
-   * waiting. The next fetch resets this flag.
-   */
+  /** Whether the producer writes rows to disk until the next fetch, because the client is slow. */
   @GuardedBy("lock")
   private boolean clientIsSlow;
 

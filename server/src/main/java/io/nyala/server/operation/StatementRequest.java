@@ -84,8 +84,8 @@ public record StatementRequest(
               .map(name -> session.definitions().requirePrepared(name).withNulls())
               .orElse(substituted));
     } catch (NyalaException e) {
-      return true; // the text is invalid now, but a concurrent SET or PREPARE may make it a valid
-      // write
+      // The text is invalid now, but a concurrent SET or PREPARE may make it a valid write.
+      return true;
     }
   }
 

@@ -45,8 +45,7 @@ public final class UnattendedStatement {
       onStart.accept(operation.queryId());
       // If awaitEnd() returns an error, the statement has already failed, so cancel() stops
       // nothing. The lambda calls cancel() only for its result, which is false if the statement had
-      // begun to
-      // commit or to change the catalog.
+      // begun to commit or to change the catalog.
       return awaitEnd(operation)
           .map(error -> new Failure(error, !operation.cancellation().cancel(error)));
     } finally {

@@ -31,8 +31,7 @@ final class RowHasher {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   // The multipliers are odd numbers with evenly spread bits. NULL has its own multiplier, so that
-  // it hashes
-  // differently from any value.
+  // it hashes differently from any value.
   private static final long VALUE_MULTIPLIER = 0x9E3779B97F4A7C15L;
   private static final long NULL_MULTIPLIER = 0xBF58476D1CE4E5B9L;
   private static final long HIGH_WORD_MULTIPLIER = 0x94D049BB133111EBL;

@@ -228,8 +228,7 @@ public final class ScheduleRunner implements AutoCloseable {
       history.addEnded(run);
     }
     // Do not report the end to the metastore if the query was dropped, because the call would then
-    // block a metastore
-    // connection for a long time.
+    // block a metastore connection for a long time.
     if (isRecorded || schedules.metastore().find(run.name()).isPresent()) {
       // An error message can quote data. Other users can read the metastore, so the details are not
       // stored there.

@@ -168,8 +168,8 @@ public final class Session implements StatementSession {
     if (runningOperationCount.get() > 1 || openContinuableQueryCount.get() > 0 || wasTakenOver()) {
       changedTables.updateAndGet(before -> before.withChangeOf(tables));
       // Pass the session's id in place of the operation's id, because the statement may still fail.
-      // Another coordinator would treat a
-      // stored operation id as proof that the statement has succeeded.
+      // Another coordinator would treat a stored operation id as proof that the statement has
+      // succeeded.
       storeChanges(id.guid());
     }
   }

@@ -122,9 +122,8 @@ public final class TemporaryTables implements TemporaryNames {
     for (Map.Entry<TableName, TableName> entry : names.entrySet()) {
       replacedText = replacedText.replace(entry.getValue().database(), entry.getKey().database());
     }
-    return GENERATED_NAME
-        .matcher(replacedText)
-        .replaceAll("temporary"); // The remaining generated names belong to dropped tables.
+    // The remaining generated names belong to dropped tables.
+    return GENERATED_NAME.matcher(replacedText).replaceAll("temporary");
   }
 
   /**

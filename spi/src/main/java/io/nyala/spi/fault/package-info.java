@@ -1,6 +1,7 @@
 /**
- * Fault injection: named points in the code at which tests cause failures, hangs and delays. Code
- * that only tests use belongs in the tests. Read {@link io.nyala.spi.fault.FaultPoints} first.
+ * Fault injection: named points in the code at which tests cause failures, hangs and delays. This
+ * package holds only what production code calls. Test utilities belong in the test sources. Read
+ * {@link io.nyala.spi.fault.FaultPoints} first.
  */
 @NullMarked
 package io.nyala.spi.fault;

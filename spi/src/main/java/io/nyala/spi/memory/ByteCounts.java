@@ -16,7 +16,8 @@ public final class ByteCounts {
     }
     double value = bytes / 1024.0;
     int unit = 0;
-    for (; value >= 1024; unit++) {
+    // A value from 1023.95 on would be printed as 1024.0.
+    for (; value >= 1023.95; unit++) {
       value /= 1024;
     }
     return String.format(Locale.ROOT, "%.1f %s", value, UNITS.get(unit));

@@ -186,7 +186,7 @@ final class ScanAndWriteCodec {
     out.writeStrings(split.racks());
     out.writeList(split.partitionValues(), ExpressionCodec::writeLiteral);
     out.writeOptionalInt(split.bucket());
-    out.writeOptional(split.rowVersions(), ScanAndWriteCodec::writeRowVersions);
+    out.writeOptional(split.rowVersions(), ScanAndWriteCodec::writeAcidRowVisibility);
     out.writeOptional(split.icebergFile(), IcebergFileCodec::write);
     out.writeOptional(split.remote(), ScanAndWriteCodec::writeRemoteWork);
   }
@@ -227,12 +227,12 @@ final class ScanAndWriteCodec {
         in.readStrings(),
         in.readList(ExpressionCodec::readLiteral),
         in.readOptionalInt(),
-        in.readOptional(ScanAndWriteCodec::readRowVersions),
+        in.readOptional(ScanAndWriteCodec::readAcidRowVisibility),
         in.readOptional(IcebergFileCodec::read),
         in.readOptional(ScanAndWriteCodec::readRemoteWork));
   }
 
-  private static void writeRowVersions(WireWriter out, AcidRowVisibility versions) {
+  private static void writeAcidRowVisibility(WireWriter out, AcidRowVisibility versions) {
     out.writeSignedLong(versions.writeId());
     out.writeSignedLong(versions.encodedBucketId());
     out.writeSignedLong(versions.firstRowNumber());
@@ -240,7 +240,7 @@ final class ScanAndWriteCodec {
     out.writeList(versions.deleteFiles(), ScanAndWriteCodec::writeFileReference);
   }
 
-  private static AcidRowVisibility readRowVersions(WireReader in) {
+  private static AcidRowVisibility readAcidRowVisibility(WireReader in) {
     return new AcidRowVisibility(
         in.readSignedLong(),
         in.readSignedInt(),

@@ -75,8 +75,7 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
     }
     // The name does not show how this base was created. If an earlier write is still open, the base
     // is usable only if no compaction created it, because a compacted base may contain rows that
-    // the reader must not see
-    // yet.
+    // the reader must not see yet.
     return visible.writes().isWriteIdValid(base.maxWriteId())
         ? hasNoOpenWrites || !isCompacted.test(base)
         : hasNoOpenWrites && isCompacted.test(base);

@@ -269,8 +269,8 @@ public final class WriteTransactionService {
         && entry.state() == CommitState.INTENT
         && commitLog.hasState(record, CommitState.INTENT)
         && !commitLog.beginRollback(record)) {
-      commitLog.remove(
-          record, CommitState.ROLLBACK); // The write's commit decision was stored just now.
+      // The write's commit decision was stored just now.
+      commitLog.remove(record, CommitState.ROLLBACK);
       return false;
     }
     return true;

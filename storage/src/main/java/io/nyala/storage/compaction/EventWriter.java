@@ -128,8 +128,7 @@ final class EventWriter implements Closeable {
   /** Completes the file and returns the number of its events. */
   long finish() throws IOException {
     // The value of hive.acid.stats holds the numbers of inserts, updates and deletes. Hive skips a
-    // delete delta whose
-    // number of deletes is 0.
+    // delete delta whose number of deletes is 0.
     addMetadata("hive.acid.stats", isDeleteFile ? "0,0," + eventCount : eventCount + ",0,0");
     addMetadata("hive.acid.version", "2");
     writer.close();

@@ -85,8 +85,8 @@ final class InsertOnlyCompaction {
     Kind kind = plan.outputKinds().get(0);
     if (kind == Kind.BASE) {
       // Hive 3 marks a compacted base directory with a metadata file. Without that file, a base
-      // that has no rows
-      // would be an empty directory, which Hive's recursive listing would not find.
+      // that has no rows would be an empty directory, which Hive's recursive listing would not
+      // find.
       output.writeMarkerFile(
           kind,
           AcidFileNames.METADATA_FILE,

@@ -54,10 +54,8 @@ final class ExportMetadataReader {
 
   private static final JsonFactory JSON =
       JsonFactory.builder()
-          .disable(
-              JsonFactory.Feature
-                  .CANONICALIZE_FIELD_NAMES) // otherwise this shared factory would keep field names
-          // from untrusted files in memory
+          // A shared factory would otherwise keep field names from untrusted files in memory.
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxDocumentLength(MAX_BYTES)

@@ -53,8 +53,8 @@ final class FileMoves {
     boolean isMoved =
         fileSystems.resolveToSamePath(uploaded.get(), to) || renameOrCopy(uploaded.get(), to);
     if (!isMoved && hdfs.statusOrNull(to) != null) {
-      hdfs.delete(
-          uploaded.get()); // an earlier attempt copied the file, but did not delete the original
+      // An earlier attempt copied the file, but did not delete the original.
+      hdfs.delete(uploaded.get());
     }
     if (isMoved) {
       uploads.get().deleteReceipt(from);
@@ -68,8 +68,9 @@ final class FileMoves {
       return copyAndDelete(source, target);
     }
     if (!fileSystems.kindOf(source).hasPosixDirectories() && files.exists(target)) {
-      return false; // on this file system, a rename would move the source into the existing target,
-      // or replace the target
+      // On this file system, a rename would move the source into the existing target, or replace
+      // the target.
+      return false;
     }
     try {
       return renameTo(files, source, target);

@@ -110,9 +110,8 @@ final class UserFileSystem extends FilterFileSystem {
         NyalaException refusal =
             lacksKey ? keyAccessDeniedError() : accessDeniedError(cannotImpersonate, permission);
         if (cannotImpersonate) {
-          var unused =
-              refusal.initCause(
-                  e); // the method isImpersonationRefused recognizes the error by this cause
+          // The method isImpersonationRefused recognizes the error by this cause.
+          var unused = refusal.initCause(e);
         }
         throw refusal;
       }

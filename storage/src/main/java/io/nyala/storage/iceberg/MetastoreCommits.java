@@ -185,8 +185,7 @@ public final class MetastoreCommits {
         throw e;
       }
       // Retry with the old columns. Unless the table has Iceberg's SerDe, the metastore compares
-      // old and new columns by position and
-      // rejects incompatible types
+      // old and new columns by position and rejects incompatible types
       // (DefaultIncompatibleTableChangeHandler). Outdated columns do no harm, because readers take
       // the columns from the metadata file.
       table.getSd().setCols(storedColumns);

@@ -71,8 +71,7 @@ final class RecordBatchConverter {
     }
     // After a malformed value, the values before it and those after it are decoded separately. A
     // decoder call copies all values that it receives, even if it fails. Each call therefore gets
-    // fewer values while errors
-    // are frequent.
+    // fewer values while errors are frequent.
     int start = 0;
     int window = values.size();
     while (decoder != null && start < values.size()) {

@@ -22,8 +22,8 @@ final class AvroConcatenator extends BlockFileConcatenator {
     out.writeInt(MAGIC);
     for (long entries = copyZigzagLong(in, out); entries != 0; entries = copyZigzagLong(in, out)) {
       if (entries < 0) {
-        copyZigzagLong(
-            in, out); // A negative count is followed by the size of the entries in bytes.
+        // A negative count is followed by the size of the entries in bytes.
+        copyZigzagLong(in, out);
       }
       for (long i = Math.abs(entries); i > 0; i--) {
         copyBytes(in, out, copyZigzagLong(in, out)); // key

@@ -33,8 +33,8 @@ final class DecimalToIntegerConversion {
 
   private static long[] convert64Bit(LongVector decimals, int scale, boolean[] nulls) {
     Int128 power = new Int128();
-    power.setPowerOfTen(
-        scale); // Fits into power.low, because a 64-bit decimal has at most 18 digits.
+    // Fits into power.low, because a 64-bit decimal has at most 18 digits.
+    power.setPowerOfTen(scale);
     long[] values = decimals.values();
     for (int i = 0; i < decimals.size(); i++) {
       nulls[i] |= values[i] % power.low != 0;

@@ -166,8 +166,8 @@ final class FooterReader {
           case INT32, FLOAT -> Integer.BYTES;
           case INT64, DOUBLE -> Long.BYTES;
           case FIXED_LEN_BYTE_ARRAY -> isDecimal(column) ? column.getType_length() : -1;
-          case INT96, BYTE_ARRAY ->
-              -1; // -1 accepts any length, because writers may truncate the bounds of strings
+          // -1 accepts any length, because writers may truncate the bounds of strings.
+          case INT96, BYTE_ARRAY -> -1;
         };
     return length < 0
         || hasLength(statistics.getMin(), length)

@@ -264,8 +264,8 @@ final class RowGroupReader {
     long expected =
         estimateFlatColumnBytes(rows.rowCount()) + (areNestedColumnsRead ? 0 : nestedChunkBytes());
     memory.reserve(expected);
-    long earlierNestedBytes =
-        nestedColumnHeapBytes; // These bytes were reserved when the first section was read.
+    // These bytes were reserved when the first section was read.
+    long earlierNestedBytes = nestedColumnHeapBytes;
     sectionHeapBytes = 0;
     if (!areNestedColumnsRead) {
       readAllNestedColumns();

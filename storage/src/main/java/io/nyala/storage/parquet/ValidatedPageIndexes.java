@@ -161,8 +161,8 @@ final class ValidatedPageIndexes implements ColumnIndexStore {
             .withMin(toByteArray(smallest))
             .withMax(toByteArray(largest))
             .build();
-    return page.hasNonNullValue()
-        && isMinAtMostMax(page); // hasNonNullValue is false if a bound is NaN
+    // hasNonNullValue is false if a bound is NaN.
+    return page.hasNonNullValue() && isMinAtMostMax(page);
   }
 
   private static byte[] toByteArray(ByteBuffer buffer) {

@@ -39,8 +39,7 @@ public final class RemoteSinkFactory implements BatchSinkFactory {
     }
     RemoteWork work = write.remoteWrite().get();
     // The access decision is the coordinator's signed authorization. The engine has verified the
-    // signature,
-    // so this method only checks that a decision exists and allows this write.
+    // signature, so this method only checks that a decision exists and allows this write.
     String location = WriteSpec.remoteLocation(work.table().name());
     if (write.decision().filter(decision -> decision.allowsWritingTo(location)).isEmpty()) {
       throw new NyalaException(

@@ -72,11 +72,9 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
       return new StatisticsSink(write, context);
     }
     // Insert-only tables cannot use multipart uploads to an object store. An upload computes the
-    // file's final path
-    // from
-    // its staged path. The files of an insert-only table belong in a delta directory, but their
-    // staged paths do not contain that directory. The upload would thus put the file outside of the
-    // delta directory, where readers would treat it as committed.
+    // file's final path from its staged path. The files of an insert-only table belong in a delta
+    // directory, but their staged paths do not contain that directory. The upload would thus put
+    // the file outside of the delta directory, where readers would treat it as committed.
     boolean isInsertOnly =
         TransactionalType.of(write.tableParameters()) == TransactionalType.INSERT_ONLY;
     Optional<UploadingFileSystem> uploads =

@@ -458,8 +458,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
       }
       pinnedTables.put(target.name(), current);
       // The check below normally runs when files are listed. An overwrite lists no files, but needs
-      // the check too: the metastore's
-      // cleaner later deletes the replaced files, which must not belong to an external catalog.
+      // the check too: the metastore's cleaner later deletes the replaced files, which must not
+      // belong to an external catalog.
       catalog.metastore().tablesByLocation().requireOutsideExternalCatalogs(target);
     }
   }

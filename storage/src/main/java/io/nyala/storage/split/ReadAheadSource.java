@@ -149,8 +149,7 @@ final class ReadAheadSource implements BatchSource {
               e);
     } catch (Error e) {
       // A java.lang.Error, such as NoClassDefFoundError, must be reported as a failure too. The
-      // split would
-      // otherwise appear to have finished.
+      // split would otherwise appear to have finished.
       problem =
           new NyalaException(
               ErrorCode.INTERNAL_ERROR,

@@ -347,9 +347,8 @@ final class JsonValueParser {
       return;
     }
     if (!isCurrentValueQuoted) {
-      target.setNull(
-          position); // Hive uses Jackson's JsonNode.binaryValue, which returns null for an unquoted
-      // value.
+      // Hive uses Jackson's JsonNode.binaryValue, which returns null for an unquoted value.
+      target.setNull(position);
       return;
     }
     byte[] decoded;

@@ -220,8 +220,8 @@ final class RegexLineFormat implements LineFormat {
   private boolean tryStoreGroup(
       @Nullable String group, DataType type, FlatVectorBuilder target, int row) {
     if (type.kind() == TypeKind.BOOLEAN) {
-      target.setLong(
-          row, Boolean.parseBoolean(group) ? 1 : 0); // A missing group gives false, not NULL.
+      // A missing group gives false, not NULL.
+      target.setLong(row, Boolean.parseBoolean(group) ? 1 : 0);
       return true;
     }
     if (group == null) {

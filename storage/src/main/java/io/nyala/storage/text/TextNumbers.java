@@ -48,8 +48,8 @@ final class TextNumbers {
       nulls[row] = true;
       return 0;
     }
-    long value =
-        0; // Accumulated as a negative number, because Long.MIN_VALUE has no positive counterpart.
+    // Accumulated as a negative number, because Long.MIN_VALUE has no positive counterpart.
+    long value = 0;
     while (i < end) {
       int digit = data[i++] - '0';
       if (digit < 0 || digit > 9) {

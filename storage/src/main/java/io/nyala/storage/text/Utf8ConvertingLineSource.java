@@ -38,9 +38,8 @@ final class Utf8ConvertingLineSource implements LineSource {
       System.arraycopy(text, 0, output, used, text.length);
       starts[line] = used;
       ends[line] = used + text.length;
-      used =
-          ends[line]
-              + 1; // Leave a gap of one byte, so that no two lines begin at the same position.
+      // Leave a gap of one byte, so that no two lines begin at the same position.
+      used = ends[line] + 1;
     }
     recodedStarts = Arrays.copyOf(starts, count);
     buffer = output;

@@ -74,8 +74,7 @@ final class SheetRowWriter implements RowWriter {
     this.dateStyle = createStyle("yyyy-mm-dd");
     this.timestampStyle = createStyle("yyyy-mm-dd hh:mm:ss");
     // Excel's quote prefix marks a cell as text. Without it, editing the cell would turn text such
-    // as =1+2 into a
-    // formula.
+    // as =1+2 into a formula.
     this.formulaGuardStyle = createStyle("General");
     formulaGuardStyle.setQuotePrefixed(true);
     if (columns.size() > limits.getMaxColumns()) {

@@ -389,10 +389,9 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
               : answer;
       channel.eventLoop().execute(() -> send(channel, wire));
     } catch (SaslException | RuntimeException | Error e) {
-      closeAfterError(
-          channel,
-          e); // Not rethrown: this method runs as a callback of a CompletableFuture, which would
-      // swallow the error.
+      // Not rethrown: this method runs as a callback of a CompletableFuture, which would swallow
+      // the error.
+      closeAfterError(channel, e);
     }
   }
 

@@ -137,8 +137,8 @@ public final class AclUpdate {
         version,
         (code, samePath, context, stat) -> {
           if (code == Code.BADVERSION.intValue()) {
-            pendingVisits.add(
-                new NodeToUpdate(path, false)); // another coordinator has changed the ACL
+            // Another coordinator has changed the ACL.
+            pendingVisits.add(new NodeToUpdate(path, false));
           } else if (checkResultCode(code, path)) {
             changedCount.incrementAndGet();
           }

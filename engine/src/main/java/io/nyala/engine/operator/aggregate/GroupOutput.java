@@ -46,11 +46,8 @@ final class GroupOutput {
     for (AggregateFunction function : functions) {
       function.appendOutputColumns(from, count, columns);
     }
-    context
-        .memory()
-        .setReservedBytes(
-            operatorBytes); // Release the memory of the batch. From here on, the caller accounts
-    // for it.
+    // Release the memory of the batch. From here on, the caller accounts for it.
+    context.memory().setReservedBytes(operatorBytes);
     return new VectorBatch(count, columns.toArray(Vector[]::new));
   }
 

@@ -412,8 +412,8 @@ public final class JoinBuildOperator extends SpillingOperator {
     if (spilledJoin == null) {
       runtimeFilterPublisher.publish(store, cancellation);
     } else {
-      runtimeFilterPublisher
-          .close(); // a runtime filter without the spilled keys would drop matching rows
+      // A runtime filter without the spilled keys would drop matching rows.
+      runtimeFilterPublisher.close();
     }
     if (parallelBuild == null) {
       if (isLarge) {

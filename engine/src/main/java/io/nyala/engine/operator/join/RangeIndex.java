@@ -96,10 +96,9 @@ final class RangeIndex {
       long[] values = computePrefixes(second, rows, cancellation);
       boolean isLowerLimit = keys.limitsOfSecondColumn().get(0).isLowerLimit();
       for (int i = 0; i < size && !isLowerLimit; i++) {
-        values[i] =
-            ~values[
-                i]; // Inverting the bits reverses the order. This turns an upper limit into a lower
-        // limit, which the block maxima can check.
+        // Inverting the bits reverses the order. This turns an upper limit into a lower limit,
+        // which the block maxima can check.
+        values[i] = ~values[i];
       }
       maxima = computeMaxima(values);
     }

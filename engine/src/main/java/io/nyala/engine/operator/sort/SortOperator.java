@@ -214,10 +214,8 @@ public final class SortOperator extends SpillingOperator {
     long heldBytes = store.heapBytes() + 4L * sortedOrder.length;
     context.memory().setReservedBytes(heldBytes + store.gatherResultBytes(part, part.length));
     VectorBatch batch = store.gather(part, part.length);
-    context
-        .memory()
-        .setReservedBytes(
-            heldBytes); // Releases the reservation for the batch, which the caller accounts for.
+    // Releases the reservation for the batch, which the caller accounts for.
+    context.memory().setReservedBytes(heldBytes);
     return batch;
   }
 

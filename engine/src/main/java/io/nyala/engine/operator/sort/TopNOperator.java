@@ -163,10 +163,8 @@ public final class TopNOperator implements Operator {
     long heldBytes = store.heapBytes() + 4L * inOrder.length;
     context.memory().setReservedBytes(heldBytes + store.gatherResultBytes(part, part.length));
     VectorBatch batch = store.gather(part, part.length);
-    context
-        .memory()
-        .setReservedBytes(
-            heldBytes); // Releases the reservation for the batch, which the caller accounts for.
+    // Releases the reservation for the batch, which the caller accounts for.
+    context.memory().setReservedBytes(heldBytes);
     return batch;
   }
 

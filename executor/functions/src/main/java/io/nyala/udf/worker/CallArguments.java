@@ -71,9 +71,8 @@ final class CallArguments {
     for (int i = 0; i < objectInspectors.length; i++) {
       DataType type = arguments.get(i).type();
       if (arguments.get(i) instanceof Literal && type.isNested()) {
-        objectInspectors[i] =
-            HiveTypes.writableInspectorFor(
-                type, zone); // A literal of a nested type is always NULL, so no value is stored.
+        // A literal of a nested type is always NULL, so no value is stored.
+        objectInspectors[i] = HiveTypes.writableInspectorFor(type, zone);
       } else if (arguments.get(i) instanceof Literal literal) {
         currentRowValues[i] = toWritable(literal, zone);
         objectInspectors[i] =

@@ -57,8 +57,8 @@ public final class PlanDepthLimits {
           }
         });
     if (subqueries.size() > MAX_SUBQUERIES) {
-      int distinctCount =
-          new HashSet<>(subqueries).size(); // equal subqueries are computed only once
+      // Equal subqueries are computed only once.
+      int distinctCount = new HashSet<>(subqueries).size();
       if (distinctCount > MAX_SUBQUERIES) {
         throw new NyalaException(
             ErrorCode.STATEMENT_TOO_LARGE,

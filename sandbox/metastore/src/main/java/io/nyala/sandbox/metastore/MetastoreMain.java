@@ -121,8 +121,7 @@ public final class MetastoreMain {
     // Check for deadlocks after 2 seconds instead of Derby's default of 20.
     System.setProperty("derby.locks.deadlockTimeout", "2");
     // The metastore uses several hundred statements. With Derby's default of 100 cached plans, the
-    // metastore
-    // would spend a third of its time recompiling these statements.
+    // metastore would spend a third of its time recompiling these statements.
     System.setProperty("derby.language.statementCacheSize", "1000");
     if (DerbySchema.createIfMissing(url)) {
       LOG.info("Created the metastore's schema in {}", database);

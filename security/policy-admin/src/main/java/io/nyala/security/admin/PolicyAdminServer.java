@@ -58,8 +58,9 @@ public final class PolicyAdminServer implements AutoCloseable {
   private static final long MAX_BODY_BYTES = 16L << 20;
 
   /**
-   * How long a request to evaluate statements waits for a coordinator's answer. Coordinators notice
-   * such a request only when they poll for policies, and polls can be up to a minute apart.
+   * How long the policy admin waits for a coordinator to check a caller's SQL statements against
+   * the policies. Coordinators notice such a request only when they poll for policies, and polls
+   * can be up to a minute apart.
    */
   private static final Duration EVALUATION_TIMEOUT = Duration.ofSeconds(75);
 

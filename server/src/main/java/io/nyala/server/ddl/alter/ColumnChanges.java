@@ -162,7 +162,7 @@ final class ColumnChanges {
                   StorageDescriptorEditor edits = new StorageDescriptorEditor(descriptor);
                   List<Column> columns = edit.apply(edits.columns());
                   requireSameColumnsAsTable(table, columns);
-                  edits.columns(columns);
+                  edits.setColumns(columns);
                 }));
   }
 
@@ -228,7 +228,7 @@ final class ColumnChanges {
                 table.name(),
                 context.user(),
                 names,
-                descriptor -> new StorageDescriptorEditor(descriptor).columns(columns)));
+                descriptor -> new StorageDescriptorEditor(descriptor).setColumns(columns)));
   }
 
   private CompiledStatement compileSetColumns(

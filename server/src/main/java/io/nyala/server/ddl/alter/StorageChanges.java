@@ -145,7 +145,7 @@ final class StorageChanges {
           Map<String, String> properties =
               AvroSchemaColumns.authorizeSchemaUrl(context, set.properties());
           requireSupportedProperties(table, format, properties);
-          return edits -> edits.serde(format.serdeLibrary(), properties);
+          return edits -> edits.setSerde(format.serdeLibrary(), properties);
         });
   }
 

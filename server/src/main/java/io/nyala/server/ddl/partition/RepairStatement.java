@@ -54,8 +54,8 @@ final class RepairStatement {
       context.require(AccessAction.DROP, table.name());
     }
     if (!table.isPartitioned() || table.isMaterializedView() || !statement.repair()) {
-      return CatalogStatementFactory.action(
-          () -> {}); // without REPAIR, Hive changes nothing and only logs what it finds
+      // Without REPAIR, Hive changes nothing and only logs what it finds.
+      return CatalogStatementFactory.action(() -> {});
     }
     if (statement.addsPartitions() && table.transactionalType() != TransactionalType.NONE) {
       throw new NyalaException(

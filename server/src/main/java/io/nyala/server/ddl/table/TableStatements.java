@@ -714,13 +714,13 @@ public final class TableStatements {
     TableName name = context.resolve(statement.name());
     Optional<TableSnapshot> table = context.snapshot().table(name);
     if (table.isEmpty()) {
-      return CatalogStatementFactory.action(
-          () -> {}); // Hive 4 ignores a missing table, even without IF EXISTS
+      // Hive 4 ignores a missing table, even without IF EXISTS.
+      return CatalogStatementFactory.action(() -> {});
     }
     boolean isView = table.get().isView() || table.get().isMaterializedView();
     if (isView && statement.ifExists()) {
-      return CatalogStatementFactory.action(
-          () -> {}); // the name belongs to a view, so IF EXISTS treats the table as missing
+      // The name belongs to a view, so IF EXISTS treats the table as missing.
+      return CatalogStatementFactory.action(() -> {});
     }
     if (table.get().isView()) {
       throw DdlErrors.failed("Cannot drop a view with DROP TABLE. Use DROP VIEW");

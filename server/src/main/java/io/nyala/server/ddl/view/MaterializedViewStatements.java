@@ -135,8 +135,8 @@ public final class MaterializedViewStatements {
     TableName name = context.resolve(statement.name());
     Optional<TableSnapshot> view = context.snapshot().table(name);
     if (view.isEmpty()) {
-      return CatalogStatementFactory.action(
-          () -> {}); // Hive 4 ignores a missing view, even without IF EXISTS
+      // Hive 4 ignores a missing view, even without IF EXISTS.
+      return CatalogStatementFactory.action(() -> {});
     }
     if (!view.get().isMaterializedView()) {
       throw DdlErrors.failed(

@@ -118,12 +118,12 @@ public final class ViewStatements {
     context.require(AccessAction.DROP, name);
     Optional<TableSnapshot> view = context.snapshot().table(name);
     if (view.isEmpty()) {
-      return CatalogStatementFactory.action(
-          () -> {}); // Hive 4 ignores a missing view, even without IF EXISTS
+      // Hive 4 ignores a missing view, even without IF EXISTS.
+      return CatalogStatementFactory.action(() -> {});
     }
     if (!view.get().isView() && statement.ifExists()) {
-      return CatalogStatementFactory.action(
-          () -> {}); // the name belongs to a table, so IF EXISTS treats the view as missing
+      // The name belongs to a table, so IF EXISTS treats the view as missing.
+      return CatalogStatementFactory.action(() -> {});
     }
     if (view.get().isMaterializedView()) {
       throw DdlErrors.failed(

@@ -117,7 +117,7 @@ public final class DistributedQueryRunner implements QueryRunner {
       profile.events().forEach(listener::log);
       listener.profile(profile);
     }
-    listener.progress(progressRedaction.of(execution.progress(), "SUCCEEDED"));
+    listener.progress(progressRedaction.redact(execution.progress(), "SUCCEEDED"));
     return createReport(profile, nodesWithoutRowCount, source);
   }
 
@@ -151,7 +151,7 @@ public final class DistributedQueryRunner implements QueryRunner {
         consumer.accept(batch);
       } else if (!results.isFinished()) {
         awaitRows(results);
-        listener.progress(progressRedaction.of(execution.progress(), "RUNNING"));
+        listener.progress(progressRedaction.redact(execution.progress(), "RUNNING"));
       }
     }
   }

@@ -65,7 +65,7 @@ final class ProgressRedaction {
    * @param state the state to report for unfinished fragments, in Hive's spelling, such as {@code
    *     RUNNING}
    */
-  QueryProgress of(List<FragmentProgress> fragments, String state) {
+  QueryProgress redact(List<FragmentProgress> fragments, String state) {
     List<QueryProgress.Stage> stages = new ArrayList<>();
     for (FragmentProgress fragment : fragments) {
       if (!hiddenFragments.contains(fragment.fragmentId())) {

@@ -85,8 +85,8 @@ final class ChangeRun extends ChangeGate {
   @Override
   public synchronized void setRunningStatement(Object statement) {
     // Ignore EXECUTE: this method is called again with the prepared statement. In all other cases
-    // the
-    // first call sets the mode, because PREPARE compiles an inner statement that it does not run.
+    // the first call sets the mode, because PREPARE compiles an inner statement that it does not
+    // run.
     if (recoveryMode == null && !(statement instanceof SessionStatement.Execute)) {
       recoveryMode = RecoveryMode.of(statement);
     }

@@ -57,9 +57,10 @@ public final class ClusterRoutes {
   private record CoordinatorRow(String name, String version, String state, boolean isSelf) {}
 
   /**
-   * One row of the table of executors. @param unusedBecause why this coordinator gives the executor
-   * no work; empty if the executor can get work
+   * One row of the table of executors.
    *
+   * @param unusedBecause why this coordinator gives the executor no work; empty if the executor can
+   *     get work
    * @param load empty if the executor did not answer, or if the user may not see the load
    */
   private record ExecutorRow(
@@ -72,8 +73,10 @@ public final class ClusterRoutes {
       Optional<ExecutorLoad> load) {}
 
   /**
-   * @param executorsHiddenBecause the reason why the list {@code executors} is withheld from the
-   *     user; empty if the list is complete
+   * The response of {@code /api/ui/cluster}.
+   *
+   * @param executorsHiddenBecause why the user may not see the executors; absent if {@code
+   *     executors} lists all of them
    */
   private record ClusterAnswer(
       boolean showsUsage,

@@ -240,9 +240,8 @@ public record CommitRecord(
     for (TableChange change : tables) {
       writeChange(out, change, isImpersonationFormat);
     }
-    for (TableChange change :
-        tables) { // the names of new partitions follow all changes, so that older versions can
-      // ignore them
+    // The names of new partitions follow all changes, so that older versions can ignore them.
+    for (TableChange change : tables) {
       writeStrings(out, change.newPartitionNames());
     }
     if (!marksKey.isEmpty()) {

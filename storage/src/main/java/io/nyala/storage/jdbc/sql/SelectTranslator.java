@@ -202,8 +202,7 @@ public final class SelectTranslator {
     SelectBlock block = wrapIfGrouped(toSelectBlock(group.input()));
     for (int key : group.keys()) {
       // A grouping key that contains a bind parameter is computed in a derived table, because a
-      // database cannot know that
-      // the parameter has the same value in SELECT and in GROUP BY.
+      // database cannot know that the parameter has the same value in SELECT and in GROUP BY.
       if (!block.columns().get(key).sql().parameters().isEmpty()) {
         block = wrapInDerivedTable(block);
       }

@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
 public final class TemporaryMetastore {
   private static final String INTERNAL_DATABASE_PREFIX = "/temporary-";
 
-  private final Map<String, TemporaryTable> tablesByInternalDatabase =
-      new HashMap<>(); // guarded by this; keyed by the database part of the internal name
+  // Guarded by this; keyed by the database part of the internal name.
+  private final Map<String, TemporaryTable> tablesByInternalDatabase = new HashMap<>();
   private final SecureRandom random = new SecureRandom();
   private final InstantSource clock;
   private final TemporaryDirectories directories;

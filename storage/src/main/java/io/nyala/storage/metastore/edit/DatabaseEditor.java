@@ -265,8 +265,8 @@ public final class DatabaseEditor {
     } finally {
       catalog.owners().invalidate(info.name());
       if (client.remoteDatabases().isRemoteDatabase(info.name())) {
-        catalog
-            .invalidateAll(); // the cached tables of a remote database contain the database's owner
+        // The cached tables of a remote database contain the database's owner.
+        catalog.invalidateAll();
       }
     }
   }

@@ -431,9 +431,8 @@ public final class TableEditor {
    */
   public void makeTransactional(
       TableName name, String user, Map<String, ? extends @Nullable String> changes) {
-    ChangeGate.current()
-        .recordAndAuthorize(
-            ChangeStep.UNTRACEABLE); // the conversion takes two dependent metastore changes
+    // The conversion takes two dependent metastore changes.
+    ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
     alterTable(
         name,
         user,
@@ -529,10 +528,9 @@ public final class TableEditor {
     List<String> after = new ArrayList<>();
     values.forEach(value -> after.add(value == null ? PartitionNames.DEFAULT_PARTITION : value));
     stored.setValues(after);
-    if (table.transactionalType()
-        != TransactionalType
-            .NONE) { // With the accuracy mark, the metastore would accept this change only from a
-      // transaction with a write id.
+    // With the accuracy mark, the metastore would accept this change only from a
+    // transaction with a write id.
+    if (table.transactionalType() != TransactionalType.NONE) {
       stored.setParameters(withoutAccuracyMark(stored.getParameters()));
     }
     runAlterCall(

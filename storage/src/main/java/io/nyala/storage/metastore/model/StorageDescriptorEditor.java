@@ -50,7 +50,7 @@ public final class StorageDescriptorEditor {
    * Sets the serde class and adds the given serde properties. The input and output formats are not
    * changed.
    */
-  public void serde(String library, Map<String, String> properties) {
+  public void setSerde(String library, Map<String, String> properties) {
     serde().setSerializationLib(library);
     addSerdeProperties(properties);
   }
@@ -83,7 +83,7 @@ public final class StorageDescriptorEditor {
    * Sets the columns of the storage descriptor. Used for partitions, whose columns may differ from
    * those of their table.
    */
-  public void columns(List<Column> columns) {
+  public void setColumns(List<Column> columns) {
     descriptor.setCols(MetastoreObjects.toFieldSchemas(columns));
   }
 

@@ -96,9 +96,8 @@ final class DecimalDecoder implements ValueDecoder {
     while (at < nonNullCount) {
       window.tryBufferBytes(MAX_VARINT_BYTES);
       // Compute how many varints fit into the buffered bytes even at their maximum length, and
-      // decode that many
-      // without bounds checks. Near the end of the window, numbers are decoded one by one with
-      // bounds checks.
+      // decode that many without bounds checks. Near the end of the window, numbers are decoded one
+      // by one with bounds checks.
       int safeCount = (window.limit - window.position) / MAX_VARINT_BYTES;
       if (safeCount == 0) {
         values[at++] = readVarintWithBoundsChecks();
