@@ -17,7 +17,8 @@ public record OperatorProfile(int planNodeId, String name, long[] values) {
 
   /**
    * Returns a redacted copy in which the counts of rows, output bytes and batches are 0. These
-   * counters could reveal information about rows that a security policy hides.
+   * counters could reveal information about rows that a security policy hides. Memory and spill are
+   * 0 too, because the memory that a hidden operator uses can make this operator spill.
    *
    * @param keepsRowCount whether the number of output rows is kept; true only if that number
    *     reveals nothing about hidden rows
@@ -29,6 +30,8 @@ public record OperatorProfile(int planNodeId, String name, long[] values) {
     redacted[Counter.BATCHES.ordinal()] = 0;
     redacted[Counter.UNGROUPED_ROWS.ordinal()] = 0;
     redacted[Counter.FREQUENT_KEY_ROWS.ordinal()] = 0;
+    redacted[Counter.PEAK_MEMORY_BYTES.ordinal()] = 0;
+    redacted[Counter.SPILLED_BYTES.ordinal()] = 0;
     if (!keepsRowCount) {
       redacted[Counter.OUTPUT_ROWS.ordinal()] = 0;
     }

@@ -1,5 +1,7 @@
 package io.nyala.server.access;
 
+import io.nyala.security.audit.AuditLog;
+import io.nyala.security.audit.AuditRecord;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.error.ErrorCode;
@@ -28,13 +30,10 @@ import java.util.Set;
  * @param accessControl the configured policies, without the rules of {@link OwnRowsAccess}
  * @param listedAdministrators the users who are administrators even without SERVICEADMIN
  */
-public record MonitoringAccess(AccessControl accessControl, Set<String> listedAdministrators) {
+public record MonitoringAccess(
+    AccessControl accessControl, Set<String> listedAdministrators, AuditLog audit) {
   private static final AccessRequest ADMINISTER_SERVICE =
       new AccessRequest(AccessAction.SERVICEADMIN, new ServiceObject());
-
-  /** The text that the audit record of a refusal shows in place of a SQL statement. */
-  private static final String AUDITED_REQUEST =
-      "refused: request of the web interface, the REST API or a replay bundle";
 
   public MonitoringAccess {
     listedAdministrators = Set.copyOf(listedAdministrators);
@@ -48,8 +47,8 @@ public record MonitoringAccess(AccessControl accessControl, Set<String> listedAd
 
   /**
    * Checks that no policy hides a part of a system table from a user. Call this method before the
-   * table's data is shown in another way than by SQL. Administrators are not exempt. A refusal is
-   * audited with the policy that causes it.
+   * table's data is shown in another way than by SQL. Administrators are not exempt. Each refusal
+   * is audited.
    *
    * @param table the name of a table in the database {@code sys}
    * @throws NyalaException ACCESS_DENIED if the user has a row filter or a mask on the table, or
@@ -57,13 +56,13 @@ public record MonitoringAccess(AccessControl accessControl, Set<String> listedAd
    *     are not available
    */
   public void requireUnrestricted(UserIdentity user, String table, List<Column> columns) {
-    AccessContext context = new AccessContext(user, "", "", AUDITED_REQUEST);
+    AccessContext context = new AccessContext(user, "", "");
     List<String> names = columns.stream().map(Column::name).toList();
-    // This call writes audit records only if it finds a row filter or a mask.
     TablePolicy policy = accessControl.tablePolicy(context, SystemDatabase.NAME, table, names);
     if (policy.rowFilter().isPresent()
         || !policy.masks().isEmpty()
         || hasDeniedColumn(context, table, names)) {
+      auditRefusal(context, table);
       throw new NyalaException(
           ErrorCode.ACCESS_DENIED,
           "A policy restricts what user %s may see of the table sys.%s. Only SQL can apply that policy, so query the table instead."
@@ -71,28 +70,28 @@ public record MonitoringAccess(AccessControl accessControl, Set<String> listedAd
     }
   }
 
-  /** Returns whether the user has SELECT on the table but not on a column. Audits that denial. */
   private boolean hasDeniedColumn(AccessContext context, String table, List<String> columns) {
-    if (!accessControl.isAllowed(context, select(new TableObject(SystemDatabase.NAME, table)))) {
-      return false;
-    }
-    List<AccessRequest> denied =
-        columns.stream()
-            .map(name -> select(new ColumnObject(SystemDatabase.NAME, table, name)))
-            .filter(request -> !accessControl.isAllowed(context, request))
-            .toList();
-    if (denied.isEmpty()) {
-      return false;
-    }
-    try {
-      accessControl.require(context, denied);
-      return false; // The policies have changed in the meantime.
-    } catch (NyalaException audited) {
-      return true;
-    }
+    return maySelect(context, new TableObject(SystemDatabase.NAME, table))
+        && !columns.stream()
+            .allMatch(
+                name -> maySelect(context, new ColumnObject(SystemDatabase.NAME, table, name)));
   }
 
-  private static AccessRequest select(SecurableObject object) {
-    return new AccessRequest(AccessAction.SELECT, object);
+  private boolean maySelect(AccessContext context, SecurableObject object) {
+    return accessControl.isAllowed(context, new AccessRequest(AccessAction.SELECT, object));
+  }
+
+  private void auditRefusal(AccessContext context, String table) {
+    audit.record(
+        new AuditRecord(
+            System.currentTimeMillis(),
+            AuditRecord.Requester.of(context),
+            new AuditRecord.Access(
+                "read", new TableObject(SystemDatabase.NAME, table).path(), "@table", List.of()),
+            AuditRecord.Outcome.withoutPolicy(
+                false, "a policy restricts the table, so only SQL may read its data"),
+            AuditRecord.Restrictions.NONE,
+            "",
+            1));
   }
 }

@@ -98,6 +98,7 @@ final class HistoryWriter {
    */
   void append(List<? extends InMemoryQuery> batch) throws IOException {
     findStatementsStoredBeforeFailure();
+    Map<String, Long> addedBytes = new HashMap<>();
     try {
       for (SegmentWriter open : List.copyOf(openSegments.values())) {
         if (!open.segment().acceptsWritesAt(clock.millis())) {
@@ -114,6 +115,7 @@ final class HistoryWriter {
           long bytes =
               writerForNextStatement(kindFor(query.user())).add(query, profileOf(statement, query));
           bytesByUser.merge(query.user(), bytes, Long::sum);
+          addedBytes.merge(query.user(), bytes, Long::sum);
         }
       }
       for (SegmentWriter open : openSegments.values()) {
@@ -122,6 +124,9 @@ final class HistoryWriter {
       }
       storedKeys.clear();
     } catch (IOException | RuntimeException e) {
+      // The caller repeats the batch, which must count only once toward the users' daily shares.
+      addedBytes.forEach(
+          (user, bytes) -> bytesByUser.computeIfPresent(user, (key, total) -> total - bytes));
       flushedQueries.clear();
       for (SegmentWriter open : openSegments.values()) {
         open.abandon();

@@ -102,13 +102,7 @@ public final class QueryHistory {
     AuditRecord entry =
         new AuditRecord(
             recorder.now(),
-            new AuditRecord.Requester(
-                identity.user(),
-                identity.principal(),
-                identity.isImpersonated() ? identity.realUser() : "",
-                identity.clientAddress(),
-                reader.sessionId(),
-                reader.queryId()),
+            AuditRecord.Requester.of(reader),
             new AuditRecord.Access("read", query.queryId(), "@query", List.of()),
             AuditRecord.Outcome.withoutPolicy(true, form + " of a query of user " + query.user()),
             AuditRecord.Restrictions.NONE,

@@ -311,7 +311,8 @@ public final class Coordinator implements AutoCloseable {
     MonitoringServices monitoring =
         closeOnShutdown(new MonitoringServices(configuration, storage, execution, pools));
     MonitoringAccess monitoringAccess =
-        new MonitoringAccess(accessControl, Pools.from(configuration).administrators());
+        new MonitoringAccess(
+            accessControl, Pools.from(configuration).administrators(), policies.audit());
     HistoryServices historyServices =
         closeOnShutdown(
             new HistoryServices(

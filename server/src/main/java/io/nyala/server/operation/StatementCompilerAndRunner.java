@@ -200,8 +200,12 @@ final class StatementCompilerAndRunner {
     ResultSpool spool = operation.resultSpool().get();
     return new ResultConsumer() {
       @Override
-      public void accept(VectorBatch batch) {
+      public void yieldToOtherPools() {
         gate.pause(operation.workload().poolName());
+      }
+
+      @Override
+      public void accept(VectorBatch batch) {
         spool.accept(batch);
       }
 

@@ -184,6 +184,11 @@ final class ReplannedStatement implements CompiledStatement {
     }
 
     @Override
+    public void yieldToOtherPools() {
+      consumer.yieldToOtherPools();
+    }
+
+    @Override
     public void accept(VectorBatch batch) {
       hasDeliveredRows = true;
       consumer.accept(batch);

@@ -95,7 +95,7 @@ final class HistoryCluster {
         new QueryHistory(
             name,
             new QueryHistory.AccessRules(
-                new MonitoringAccess(policies, Set.of("hue")), recording, entry -> {}),
+                new MonitoringAccess(policies, Set.of("hue"), entry -> {}), recording, entry -> {}),
             Optional.of(new QueryHistory.Stores(new HistoryDirectory(files, root), shared, config)),
             clock));
   }

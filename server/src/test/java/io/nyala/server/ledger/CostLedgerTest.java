@@ -256,7 +256,7 @@ class CostLedgerTest {
     first.charge("bob", 100);
     first.save();
     TestAccessControl policies = new TestAccessControl();
-    MonitoringAccess access = new MonitoringAccess(policies, Set.of("hue"));
+    MonitoringAccess access = new MonitoringAccess(policies, Set.of("hue"), entry -> {});
     try (TestWebServer web =
         new TestWebServer(access, new CostRoutes(second.ledger, access)::addTo)) {
       JsonNode own = new JsonMapper().readTree(web.get("alice", "/api/ui/costs").body());

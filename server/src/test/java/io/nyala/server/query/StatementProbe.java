@@ -172,7 +172,9 @@ final class StatementProbe implements AutoCloseable {
             Clock.systemUTC());
     ScheduleStatements.addTo(driver.statements(), schedules, entry -> {});
     new ReplayStatement(
-            TestHistories.inMemory(new MonitoringAccess(policies, Set.of())), planner, () -> 1)
+            TestHistories.inMemory(new MonitoringAccess(policies, Set.of(), entry -> {})),
+            planner,
+            () -> 1)
         .addTo(driver.statements());
     FillStatement.addTo(driver, storage, Clock.systemUTC());
     return driver;

@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 public final class TestWebServer implements AutoCloseable {
   /** Access rules without policies, in which hue is the listed administrator. */
   public static final MonitoringAccess ACCESS =
-      new MonitoringAccess(new TestAccessControl(), Set.of("hue"));
+      new MonitoringAccess(new TestAccessControl(), Set.of("hue"), entry -> {});
 
   /** The audit records of accepted and refused logins. */
   final List<AuditRecord> loginRecords = new CopyOnWriteArrayList<>();

@@ -117,7 +117,8 @@ final class ActivityTablesTest {
 
   @Test
   void aHistoryWithoutFilesIsATableToo() {
-    QueryHistory inMemory = TestHistories.inMemory(new MonitoringAccess(server.policies, Set.of()));
+    QueryHistory inMemory =
+        TestHistories.inMemory(new MonitoringAccess(server.policies, Set.of(), entry -> {}));
     TestHistories.add(
         inMemory, QueryRecord.builder("only", "ann", 1_000).build(), Optional.empty());
     server

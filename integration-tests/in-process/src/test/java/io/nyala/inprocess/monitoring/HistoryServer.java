@@ -75,7 +75,9 @@ final class HistoryServer implements AutoCloseable {
     return new QueryHistory(
         name,
         new QueryHistory.AccessRules(
-            new MonitoringAccess(policies, Set.of()), StatementRecording.REDACTED, audited::add),
+            new MonitoringAccess(policies, Set.of(), entry -> {}),
+            StatementRecording.REDACTED,
+            audited::add),
         Optional.of(
             new QueryHistory.Stores(
                 new HistoryDirectory(server.storage().hdfs().fileSystem(root), root),

@@ -31,15 +31,11 @@ final class SandboxProcesses {
 
   /**
    * JVM options of the supporting services, such as HDFS and the metastore. The options are chosen
-   * for a quick start. These services load no code of users. Without a large {@code MetaspaceSize},
-   * loading their classes causes several full garbage collections.
+   * for a quick start. Without a large {@code MetaspaceSize}, loading their classes causes several
+   * full garbage collections.
    */
   private static final List<String> SERVICE_OPTIONS =
-      List.of(
-          "-XX:+UseSerialGC",
-          "-XX:MetaspaceSize=256m",
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-BytecodeVerificationRemote");
+      List.of("-XX:+UseSerialGC", "-XX:MetaspaceSize=256m");
 
   /** Leaves out the optimizing JIT compiler, which would take more CPU time than it saves. */
   private static final List<String> NO_OPTIMIZING_JIT =

@@ -1,5 +1,7 @@
 package io.nyala.security.audit;
 
+import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.security.UserIdentity;
 import java.util.List;
 
 /**
@@ -36,7 +38,18 @@ public record AuditRecord(
       String realUser,
       String clientAddress,
       String sessionId,
-      String queryId) {}
+      String queryId) {
+    public static Requester of(AccessContext context) {
+      UserIdentity identity = context.identity();
+      return new Requester(
+          identity.user(),
+          identity.principal(),
+          identity.isImpersonated() ? identity.realUser() : "",
+          identity.clientAddress(),
+          context.sessionId(),
+          context.queryId());
+    }
+  }
 
   /**
    * The requested access.

@@ -93,7 +93,7 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
       List<String> maskedColumns) {
     return new AuditRecord(
         clock.millis(),
-        requesterOf(context),
+        AuditRecord.Requester.of(context),
         new AuditRecord.Access(AccessAction.SELECT.rangerName(), table.path(), "@table", List.of()),
         new AuditRecord.Outcome(
             true,
@@ -147,7 +147,7 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
     }
     return new AuditRecord(
         clock.millis(),
-        requesterOf(context),
+        AuditRecord.Requester.of(context),
         new AuditRecord.Access(
             group.action().rangerName(), group.resource(), group.resourceType(), columns),
         new AuditRecord.Outcome(
@@ -159,15 +159,5 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
         AuditRecord.Restrictions.NONE,
         context.statement(),
         1);
-  }
-
-  private static AuditRecord.Requester requesterOf(AccessContext context) {
-    return new AuditRecord.Requester(
-        context.identity().user(),
-        context.identity().principal(),
-        context.identity().isImpersonated() ? context.identity().realUser() : "",
-        context.identity().clientAddress(),
-        context.sessionId(),
-        context.queryId());
   }
 }

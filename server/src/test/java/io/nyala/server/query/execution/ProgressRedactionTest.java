@@ -18,7 +18,7 @@ class ProgressRedactionTest {
   @Test
   void showsSplitsOfWhatTheUserMayRead() {
     QueryProgress progress =
-        ProgressRedaction.forFragments(Set.of(), Set.of()).of(FRAGMENTS, "RUNNING");
+        ProgressRedaction.forFragments(Set.of(), Set.of()).redact(FRAGMENTS, "RUNNING");
     assertThat(progress.stages()).hasSize(3);
     assertThat(progress.stages().get(1).total()).isEqualTo(8);
     assertThat(progress.stages().get(1).completed()).isEqualTo(3);
@@ -27,7 +27,7 @@ class ProgressRedactionTest {
   @Test
   void leavesOutFragmentsOfPoliciesAndCountsProtectedScansAsOnePiece() {
     QueryProgress progress =
-        ProgressRedaction.forFragments(Set.of(2), Set.of(1)).of(FRAGMENTS, "RUNNING");
+        ProgressRedaction.forFragments(Set.of(2), Set.of(1)).redact(FRAGMENTS, "RUNNING");
     assertThat(progress.stages())
         .extracting(QueryProgress.Stage::name)
         .containsExactly("Fragment 0", "Fragment 1");

@@ -41,6 +41,11 @@ final class RestrictedSystemTablesTest {
         assertThat(response.body()).contains("sys.queries").doesNotContain("alice");
         assertThat(cluster.web.get("alice", path).statusCode()).as(path).isEqualTo(200);
       }
+      assertThat(cluster.audited)
+          .hasSameSizeAs(QUERY_ROUTES)
+          .allMatch(
+              entry ->
+                  !entry.outcome().allowed() && entry.access().resource().equals("sys/queries"));
       assertThat(cluster.web.get("hue", "/api/ui/cluster").body()).contains("worker1");
     }
   }

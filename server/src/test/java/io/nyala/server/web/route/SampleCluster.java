@@ -7,6 +7,7 @@ import io.nyala.engine.cluster.RegisteredExecutor;
 import io.nyala.engine.config.Pools;
 import io.nyala.engine.profile.ExecutorUsage;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.security.audit.AuditRecord;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.history.QueryHistory;
@@ -76,6 +77,8 @@ final class SampleCluster implements AutoCloseable {
 
   private static final ProcessInfo PROCESS = new ProcessInfo("1.0", "1", "key", 0, false);
 
+  final List<AuditRecord> audited = new CopyOnWriteArrayList<>();
+
   private final TestEndpoint endpoint = new TestEndpoint();
   private final MonitoringAccess access;
   private final QueryHistory history;
@@ -85,7 +88,7 @@ final class SampleCluster implements AutoCloseable {
   }
 
   SampleCluster(TestAccessControl policies) throws IOException {
-    access = new MonitoringAccess(policies, Set.of("hue"));
+    access = new MonitoringAccess(policies, Set.of("hue"), audited::add);
     history = TestHistories.inMemory(access);
     addQueries(System.currentTimeMillis());
     web = new TestWebServer(access, this::addRoutes);

@@ -63,7 +63,7 @@ final class PoolControlTest {
   }
 
   private TestWebServer openWebServer() throws IOException {
-    MonitoringAccess access = new MonitoringAccess(policies, Set.of("hue"));
+    MonitoringAccess access = new MonitoringAccess(policies, Set.of("hue"), entry -> {});
     return new TestWebServer(
         access,
         new PoolRoutes(store, report, access, audit, () -> Optional.of("wrong file"))::addTo);
