@@ -57,6 +57,7 @@
     <mysql-driver.version>26.10.0</mysql-driver.version>
     <sqlserver-driver.version>13.6.2.jre11</sqlserver-driver.version>
     <oracle-driver.version>23.26.4.0.0</oracle-driver.version>
+    <cyclonedx.version>12.2.0</cyclonedx.version>
     <hive.client.version>4.1.0</hive.client.version>
     <hive.server.version>4.0.1</hive.server.version>
     <hive.storage-api.version>4.1.0</hive.storage-api.version>
