@@ -69,7 +69,7 @@ final class CapacityPlanTest {
             "1 × 2 × 200 TB ÷ (1 − 0.25) × 1.2 = 640 TB",
             "(256 MB × 2)",
             "of which blocks use 160 TB; 5 DataNodes.",
-            "It lacks 640 TB − 400 TB = 240 TB. Add 3 DataNodes");
+            "The cluster lacks 640 TB − 400 TB = 240 TB. Add 3 DataNodes");
   }
 
   @ParameterizedTest

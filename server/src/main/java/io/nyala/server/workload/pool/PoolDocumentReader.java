@@ -170,7 +170,8 @@ public final class PoolDocumentReader {
     for (PoolLimit limit : List.of(PoolLimit.QUEUED_QUERIES, PoolLimit.QUEUE_TIME)) {
       if (pool.hasLimit(limit) && !hasQueue) {
         throw invalidDefinitionError(
-            ("pool %s has the limit %s, but its queries never wait; add the limit runningQueries or memory with the action wait")
+            ("pool %s has the limit %s, but its queries never wait;"
+                    + " add the limit runningQueries or memory with the action wait")
                 .formatted(pool.name(), limit.jsonName()));
       }
     }
