@@ -72,7 +72,7 @@ final class ClusterServices implements AutoCloseable {
 
   private final RegisteredCoordinator self;
   private final Deque<AutoCloseable> openComponents = new ConcurrentLinkedDeque<>();
-  private final List<PublishedServer> publishedServers = new CopyOnWriteArrayList<>();
+  private final List<PublishedServer> publishedDiscoveryNodes = new CopyOnWriteArrayList<>();
   private @Nullable ZooKeeperCoordinators coordinators;
   private @Nullable ProcessRegistration registration;
 
@@ -179,7 +179,7 @@ final class ClusterServices implements AutoCloseable {
    * the coordinator drains.
    */
   void watchDiscoveryNode(PublishedServer server) {
-    publishedServers.add(server);
+    publishedDiscoveryNodes.add(server);
     server.runOnExternalRemoval(
         () -> {
           if (!drain.isDraining()) {
@@ -221,18 +221,18 @@ final class ClusterServices implements AutoCloseable {
   }
 
   private void removeDiscoveryNodes() {
-    for (PublishedServer server : List.copyOf(publishedServers)) {
+    for (PublishedServer server : List.copyOf(publishedDiscoveryNodes)) {
       closeQuietly(server);
-      publishedServers.remove(server);
+      publishedDiscoveryNodes.remove(server);
     }
   }
 
   /**
-   * Returns the number of discovery nodes that are still published. A node whose removal has failed
-   * is not counted.
+   * Returns the number of discovery nodes that this coordinator has published and has not yet tried
+   * to remove.
    */
   int publishedNodeCount() {
-    return publishedServers.size();
+    return publishedDiscoveryNodes.size();
   }
 
   /**

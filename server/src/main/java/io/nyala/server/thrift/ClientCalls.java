@@ -334,7 +334,7 @@ final class ClientCalls extends MetadataCalls {
     }
     FoundOperation found = handleResolver.findOperation(Handles.parse(handle), identity());
     recordCall(found.session());
-    found.open().ifPresent(costAttribution::chargeCallTo);
+    found.localOperation().ifPresent(costAttribution::chargeCallTo);
     return found;
   }
 
@@ -550,7 +550,7 @@ final class ClientCalls extends MetadataCalls {
               FoundOperation found = findOperation(request.getOperationHandle());
               fetchPositions().forgetPosition(found.id().guid());
               handleResolver.close(found);
-              return found.open();
+              return found.localOperation();
             });
     lastOperation = null;
     lastOperationReportedFinished = false;

@@ -29,10 +29,11 @@ final class HandleResolver {
   /**
    * An operation handle whose session this coordinator serves.
    *
-   * @param open the operation; empty if another coordinator has started it and it is not open here
+   * @param localOperation the operation; empty if another coordinator has started it and it is not
+   *     open here
    */
   record FoundOperation(
-      Session session, HandleId id, UnverifiedHandle handle, Optional<Operation> open) {}
+      Session session, HandleId id, UnverifiedHandle handle, Optional<Operation> localOperation) {}
 
   HandleResolver(
       long connectionId,
@@ -112,8 +113,8 @@ final class HandleResolver {
   }
 
   /**
-   * Makes this coordinator the session's owner by running {@code claim}. For HTTP clients, first
-   * waits for a short ZooKeeper outage to end.
+   * Runs a function that makes this coordinator the session's owner. If ZooKeeper is unreachable
+   * and the client uses HTTP, this method first waits briefly for ZooKeeper to return.
    */
   private Optional<Session> claim(
       UnverifiedHandle handle, Function<SessionTakeover, Optional<Session>> claim) {
@@ -130,7 +131,7 @@ final class HandleResolver {
    */
   Operation getOrTakeOver(FoundOperation found, TakeoverCall call) {
     return found
-        .open()
+        .localOperation()
         .orElseGet(
             () ->
                 operations
@@ -160,11 +161,14 @@ final class HandleResolver {
         ErrorCode.INVALID_HANDLE, "Invalid OperationHandle: " + operation.id().guid());
   }
 
-  /** Closes an operation. An operation of another coordinator is closed without being restarted. */
+  /**
+   * Closes an operation. An operation of another coordinator is closed without a takeover, because
+   * a takeover would run it again.
+   */
   void close(FoundOperation found) {
     bindToConnection(found.session());
     found
-        .open()
+        .localOperation()
         .ifPresentOrElse(
             operations::closePermanently,
             () ->

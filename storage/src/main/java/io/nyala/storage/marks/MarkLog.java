@@ -18,9 +18,9 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Stores the marks of tables. Marks are key-value pairs, such as Kafka offsets, that change
- * atomically with a table's rows. The marks are stored below Nyala's internal commit directory,
- * which users cannot access.
+ * Stores the write marks of tables. Write marks (marks for short) are key-value pairs, such as
+ * Kafka offsets, that change atomically with a table's rows. The marks are stored below Nyala's
+ * internal commit directory, which users cannot access.
  *
  * <p>Each table has a directory with numbered files, and the highest number is the current {@link
  * MarkVersion}. HDFS refuses a rename to an existing name, so only one writer can add the next
@@ -59,7 +59,8 @@ public final class MarkLog {
         // Another writer may have added a version and deleted this one.
         long latest = highestNumber(listFileNames(tableKey));
         if (latest == number) {
-          throw HdfsAccess.storageError("read the write marks in", file, e);
+          throw HdfsAccess.storageError(
+              "read the exactly-once records (such as Kafka offsets) in", file, e);
         }
         number = latest;
       }
@@ -100,10 +101,9 @@ public final class MarkLog {
         hdfs.delete(path(tableKey, name));
       }
     }
-    // A successful rename does not prove that this writer won: while this writer was paused,
-    // another writer may have added a version with this number, and a later writer may have deleted
-    // that version. A higher version exists in that case, because the highest version is never
-    // deleted.
+    // The rename can succeed although this writer has lost. For example, while this writer is
+    // paused, another writer adds version 5. A third one adds 6 and deletes 5, so the name 5 is
+    // free again. The highest version is never deleted, so only its writer has won.
     return isRenamed && highest == next.number();
   }
 
@@ -120,7 +120,8 @@ public final class MarkLog {
       out.write(version.encode());
       out.hsync();
     } catch (IOException e) {
-      throw HdfsAccess.storageError("store the write marks in", file, e);
+      throw HdfsAccess.storageError(
+          "store the exactly-once records (such as Kafka offsets) in", file, e);
     }
   }
 
@@ -154,7 +155,8 @@ public final class MarkLog {
     } catch (FileNotFoundException e) {
       return List.of();
     } catch (IOException e) {
-      throw HdfsAccess.storageError("list the write marks in", directory, e);
+      throw HdfsAccess.storageError(
+          "list the exactly-once records (such as Kafka offsets) in", directory, e);
     }
   }
 

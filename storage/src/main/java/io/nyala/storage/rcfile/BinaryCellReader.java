@@ -21,10 +21,7 @@ import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
  * thread-safe.
  */
 final class BinaryCellReader {
-  /**
-   * The single byte that encodes an empty STRING. An empty string cannot be stored as zero bytes,
-   * because zero bytes mean NULL.
-   */
+  /** The single byte that encodes an empty STRING. A cell of length 0 would mean NULL. */
   static final byte EMPTY_STRING = (byte) 0xbf;
 
   /**

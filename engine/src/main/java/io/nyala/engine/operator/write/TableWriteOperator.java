@@ -45,7 +45,7 @@ public final class TableWriteOperator implements Operator {
    * Completes normally when the sink has produced its report, and also if the sink has failed to
    * produce it.
    */
-  private CompletableFuture<Void> whenSinkFinishEnded = NOT_BLOCKED;
+  private CompletableFuture<Void> whenSinkFinishesOrFails = NOT_BLOCKED;
 
   private @Nullable Iterator<byte[]> reportRows;
   private long lastBatchReservedBytes;
@@ -80,7 +80,7 @@ public final class TableWriteOperator implements Operator {
     if (sinkReport == null && !done) {
       CompletableFuture<SinkReport> result = pendingAppend.thenCompose(nothing -> sink.finish());
       sinkReport = result;
-      whenSinkFinishEnded = result.handle((written, failure) -> null);
+      whenSinkFinishesOrFails = result.handle((written, failure) -> null);
     }
   }
 
@@ -144,7 +144,7 @@ public final class TableWriteOperator implements Operator {
     if (done) {
       return NOT_BLOCKED;
     }
-    return sinkReport == null ? whenAppendEnded : whenSinkFinishEnded;
+    return sinkReport == null ? whenAppendEnded : whenSinkFinishesOrFails;
   }
 
   @Override

@@ -50,10 +50,10 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Analyses statements that read tables. Each statement is analysed twice. The first pass finds the
- * tables and columns that the statement uses. The second pass builds the final tree (see {@link
- * AccessTracker}). Privileges are checked between the two passes, so this class never returns a
- * tree for a statement that is not allowed.
+ * Analyses statements that read tables, and builds their relational trees. Each statement is
+ * analysed twice. The first pass records the tables and columns that the statement uses in an
+ * {@link AccessTracker}. The second pass builds the tree that is returned. Privileges are checked
+ * between the two passes, so this class never returns a tree for a statement that is not allowed.
  *
  * <p>Immutable and thread-safe. Callers must use a thread with a large stack, because the analysis
  * is recursive.

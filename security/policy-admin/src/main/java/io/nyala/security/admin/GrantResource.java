@@ -38,7 +38,7 @@ public final class GrantResource {
       @PathParam("service") String service,
       GrantRevokeRequest request,
       @Context HttpServletRequest http) {
-    grants.grant(service, request, requireGrantor(service, request, "grant", http));
+    grants.grant(service, request, authorizeAndGetGrantor(service, request, "grant", http));
     return SUCCESS_BODY;
   }
 
@@ -48,11 +48,11 @@ public final class GrantResource {
       @PathParam("service") String service,
       GrantRevokeRequest request,
       @Context HttpServletRequest http) {
-    grants.revoke(service, request, requireGrantor(service, request, "revoke", http));
+    grants.revoke(service, request, authorizeAndGetGrantor(service, request, "revoke", http));
     return SUCCESS_BODY;
   }
 
-  private String requireGrantor(
+  private String authorizeAndGetGrantor(
       String service, GrantRevokeRequest request, String action, HttpServletRequest http) {
     PolicyGrants.requireComplete(request);
     return authorization.requireGrantor(

@@ -22,6 +22,7 @@ import java.util.Set;
  * create and to compare. Immutable.
  *
  * @param temporaryTables the temporary tables, keyed by the names that the user writes in SQL
+ * @param changedTables the tables that statements of this session have changed
  */
 record SessionState(
     String database,
@@ -67,8 +68,8 @@ record SessionState(
   }
 
   /**
-   * Replaces the state of a session with this state. Settings and sizes are checked as if the
-   * client had sent them, so this method can fail.
+   * Replaces the state of a session with this state. The settings are validated, and the session's
+   * size limits apply, as if the client had made each change, so this method can fail.
    */
   void applyTo(Session session, SessionStorage storage, Planner planner) {
     SessionState old = of(session, storage);

@@ -31,7 +31,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  * Converts the most common subqueries in WHERE and HAVING to joins. Subqueries of other forms are
  * left to the general decorrelation in {@link SubqueryRemoval}. That algorithm makes an extra pass
  * over the outer query to collect the values of the correlated columns. The conversion in this
- * class avoids that pass.
+ * class avoids that pass. Below, L is the outer input, R is the input of the subquery, and l and r
+ * are their rows.
  *
  * <pre>
  *   Filter(EXISTS(Project(Filter(l.a = r.a AND l.b &lt;&gt; r.b AND r.c = 1, R))), L)
