@@ -14,8 +14,6 @@
   <properties>
     <!-- the sandbox of those tests needs a processor too -->
     <nyala.test.forks>1</nyala.test.forks>
-    <!-- This JVM lives long enough for the optimizing compiler, and tests generated code as executors run it. -->
-    <nyala.test.jvm>-XX:+UseParallelGC</nyala.test.jvm>
   </properties>
   <dependencies>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server</artifactId><scope>test</scope></dependency>
@@ -42,4 +40,13 @@
     <dependency><groupId>net.hydromatic</groupId><artifactId>tpcds</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.hydromatic</groupId><artifactId>sql-logic-test</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <!-- The optimizing compiler (C2) costs minutes, but tests generated code as executors run it. -->
+      <id>slow</id>
+      <properties>
+        <nyala.test.jvm>-XX:+UseParallelGC</nyala.test.jvm>
+      </properties>
+    </profile>
+  </profiles>
 </project>
