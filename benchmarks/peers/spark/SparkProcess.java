@@ -28,7 +28,10 @@ public final class SparkProcess {
             .getOrCreate()) {
       try (Stream<Path> tables = Files.list(Path.of(arguments[0]))) {
         for (Path table : (Iterable<Path>) tables::iterator) {
-          spark.read().orc(table.toString()).createOrReplaceTempView(table.getFileName().toString());
+          spark
+              .read()
+              .orc(table.toString())
+              .createOrReplaceTempView(table.getFileName().toString());
         }
       }
       QueryLoop.serve(
@@ -39,7 +42,7 @@ public final class SparkProcess {
               for (int i = 0; i < values.length; i++) {
                 values[i] = row.get(i);
               }
-              rows.row(values);
+              rows.accept(values);
             }
           });
     }
