@@ -8,6 +8,7 @@ import io.nyala.benchmarks.sidebyside.NyalaSetup;
 import io.nyala.benchmarks.sidebyside.PathOptions;
 import io.nyala.benchmarks.sidebyside.TrinoServer;
 import io.nyala.benchmarks.sidebyside.UnavailablePeerException;
+import io.nyala.benchmarks.suite.Suite;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.data.KerberosUser;
@@ -179,6 +180,7 @@ public final class TableFormats implements Callable<Integer> {
     return new BenchmarkSettings(
         paths.sourceRoot(),
         paths.workDirectory(),
+        Suite.TPCH,
         scale,
         WORKER_THREADS,
         HEAP_SIZE,

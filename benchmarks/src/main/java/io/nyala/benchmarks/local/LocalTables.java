@@ -1,6 +1,6 @@
 package io.nyala.benchmarks.local;
 
-import io.nyala.benchmarks.sidebyside.TpchText;
+import io.nyala.benchmarks.suite.TpchText;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;

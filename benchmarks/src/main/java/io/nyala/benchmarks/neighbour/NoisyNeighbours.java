@@ -6,6 +6,7 @@ import io.nyala.benchmarks.sidebyside.Machine;
 import io.nyala.benchmarks.sidebyside.NyalaPeer;
 import io.nyala.benchmarks.sidebyside.NyalaSetup;
 import io.nyala.benchmarks.sidebyside.PathOptions;
+import io.nyala.benchmarks.suite.Suite;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.data.KerberosUser;
 import java.nio.file.Files;
@@ -90,6 +91,7 @@ public final class NoisyNeighbours implements Callable<Integer> {
         new BenchmarkSettings(
             source,
             paths.workDirectory(),
+            Suite.TPCH,
             scale,
             Runtime.getRuntime().availableProcessors(),
             "2g",

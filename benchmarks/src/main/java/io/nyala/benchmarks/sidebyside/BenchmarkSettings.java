@@ -1,6 +1,7 @@
 package io.nyala.benchmarks.sidebyside;
 
 import io.nyala.benchmarks.peer.QueryLoop;
+import io.nyala.benchmarks.suite.Suite;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URISyntaxException;
@@ -13,7 +14,8 @@ import java.util.Properties;
  *
  * @param sourceRoot root of the source tree
  * @param directory work directory for data, logs and the downloaded engines
- * @param scale TPC-H's scale factor
+ * @param suite the tables and queries
+ * @param scale the scale factor of the suite
  * @param threads number of threads of each engine
  * @param heapSize heap size of each engine that runs in a JVM, in the syntax of {@code -Xmx}
  * @param executorSettings additional configuration properties for Nyala's executor
@@ -24,6 +26,7 @@ import java.util.Properties;
 public record BenchmarkSettings(
     Path sourceRoot,
     Path directory,
+    Suite suite,
     double scale,
     int threads,
     String heapSize,
@@ -48,11 +51,12 @@ public record BenchmarkSettings(
   }
 
   /**
-   * Returns the path {@code <directory>/scale-<scale>/<name>}, for data that depends on the scale
-   * factor.
+   * Returns the path {@code <directory>/[<suite>-]scale-<scale>/<name>}, for data that depends on
+   * the suite and the scale factor. The path of TPC-H has no suite.
    */
   public Path dataDirectory(String name) {
-    return directory.resolve("scale-" + scale).resolve(name);
+    String prefix = suite.equals(Suite.TPCH) ? "" : suite.name() + "-";
+    return directory.resolve(prefix + "scale-" + scale).resolve(name);
   }
 
   Path logFile(String name) {

@@ -1,6 +1,8 @@
 package io.nyala.benchmarks.sidebyside;
 
 import io.nyala.benchmarks.peer.JdbcProcess;
+import io.nyala.benchmarks.suite.Dialect;
+import io.nyala.benchmarks.suite.SuiteFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +13,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,11 @@ public final class DuckDbPeer implements PeerEngine {
   }
 
   @Override
+  public Dialect dialect() {
+    return Dialect.DUCKDB;
+  }
+
+  @Override
   public void start() throws SQLException, IOException {
     Path database = settings.dataDirectory(usesNativeTables ? "duckdb-native.db" : "duckdb.db");
     if (Files.notExists(database)) {
@@ -57,45 +63,33 @@ public final class DuckDbPeer implements PeerEngine {
     command.add("jdbc:duckdb:" + database);
     PeerProcess started = new PeerProcess(command, settings.directory(), settings.logFile(name()));
     process = started;
-    Path threads = settings.directory().resolve("duckdb-threads.sql");
-    Files.writeString(threads, "SET threads = " + settings.threads());
-    started.run(threads, null);
+    Path setup = settings.directory().resolve("duckdb-setup.sql");
+    // Hive sorts NULL as the greatest value.
+    Files.writeString(
+        setup,
+        "SET threads = "
+            + settings.threads()
+            + "; SET default_null_order = 'nulls_last_on_asc_first_on_desc'");
+    started.run(setup, null);
   }
 
   private void createDatabase(Path database) throws SQLException, IOException {
-    Path parquet = Files.createDirectories(settings.dataDirectory("parquet"));
+    Path parquet = settings.dataDirectory("parquet");
+    SuiteFiles.writeMissingParquetFiles(settings.suite(), settings.scale(), parquet);
     Path temporaryFile = database.resolveSibling(database.getFileName() + ".unfinished");
     Files.deleteIfExists(temporaryFile);
     try (Connection connection = DriverManager.getConnection("jdbc:duckdb:" + temporaryFile);
         Statement statement = connection.createStatement()) {
-      for (Map.Entry<String, String> table : TpchText.COLUMNS_BY_TABLE.entrySet()) {
-        Path file = parquet.resolve(table.getKey() + ".parquet");
-        if (Files.notExists(file)) {
-          writeParquet(statement, table.getKey(), table.getValue(), file);
-        }
+      for (String table : settings.suite().columnsByTable().keySet()) {
         statement.execute(
-            "CREATE "
-                + (usesNativeTables ? "TABLE " : "VIEW ")
-                + table.getKey()
-                + " AS SELECT * FROM read_parquet('"
-                + file
-                + "')");
+            "CREATE %s %s AS SELECT * FROM read_parquet(%s)"
+                .formatted(
+                    usesNativeTables ? "TABLE" : "VIEW",
+                    table,
+                    SuiteFiles.literal(SuiteFiles.parquetFile(parquet, table))));
       }
     }
     Files.move(temporaryFile, database, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private void writeParquet(Statement statement, String table, String columns, Path file)
-      throws SQLException, IOException {
-    Path text = file.resolveSibling(table + ".tbl");
-    Path temporaryFile = file.resolveSibling(table + ".unfinished");
-    TpchText.write(table, settings.scale(), text);
-    statement.execute("CREATE TEMP TABLE loaded(" + columns + ")");
-    statement.execute("COPY loaded FROM '" + text + "' (DELIMITER '|', HEADER false, QUOTE '')");
-    Files.delete(text);
-    statement.execute("COPY loaded TO '" + temporaryFile + "' (FORMAT parquet, COMPRESSION zstd)");
-    statement.execute("DROP TABLE loaded");
-    Files.move(temporaryFile, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   @Override

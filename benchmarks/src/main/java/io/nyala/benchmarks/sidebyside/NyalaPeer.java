@@ -9,7 +9,6 @@ import io.nyala.sandbox.control.SandboxOptions;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.StartupProgress;
 import io.nyala.sandbox.control.data.KerberosUser;
-import io.nyala.sandbox.control.data.SampleData;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -96,15 +95,15 @@ public final class NyalaPeer implements PeerEngine {
         SandboxOptions.of(services())
             .withExecutorSettings(settings.heapSize(), executorConfiguration);
     sandbox.start(options, progress);
-    if (new SampleData(sandbox).load(settings.scale(), progress)) {
+    if (SuiteLoader.loadIfMissing(settings, sandbox, progress)) {
       sandbox.stop();
       // Only the first Nyala setup of a benchmark loads the data, and loading warms up the JIT
-      // compiler.
-      // Restart the processes, so that this setup has no advantage over later setups.
+      // compiler. Restart the processes, so that this setup has no advantage over later setups.
       sandbox.start(options, progress);
     }
     Connection opened =
-        KerberosUser.login(sandbox, SandboxPrincipals.ADMINISTRATOR).connect("tpch");
+        KerberosUser.login(sandbox, SandboxPrincipals.ADMINISTRATOR)
+            .connect(settings.suite().name());
     connection = opened;
     try (Statement statement = opened.createStatement()) {
       for (Map.Entry<String, String> entry : settings.sessionSettings().entrySet()) {

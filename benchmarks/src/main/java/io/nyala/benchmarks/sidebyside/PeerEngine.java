@@ -1,5 +1,6 @@
 package io.nyala.benchmarks.sidebyside;
 
+import io.nyala.benchmarks.suite.Dialect;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * One of the query engines that the benchmark compares (a peer). Call {@code start}, then {@code
  * run} any number of times, then {@code close}.
  */
-interface PeerEngine extends AutoCloseable {
+public interface PeerEngine extends AutoCloseable {
   /** Returns a short name for command-line options and table headers. */
   String name();
 
@@ -18,6 +19,11 @@ interface PeerEngine extends AutoCloseable {
    * after {@link #start}.
    */
   String description();
+
+  /** Returns the dialect in which the engine needs its queries. */
+  default Dialect dialect() {
+    return Dialect.HIVE;
+  }
 
   /**
    * Starts the engine, and creates its tables unless an earlier run left them in the benchmark's

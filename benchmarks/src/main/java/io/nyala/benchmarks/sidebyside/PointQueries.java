@@ -1,5 +1,6 @@
 package io.nyala.benchmarks.sidebyside;
 
+import io.nyala.benchmarks.suite.Suite;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.data.KerberosUser;
 import java.nio.file.Path;
@@ -111,6 +112,7 @@ public final class PointQueries implements Callable<Integer> {
         new BenchmarkSettings(
             source,
             paths.workDirectory(),
+            Suite.TPCH,
             scale,
             2,
             "2g",

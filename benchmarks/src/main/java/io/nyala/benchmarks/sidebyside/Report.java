@@ -1,6 +1,9 @@
 package io.nyala.benchmarks.sidebyside;
 
+import io.nyala.benchmarks.suite.Suite;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -8,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.ToLongFunction;
 
-/** Formats the results of a TPC-H comparison as Markdown. A peer is one of the compared engines. */
+/** Formats the results of a comparison as Markdown. A peer is one of the compared engines. */
 final class Report {
   /**
    * Maximum number of engines in one table. More columns would make the lines of a table longer
@@ -16,6 +19,15 @@ final class Report {
    */
   private static final int PEERS_PER_TABLE = 5;
 
+  /** A suite with more queries than this shows only its worst queries. */
+  private static final int MAX_LISTED_QUERIES = 25;
+
+  private static final int WORST_QUERY_COUNT = 10;
+
+  /** The beginning of the reason with which a query is excluded if its answer is wrong. */
+  static final String WRONG_ANSWER = "wrong answer: ";
+
+  private final Suite suite;
   private final List<String> runConditions;
   private final List<String> queries;
   private final List<PeerResult> peers;
@@ -31,25 +43,26 @@ final class Report {
    * @param skippedPeers the reason why a peer was not measured, by the peer's name
    */
   Report(
+      Suite suite,
       List<String> runConditions,
       List<String> queries,
       List<PeerResult> peers,
       Map<String, String> skippedPeers) {
+    this.suite = suite;
     this.runConditions = runConditions;
     this.queries = queries;
     this.peers = peers;
     this.skippedPeers = skippedPeers;
-    this.queriesPassedByAllPeers =
-        queries.stream()
-            .filter(
-                query ->
-                    peers.stream()
-                        .allMatch(peer -> peer.medianSeconds(query, Measurement::cpuNanos) != null))
-            .toList();
+    this.queriesPassedByAllPeers = queriesPassedBy(peers);
+  }
+
+  /** Returns the name in the markers around this report in RESULTS.md. */
+  String sectionName() {
+    return suite.equals(Suite.TPCH) ? "side by side" : suite.name() + " side by side";
   }
 
   String toMarkdown() {
-    StringBuilder text = new StringBuilder("## TPC-H side by side\n\n");
+    StringBuilder text = new StringBuilder("## " + suite.title() + " side by side\n\n");
     runConditions.forEach(line -> text.append(GeneratedSection.listItem(line)));
     peers.forEach(
         peer ->
@@ -61,38 +74,58 @@ final class Report {
     appendSummary(text);
     appendPerQueryTable(text);
     for (PeerResult peer : peers) {
-      peer.failures()
-          .forEach(
-              (query, reason) ->
-                  text.append("\n")
-                      .append(peer.name())
-                      .append(' ')
-                      .append(query)
-                      .append(" is excluded from the results: ")
-                      .append(reason)
-                      .append('\n'));
+      appendFailures(text, peer);
     }
     return text.toString();
   }
 
+  /** Lists the excluded queries of a peer. The log of the run has the differing rows. */
+  private static void appendFailures(StringBuilder text, PeerResult peer) {
+    Map<String, List<String>> queriesByReason = new LinkedHashMap<>();
+    peer.failures()
+        .forEach(
+            (query, reason) ->
+                queriesByReason
+                    .computeIfAbsent(
+                        reason.startsWith(WRONG_ANSWER)
+                            ? "the answer differs from DuckDB's"
+                            : reason,
+                        key -> new ArrayList<>())
+                    .add(query));
+    queriesByReason.forEach(
+        (reason, names) ->
+            text.append('\n')
+                .append(
+                    GeneratedSection.listItem(
+                        "Excluded for "
+                            + peer.name()
+                            + ": "
+                            + String.join(", ", names)
+                            + " ("
+                            + reason
+                            + ")")));
+  }
+
   private void appendTargets(StringBuilder text) {
     StringBuilder rows = new StringBuilder();
-    for (PerformanceTarget target : PerformanceTarget.ALL) {
-      OptionalDouble ratio = cpuTimeRatio(target.engine(), target.baselineEngine());
+    for (PerformanceTarget target : PerformanceTarget.of(suite)) {
+      OptionalDouble ratio =
+          meanRatio(target.engine(), target.baselineEngine(), target.metric()::nanosOf);
       if (ratio.isPresent()) {
         rows.append(
             String.format(
                 Locale.ROOT,
-                "| %s | %.2f | %.2f | %.2f |%n",
+                "| %s | %s | %.2f | %.2f | %.2f |%n",
                 target.description(),
+                target.metric().label(),
                 target.maxRatio(),
                 target.longTermGoalRatio(),
                 ratio.getAsDouble()));
       }
     }
     if (!rows.isEmpty()) {
-      text.append("\n| Nyala's CPU time, geometric mean | at most | goal | measured |\n")
-          .append("|---|---:|---:|---:|\n")
+      text.append("\n| geometric mean | time | at most | goal | measured |\n")
+          .append("|---|---|---:|---:|---:|\n")
           .append(rows);
     }
   }
@@ -102,15 +135,31 @@ final class Report {
   }
 
   /**
-   * Returns the ratio of the geometric means of two peers' CPU times; empty unless both peers ran.
+   * Returns the ratio of the geometric means of two peers' times, over the queries that both
+   * answered correctly; empty unless both peers ran.
    */
-  private OptionalDouble cpuTimeRatio(String name, String baseline) {
-    Optional<PeerResult> peer = findPeer(name);
-    Optional<PeerResult> divisor = findPeer(baseline);
-    return peer.isEmpty() || divisor.isEmpty() || queriesPassedByAllPeers.isEmpty()
+  private OptionalDouble meanRatio(
+      String name, String baseline, ToLongFunction<Measurement> metric) {
+    PeerResult peer = findPeer(name).orElse(null);
+    PeerResult divisor = findPeer(baseline).orElse(null);
+    if (peer == null || divisor == null) {
+      return OptionalDouble.empty();
+    }
+    List<String> common = queriesPassedBy(List.of(peer, divisor));
+    return common.isEmpty()
         ? OptionalDouble.empty()
         : OptionalDouble.of(
-            geometricMeanCpuSeconds(peer.get()) / geometricMeanCpuSeconds(divisor.get()));
+            peer.geometricMeanSeconds(common, metric).orElseThrow()
+                / divisor.geometricMeanSeconds(common, metric).orElseThrow());
+  }
+
+  private List<String> queriesPassedBy(List<PeerResult> selectedPeers) {
+    return queries.stream()
+        .filter(
+            query ->
+                selectedPeers.stream()
+                    .allMatch(peer -> peer.medianSeconds(query, Measurement::cpuNanos) != null))
+        .toList();
   }
 
   private double geometricMeanCpuSeconds(PeerResult peer) {
@@ -128,12 +177,12 @@ final class Report {
                 + " process"
                 + " that has just\nstarted. JIT, GC and HDFS are shares of the CPU time. The last"
                 + " column"
-                + " is the ratio of the CPU means.\n\n")
+                + " is the ratio of the CPU means,\nover all queries that both engines answer as DuckDB does.\n\n")
         .append("| | CPU mean | CPU total | wall mean | wall total")
         .append(" | first run | JIT | GC | HDFS | nyala ÷ this engine |\n")
         .append("|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n");
     for (PeerResult peer : peers) {
-      OptionalDouble ratio = cpuTimeRatio("nyala", peer.name());
+      OptionalDouble ratio = meanRatio("nyala", peer.name(), Measurement::cpuNanos);
       text.append(
           String.format(
               Locale.ROOT,
@@ -157,14 +206,18 @@ final class Report {
    * their CPU times.
    */
   private void appendPerQueryTable(StringBuilder text) {
+    List<String> listed = listedQueries();
+    if (listed.size() < queries.size()) {
+      text.append("\nThe queries for which Nyala needs the most CPU time in relation to DuckDB:\n");
+    }
     for (int first = 0; first < peers.size(); first += PEERS_PER_TABLE) {
       int end = Math.min(first + PEERS_PER_TABLE, peers.size());
-      appendPerQueryTable(text, peers.subList(first, end), first == 0);
+      appendPerQueryTable(text, listed, peers.subList(first, end), first == 0);
     }
   }
 
   private void appendPerQueryTable(
-      StringBuilder text, List<PeerResult> columns, boolean withRatio) {
+      StringBuilder text, List<String> listed, List<PeerResult> columns, boolean withRatio) {
     List<String> header = new ArrayList<>(List.of("CPU seconds"));
     columns.forEach(peer -> header.add(peer.name()));
     Optional<PeerResult> nyala = findPeer("nyala");
@@ -175,11 +228,12 @@ final class Report {
     }
     text.append("\n| ").append(String.join(" | ", header)).append(" |\n|---|");
     text.append("---:|".repeat(header.size() - 1)).append('\n');
-    for (String query : queries) {
+    for (String query : listed) {
       List<String> row = new ArrayList<>(List.of(query));
       columns.forEach(peer -> row.add(formatCell(peer, query, Measurement::cpuNanos)));
       if (showsRatio) {
-        row.add(cpuTimeRatio(nyala.get(), duckdb.get(), query));
+        OptionalDouble ratio = cpuTimeRatio(nyala.get(), duckdb.get(), query);
+        row.add(ratio.isEmpty() ? "–" : String.format(Locale.ROOT, "%.1f", ratio.getAsDouble()));
       }
       text.append("| ").append(String.join(" | ", row)).append(" |\n");
     }
@@ -191,11 +245,26 @@ final class Report {
     return seconds == null ? "–" : String.format(Locale.ROOT, "%.2f", seconds);
   }
 
-  private static String cpuTimeRatio(PeerResult peer, PeerResult baseline, String query) {
+  private List<String> listedQueries() {
+    PeerResult nyala = findPeer("nyala").orElse(null);
+    PeerResult duckdb = findPeer("duckdb").orElse(null);
+    if (queries.size() <= MAX_LISTED_QUERIES || nyala == null || duckdb == null) {
+      return queries;
+    }
+    return queries.stream()
+        .sorted(
+            Comparator.comparingDouble(
+                    (String query) -> cpuTimeRatio(nyala, duckdb, query).orElse(0))
+                .reversed())
+        .limit(WORST_QUERY_COUNT)
+        .toList();
+  }
+
+  private static OptionalDouble cpuTimeRatio(PeerResult peer, PeerResult baseline, String query) {
     Double peerSeconds = peer.medianSeconds(query, Measurement::cpuNanos);
     Double otherSeconds = baseline.medianSeconds(query, Measurement::cpuNanos);
     return peerSeconds == null || otherSeconds == null
-        ? "–"
-        : String.format(Locale.ROOT, "%.1f", peerSeconds / Math.max(otherSeconds, 0.01));
+        ? OptionalDouble.empty()
+        : OptionalDouble.of(peerSeconds / Math.max(otherSeconds, 0.01));
   }
 }

@@ -2,6 +2,8 @@ package io.nyala.benchmarks.sidebyside;
 
 import io.nyala.benchmarks.peer.AnswerFile;
 import io.nyala.benchmarks.sidebyside.ProcessCpu.JvmThreadGroup;
+import io.nyala.benchmarks.suite.Dialect;
+import io.nyala.benchmarks.suite.Suite;
 import io.nyala.sandbox.control.StartupProgress;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -28,22 +30,29 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs TPC-H on several engines, one at a time, and writes a table of the median times. Each engine
- * first runs all queries once, and its results are compared with DuckDB's. Several warm-up runs
- * follow, and then the measured runs. The CPU time covers all processes of an engine. For Nyala and
- * Trino, the JDBC client is not counted.
+ * Runs a suite of queries on several engines, one at a time, and writes a table of the median
+ * times. Each engine first runs all queries once, and its results are compared with DuckDB's.
+ * Several warm-up runs follow, and then the measured runs. The CPU time covers all processes of an
+ * engine. For Nyala and Trino, the JDBC client is not counted.
  */
 @Command(
     name = "run",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Runs TPC-H's 22 queries on Nyala and on other engines in turn, checks each answer against"
+      "Runs a suite of queries on Nyala and on other engines in turn, checks each answer against"
           + " DuckDB's, and reports wall and CPU time of the runs after the warm-up.",
       "Generated data and downloaded engines stay in the work directory for later runs."
     })
 public final class SideBySide implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
+
+  @Option(
+      names = "--suite",
+      defaultValue = "tpch",
+      paramLabel = "<name>",
+      description = "Tables and queries: tpch, tpcds or flights (default: ${DEFAULT-VALUE}).")
+  private String suiteName = "";
 
   @Option(
       names = "--peers",
@@ -62,7 +71,7 @@ public final class SideBySide implements Callable<Integer> {
   @Option(
       names = "--scale",
       defaultValue = "1",
-      description = "TPC-H scale factor (default: ${DEFAULT-VALUE}).")
+      description = "Scale factor of TPC-H or TPC-DS (default: ${DEFAULT-VALUE}).")
   private double scale;
 
   @Option(
@@ -134,28 +143,34 @@ public final class SideBySide implements Callable<Integer> {
         new BenchmarkSettings(
             source,
             paths.workDirectory(),
+            selectedSuite(),
             scale,
             threads,
             heapSize,
             executorSettings,
             sessionSettings,
             BenchmarkSettings.readVersions());
-    List<BenchmarkQuery> queries =
-        BenchmarkQuery.loadTpchQueries(settings.directory().resolve("queries"), queryNames);
+    List<String> names =
+        loadQueries(settings, Dialect.HIVE).stream().map(BenchmarkQuery::name).toList();
     Files.createDirectories(settings.dataDirectory("answers"));
     Instant startTime = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Path csvFile = settings.dataDirectory("runs-" + startTime.toString().replace(":", "") + ".csv");
     try (BufferedWriter csvWriter = Files.newBufferedWriter(csvFile)) {
       csvWriter.write("peer,query,run,wall seconds,cpu seconds\n");
       for (String name : engineNames.equals(List.of("all")) ? allEngineNames() : engineNames) {
-        measure(createEngine(name, settings), queries, settings, csvWriter);
+        PeerEngine engine = createEngine(name, settings);
+        measure(engine, loadQueries(settings, engine.dialect()), settings, csvWriter);
       }
     }
-    List<String> names = queries.stream().map(BenchmarkQuery::name).toList();
     Report report =
-        new Report(describeConditions(settings, startTime), names, results, skipReasonByEngine);
+        new Report(
+            settings.suite(),
+            describeConditions(settings, startTime),
+            names,
+            results,
+            skipReasonByEngine);
     Path reportFile = paths.reportFile();
-    GeneratedSection.write(reportFile, "side by side", report.toMarkdown());
+    GeneratedSection.write(reportFile, report.sectionName(), report.toMarkdown());
     System.out.println(report.toMarkdown());
     System.out.println(
         "The report was written to "
@@ -163,6 +178,27 @@ public final class SideBySide implements Callable<Integer> {
             + ". The times of the individual runs are in "
             + csvFile);
     return results.stream().allMatch(result -> result.failures().isEmpty()) ? 0 : 1;
+  }
+
+  private Suite selectedSuite() {
+    return Suite.ALL.stream()
+        .filter(suite -> suite.name().equals(suiteName))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ParameterException(
+                    new CommandLine(this),
+                    "Unknown suite '" + suiteName + "' in --suite; see --help"));
+  }
+
+  private List<BenchmarkQuery> loadQueries(BenchmarkSettings settings, Dialect dialect)
+      throws IOException {
+    try {
+      return BenchmarkQuery.load(
+          settings.suite(), dialect, settings.dataDirectory("queries"), queryNames);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(new CommandLine(this), e.getMessage(), e);
+    }
   }
 
   private static List<String> allEngineNames() {
@@ -337,7 +373,7 @@ public final class SideBySide implements Callable<Integer> {
     Optional<String> difference =
         AnswerComparison.difference(AnswerFile.read(answerFile), AnswerFile.read(expected));
     if (difference.isPresent()) {
-      reportFailure(engine, query, "wrong answer: " + difference.get(), result);
+      reportFailure(engine, query, Report.WRONG_ANSWER + difference.get(), result);
     }
   }
 

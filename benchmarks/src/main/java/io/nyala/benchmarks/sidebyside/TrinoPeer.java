@@ -1,6 +1,7 @@
 package io.nyala.benchmarks.sidebyside;
 
 import io.nyala.benchmarks.peer.JdbcProcess;
+import io.nyala.benchmarks.suite.Dialect;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Runs Trino as one server process over the ORC files that Nyala wrote, and queries it through its
  * JDBC driver.
  */
-final class TrinoPeer implements PeerEngine {
+public final class TrinoPeer implements PeerEngine {
   private final BenchmarkSettings settings;
   private final TrinoServer server;
 
   /** The child process that runs Trino's JDBC driver; null before {@link #start}. */
   private @Nullable PeerProcess client;
 
-  TrinoPeer(BenchmarkSettings settings) {
+  public TrinoPeer(BenchmarkSettings settings) {
     this.settings = settings;
     this.server = new TrinoServer(settings, name());
   }
@@ -39,6 +40,11 @@ final class TrinoPeer implements PeerEngine {
         + " worker threads and "
         + settings.heapSize()
         + " of heap, the ORC (zstd) files that Nyala wrote, on the local file system, with statistics";
+  }
+
+  @Override
+  public Dialect dialect() {
+    return Dialect.TRINO;
   }
 
   @Override
@@ -68,7 +74,7 @@ final class TrinoPeer implements PeerEngine {
                 "-cp",
                 server.driverJar() + File.pathSeparator + BenchmarkSettings.benchmarkClassPath(),
                 JdbcProcess.class.getName(),
-                server.url("hive", "tpch")),
+                server.url("hive", settings.suite().name())),
             settings.directory(),
             settings.logFile("trino-client"));
     client = clientProcess;
@@ -76,8 +82,8 @@ final class TrinoPeer implements PeerEngine {
   }
 
   /** Returns a factory for JDBC connections from the benchmark's own process to Trino. */
-  Connector connector() throws ReflectiveOperationException, IOException {
-    return server.connector("hive", "tpch");
+  public Connector connector() throws ReflectiveOperationException, IOException {
+    return server.connector("hive", settings.suite().name());
   }
 
   /**
@@ -89,18 +95,18 @@ final class TrinoPeer implements PeerEngine {
     if (Files.exists(markerFile)) {
       return;
     }
-    run(clientProcess, "CREATE SCHEMA IF NOT EXISTS hive.tpch");
-    for (Map.Entry<String, String> table : TpchText.COLUMNS_BY_TABLE.entrySet()) {
+    run(clientProcess, "CREATE SCHEMA IF NOT EXISTS hive." + settings.suite().name());
+    for (Map.Entry<String, String> table : settings.suite().columnsByTable().entrySet()) {
       run(
           clientProcess,
-          "CREATE TABLE IF NOT EXISTS hive.tpch."
+          "CREATE TABLE IF NOT EXISTS "
               + table.getKey()
               + " ("
               + table.getValue()
               + ") WITH (format = 'ORC', external_location = 'local:///orc/"
               + table.getKey()
               + "')");
-      run(clientProcess, "ANALYZE hive.tpch." + table.getKey());
+      run(clientProcess, "ANALYZE " + table.getKey());
     }
     Files.writeString(markerFile, "");
   }

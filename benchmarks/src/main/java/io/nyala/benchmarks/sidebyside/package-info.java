@@ -1,5 +1,5 @@
 /**
- * Runs TPC-H on Nyala and on other engines (peers) in turn, on one machine. {@link
+ * Runs a suite of queries on Nyala and on other engines (peers) in turn, on one machine. {@link
  * io.nyala.benchmarks.sidebyside.SideBySide} is the command, {@link
  * io.nyala.benchmarks.sidebyside.PeerEngine} is the interface of an engine, and {@link
  * io.nyala.benchmarks.sidebyside.Report} formats the results.

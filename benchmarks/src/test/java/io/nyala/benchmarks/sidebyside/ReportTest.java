@@ -2,6 +2,7 @@ package io.nyala.benchmarks.sidebyside;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.benchmarks.suite.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,21 +22,26 @@ class ReportTest {
   }
 
   @Test
-  void comparesOnlyWhatEveryPeerAnswered() {
+  void comparesTwoPeersOnTheQueriesThatBothAnswered() {
     PeerResult wrong = result("trino", 100, 8);
-    wrong.recordFailure("q01", "wrong answer");
+    wrong.recordFailure("q01", Report.WRONG_ANSWER + "3 rows, DuckDB has 4");
     String text =
         new Report(
+                Suite.TPCH,
                 List.of("a line"),
                 List.of("q01", "q02"),
-                List.of(result("duckdb", 1, 2), result("nyala", 3, 1), wrong),
+                List.of(
+                    result("duckdb", 1, 2),
+                    result("duckdb-native", 1, 2),
+                    result("nyala", 8, 1),
+                    wrong),
                 Map.of("spark", "Maven cannot fetch it"))
             .toMarkdown();
     assertThat(text)
-        .contains("Nyala with the file cache ÷ DuckDB over Parquet | 1.50 | 1.00 | 0.50 |")
-        .contains("trino q01 is excluded from the results: wrong answer")
+        .contains("Nyala with the file cache ÷ DuckDB's native tables | CPU | 1.00 | 0.80 | 2.00 |")
+        .contains("Excluded for trino: q01 (the answer differs from DuckDB's)")
         .contains("spark was skipped: Maven cannot fetch it")
-        .contains("| q01 | 1.00 | 3.00 | – | 3.0 |")
+        .contains("| q01 | 1.00 | 1.00 | 8.00 | – | 8.0 |")
         .doesNotContain("two executors");
   }
 

@@ -1,4 +1,4 @@
-package io.nyala.benchmarks.sidebyside;
+package io.nyala.benchmarks.suite;
 
 import io.trino.tpch.TpchEntity;
 import io.trino.tpch.TpchTable;
@@ -56,12 +56,10 @@ public final class TpchText {
     return columns;
   }
 
-  /** Writes the rows of a table, with vertical bars between columns. */
-  static void write(String table, double scale, Path file) throws IOException {
-    write(table, scale, 1, 1, file);
-  }
-
-  /** Writes one of several parts of a table. Parts are numbered from 1. */
+  /**
+   * Writes one of several parts of a table, with vertical bars between columns. Parts are numbered
+   * from 1.
+   */
   public static void write(String table, double scale, int part, int parts, Path file)
       throws IOException {
     write(TpchTable.getTable(table), scale, part, parts, file);

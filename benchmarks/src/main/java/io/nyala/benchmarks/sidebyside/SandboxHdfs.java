@@ -1,0 +1,79 @@
+package io.nyala.benchmarks.sidebyside;
+
+import io.nyala.sandbox.control.Sandbox;
+import io.nyala.sandbox.control.SandboxPrincipals;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.StandardCopyOption;
+import java.security.PrivilegedExceptionAction;
+import java.util.List;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
+import org.apache.hadoop.security.UserGroupInformation;
+
+/** Copies files between the local disk and the HDFS of a sandbox, as the superuser of HDFS. */
+final class SandboxHdfs {
+  private static final FsPermission READABLE_BY_ALL = new FsPermission("755");
+
+  private final Configuration conf = new Configuration();
+  private final UserGroupInformation superuser;
+
+  SandboxHdfs(Sandbox sandbox) throws IOException {
+    for (String file : List.of("core-site.xml", "hdfs-site.xml")) {
+      conf.addResource(
+          new Path(sandbox.layout().clientConfigurationDirectory().resolve(file).toUri()));
+    }
+    FsPermission.setUMask(conf, new FsPermission("022"));
+    System.setProperty("java.security.krb5.conf", sandbox.layout().krb5Conf().toString());
+    UserGroupInformation.setConfiguration(conf);
+    superuser =
+        UserGroupInformation.loginUserFromKeytabAndReturnUGI(
+            SandboxPrincipals.of("hdfs"), sandbox.layout().keytab("hdfs").toString());
+  }
+
+  /** Copies a file into a directory of HDFS that every user may read. */
+  void upload(java.nio.file.Path file, String directory) throws IOException, InterruptedException {
+    try (FileSystem fileSystem = open()) {
+      fileSystem.mkdirs(new Path(directory), READABLE_BY_ALL);
+      try (OutputStream out = fileSystem.create(new Path(directory, "rows"))) {
+        Files.copy(file, out);
+      }
+    }
+  }
+
+  /** Copies a table's directory, and adds the suffix by which other engines recognize ORC files. */
+  void downloadOrcFiles(String directory, java.nio.file.Path target)
+      throws IOException, InterruptedException {
+    try (FileSystem fileSystem = open()) {
+      downloadOrcFiles(fileSystem, new Path(directory), target);
+    }
+  }
+
+  private static void downloadOrcFiles(
+      FileSystem fileSystem, Path directory, java.nio.file.Path target) throws IOException {
+    Files.createDirectories(target);
+    for (FileStatus file : fileSystem.listStatus(directory)) {
+      String name = file.getPath().getName();
+      if (name.startsWith(".") || name.startsWith("_")) {
+        continue;
+      }
+      if (file.isDirectory()) {
+        downloadOrcFiles(fileSystem, file.getPath(), target.resolve(name));
+        continue;
+      }
+      try (InputStream in = fileSystem.open(file.getPath())) {
+        Files.copy(in, target.resolve(name + ".orc"), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+  }
+
+  private FileSystem open() throws IOException, InterruptedException {
+    return superuser.doAs(
+        (PrivilegedExceptionAction<FileSystem>) () -> FileSystem.newInstance(conf));
+  }
+}

@@ -1,0 +1,75 @@
+package io.nyala.benchmarks.sidebyside;
+
+import io.nyala.benchmarks.suite.Suite;
+import io.nyala.benchmarks.suite.SuiteFiles;
+import io.nyala.sandbox.control.Sandbox;
+import io.nyala.sandbox.control.SandboxPrincipals;
+import io.nyala.sandbox.control.StartupProgress;
+import io.nyala.sandbox.control.data.KerberosUser;
+import io.nyala.sandbox.control.data.SampleData;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+
+/** Creates the tables of a suite in a sandbox, as ORC (zstd) files with statistics. */
+final class SuiteLoader {
+  private SuiteLoader() {}
+
+  /**
+   * Loads the tables unless an earlier run has loaded them.
+   *
+   * @return whether anything was loaded
+   */
+  static boolean loadIfMissing(
+      BenchmarkSettings settings, Sandbox sandbox, StartupProgress progress)
+      throws IOException, InterruptedException, SQLException {
+    Suite suite = settings.suite();
+    SampleData sampleData = new SampleData(sandbox);
+    if (suite.equals(Suite.TPCH)) {
+      return sampleData.load(settings.scale(), progress);
+    }
+    Path marker = settings.dataDirectory("loaded");
+    if (Files.exists(marker)) {
+      return false;
+    }
+    sampleData.loadPolicies(progress);
+    Path parquet = settings.dataDirectory("parquet");
+    SuiteFiles.writeMissingParquetFiles(suite, settings.scale(), parquet);
+    SandboxHdfs hdfs = new SandboxHdfs(sandbox);
+    try (Connection connection =
+            KerberosUser.login(sandbox, SandboxPrincipals.ADMINISTRATOR).connect("default");
+        Statement statement = connection.createStatement()) {
+      statement.execute("DROP DATABASE IF EXISTS " + suite.name() + " CASCADE");
+      statement.execute("CREATE DATABASE " + suite.name());
+      statement.execute("USE " + suite.name());
+      for (Map.Entry<String, String> table : suite.columnsByTable().entrySet()) {
+        long begin = System.nanoTime();
+        String location = "/data/" + suite.name() + "/" + table.getKey();
+        hdfs.upload(SuiteFiles.parquetFile(parquet, table.getKey()), location);
+        copyToOrc(statement, table.getKey(), table.getValue(), location);
+        progress.onStepDone("table " + table.getKey(), Duration.ofNanos(System.nanoTime() - begin));
+      }
+    }
+    Files.writeString(marker, "");
+    return true;
+  }
+
+  private static void copyToOrc(Statement statement, String table, String columns, String location)
+      throws SQLException {
+    String hiveColumns = columns.replace("VARCHAR", "STRING");
+    statement.execute(
+        "CREATE EXTERNAL TABLE uploaded (%s) STORED AS PARQUET LOCATION '%s'"
+            .formatted(hiveColumns, location));
+    statement.execute(
+        "CREATE TABLE %s (%s) STORED AS ORC TBLPROPERTIES ('orc.compress'='ZSTD')"
+            .formatted(table, hiveColumns));
+    statement.execute("INSERT INTO " + table + " SELECT * FROM uploaded");
+    statement.execute("DROP TABLE uploaded");
+    statement.execute("ANALYZE TABLE " + table + " COMPUTE STATISTICS FOR COLUMNS");
+  }
+}

@@ -1,0 +1,9 @@
+package io.nyala.benchmarks.suite;
+
+/** The SQL dialect in which an engine receives the queries of a suite. */
+public enum Dialect {
+  /** HiveQL, for Nyala and Spark. */
+  HIVE,
+  DUCKDB,
+  TRINO
+}

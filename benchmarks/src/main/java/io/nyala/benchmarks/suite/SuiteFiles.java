@@ -1,0 +1,70 @@
+package io.nyala.benchmarks.suite;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+
+/** Reads and writes the files of suites. */
+public final class SuiteFiles {
+  private SuiteFiles() {}
+
+  /** Returns the path of a table's Parquet file. */
+  public static Path parquetFile(Path directory, String table) {
+    return directory.resolve(table + ".parquet");
+  }
+
+  /** Has DuckDB write one Parquet (zstd) file for each table that has none yet. */
+  public static void writeMissingParquetFiles(Suite suite, double scale, Path directory)
+      throws SQLException, IOException {
+    Files.createDirectories(directory);
+    try (Connection connection = DriverManager.getConnection("jdbc:duckdb:");
+        Statement duckDb = connection.createStatement()) {
+      duckDb.execute("SET temp_directory = " + literal(directory.resolve("spill")));
+      for (Map.Entry<String, String> entry : suite.columnsByTable().entrySet()) {
+        String table = entry.getKey();
+        Path file = parquetFile(directory, table);
+        if (Files.exists(file)) {
+          continue;
+        }
+        Path unfinished = directory.resolve(table + ".unfinished");
+        duckDb.execute("CREATE TABLE " + table + " (" + entry.getValue() + ")");
+        suite.insertRows(duckDb, table, scale, directory);
+        duckDb.execute(
+            "COPY " + table + " TO " + literal(unfinished) + " (FORMAT parquet, COMPRESSION zstd)");
+        duckDb.execute("DROP TABLE " + table);
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+  }
+
+  /** Returns a path as a string literal of DuckDB. */
+  public static String literal(Path file) {
+    return "'" + file.toString().replace("'", "''") + "'";
+  }
+
+  /** Inserts the rows of a text file with vertical bars between columns, and deletes the file. */
+  static void insertAndDelete(Statement duckDb, String table, Path text)
+      throws SQLException, IOException {
+    duckDb.execute(
+        "COPY " + table + " FROM " + literal(text) + " (DELIMITER '|', HEADER false, QUOTE '')");
+    Files.delete(text);
+  }
+
+  static String readResource(String name) throws IOException {
+    try (InputStream in = SuiteFiles.class.getResourceAsStream(name)) {
+      if (in == null) {
+        throw new IOException(name + " is missing from the benchmarks jar. Rebuild the jar");
+      }
+      return new String(in.readAllBytes(), UTF_8).strip();
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.nyala.benchmarks.throughput;
+
+import io.nyala.benchmarks.sidebyside.BenchmarkQuery;
+import io.nyala.benchmarks.sidebyside.PeerEngine;
+import io.nyala.benchmarks.sidebyside.ProcessCpu;
+import io.nyala.benchmarks.suite.Dialect;
+import io.nyala.benchmarks.suite.SuiteFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Copies {@code lineitem} into new files with zstd compression, and checks what was written. */
+final class WriteMeasurement {
+  private static final String SUMMARY =
+      "SELECT l_returnflag, l_linestatus, l_shipmode, l_shipinstruct, count(*), sum(l_orderkey),"
+          + " sum(l_partkey), sum(l_suppkey), sum(l_linenumber), sum(l_quantity),"
+          + " sum(l_extendedprice), sum(l_discount), sum(l_tax), sum(day(l_shipdate)),"
+          + " sum(day(l_commitdate)), sum(day(l_receiptdate)), sum(length(l_comment)) FROM %s"
+          + " GROUP BY l_returnflag, l_linestatus, l_shipmode, l_shipinstruct";
+
+  private static final String DROP_TABLE = "DROP TABLE IF EXISTS written";
+
+  /** The times of one write, in seconds. {@code cpu} includes {@code storageCpu}. */
+  record Result(String engine, String statement, double cpu, double storageCpu, double wall) {}
+
+  /**
+   * One way to write.
+   *
+   * @param preparation statements that run before each write and are not measured
+   * @param target the written rows, as the FROM clause of a query names them
+   */
+  private record Write(String label, List<String> preparation, String sql, String target) {}
+
+  private final Path directory;
+  private final int warmUpCount;
+  private final int runCount;
+  private final CheckedQuery summary;
+
+  WriteMeasurement(PeerEngine duckDb, Path directory, int warmUpCount, int runCount)
+      throws Exception {
+    this.directory = directory;
+    this.warmUpCount = warmUpCount;
+    this.runCount = runCount;
+    this.summary = CheckedQuery.answeredBy(duckDb, query(SUMMARY.formatted("lineitem")));
+  }
+
+  /** Returns the run with the median CPU time for each way in which the engine can write. */
+  List<Result> measure(PeerEngine engine) throws Exception {
+    List<Result> medians = new ArrayList<>();
+    for (Write write : writesOf(engine.dialect())) {
+      List<Result> runs = new ArrayList<>();
+      for (int run = 0; run < warmUpCount + runCount; run++) {
+        Result result = writeOnce(engine, write);
+        System.out.println(result);
+        if (run >= warmUpCount) {
+          runs.add(result);
+        }
+      }
+      summary.requireExpected(
+          CheckedQuery.rowsOf(engine, query(SUMMARY.formatted(write.target()))));
+      runs.sort(Comparator.comparingDouble(Result::cpu));
+      medians.add(runs.get(runs.size() / 2));
+    }
+    engine.run(query(DROP_TABLE), null);
+    Files.deleteIfExists(duckDbFile());
+    return medians;
+  }
+
+  private Result writeOnce(PeerEngine engine, Write write) throws Exception {
+    for (String sql : write.preparation()) {
+      engine.run(query(sql), null);
+    }
+    BenchmarkQuery statement = query(write.sql());
+    long cpuBefore = ProcessCpu.nanos(engine.processIds());
+    long storageBefore = ProcessCpu.nanos(engine.storageProcessIds());
+    long begin = System.nanoTime();
+    engine.run(statement, null);
+    double wall = (System.nanoTime() - begin) / 1e9;
+    return new Result(
+        engine.name(),
+        write.label(),
+        (ProcessCpu.nanos(engine.processIds()) - cpuBefore) / 1e9,
+        (ProcessCpu.nanos(engine.storageProcessIds()) - storageBefore) / 1e9,
+        wall);
+  }
+
+  private List<Write> writesOf(Dialect dialect) {
+    if (dialect == Dialect.DUCKDB) {
+      String file = SuiteFiles.literal(duckDbFile());
+      String copy = "COPY lineitem TO " + file + " (FORMAT parquet, COMPRESSION zstd)";
+      return List.of(new Write("COPY, Parquet", List.of(), copy, file));
+    }
+    List<Write> writes = new ArrayList<>();
+    for (String format : List.of("ORC", "Parquet")) {
+      List<String> preparation = new ArrayList<>(List.of(DROP_TABLE));
+      String storage = "STORED AS " + format;
+      if (dialect == Dialect.TRINO) {
+        preparation.add("SET SESSION hive.compression_codec = 'ZSTD'");
+        storage = "WITH (format = '" + format + "')";
+      }
+      String create = "CREATE TABLE written " + storage + " AS SELECT * FROM lineitem";
+      writes.add(
+          new Write("CREATE TABLE AS, " + format, List.copyOf(preparation), create, "written"));
+      preparation.add(create + " WHERE l_orderkey < 0");
+      writes.add(
+          new Write(
+              "INSERT, " + format,
+              preparation,
+              "INSERT INTO written SELECT * FROM lineitem",
+              "written"));
+    }
+    return writes;
+  }
+
+  private Path duckDbFile() {
+    return directory.resolve("written.parquet");
+  }
+
+  private BenchmarkQuery query(String sql) throws IOException {
+    return new BenchmarkQuery("write", sql, Files.writeString(directory.resolve("write.sql"), sql));
+  }
+}
