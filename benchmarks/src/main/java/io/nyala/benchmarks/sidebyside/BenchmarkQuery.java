@@ -1,6 +1,6 @@
 package io.nyala.benchmarks.sidebyside;
 
-import io.nyala.benchmarks.suite.Dialect;
+import io.nyala.benchmarks.suite.QueryDialect;
 import io.nyala.benchmarks.suite.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,8 @@ public record BenchmarkQuery(String name, String text, Path file) {
    * @param selectedNames names of the queries to return; empty for all
    */
   public static List<BenchmarkQuery> load(
-      Suite suite, Dialect dialect, Path directory, List<String> selectedNames) throws IOException {
+      Suite suite, QueryDialect dialect, Path directory, List<String> selectedNames)
+      throws IOException {
     Files.createDirectories(directory);
     Map<String, String> texts = suite.queries(dialect);
     for (String name : selectedNames) {
@@ -50,6 +51,6 @@ public record BenchmarkQuery(String name, String text, Path file) {
   /** Returns the selected queries of TPC-H; see {@link #load}. */
   public static List<BenchmarkQuery> loadTpchQueries(Path directory, List<String> selectedNames)
       throws IOException {
-    return load(Suite.TPCH, Dialect.HIVE, directory, selectedNames);
+    return load(Suite.TPCH, QueryDialect.HIVE, directory, selectedNames);
   }
 }

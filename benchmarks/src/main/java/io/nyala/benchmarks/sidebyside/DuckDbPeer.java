@@ -1,7 +1,7 @@
 package io.nyala.benchmarks.sidebyside;
 
 import io.nyala.benchmarks.peer.JdbcProcess;
-import io.nyala.benchmarks.suite.Dialect;
+import io.nyala.benchmarks.suite.QueryDialect;
 import io.nyala.benchmarks.suite.SuiteFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,8 +45,8 @@ public final class DuckDbPeer implements PeerEngine {
   }
 
   @Override
-  public Dialect dialect() {
-    return Dialect.DUCKDB;
+  public QueryDialect dialect() {
+    return QueryDialect.DUCKDB;
   }
 
   @Override

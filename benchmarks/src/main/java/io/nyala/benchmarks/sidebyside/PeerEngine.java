@@ -1,6 +1,6 @@
 package io.nyala.benchmarks.sidebyside;
 
-import io.nyala.benchmarks.suite.Dialect;
+import io.nyala.benchmarks.suite.QueryDialect;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,8 +21,8 @@ public interface PeerEngine extends AutoCloseable {
   String description();
 
   /** Returns the dialect in which the engine needs its queries. */
-  default Dialect dialect() {
-    return Dialect.HIVE;
+  default QueryDialect dialect() {
+    return QueryDialect.HIVE;
   }
 
   /**

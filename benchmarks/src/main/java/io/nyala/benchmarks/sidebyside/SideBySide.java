@@ -2,7 +2,7 @@ package io.nyala.benchmarks.sidebyside;
 
 import io.nyala.benchmarks.peer.AnswerFile;
 import io.nyala.benchmarks.sidebyside.ProcessCpu.JvmThreadGroup;
-import io.nyala.benchmarks.suite.Dialect;
+import io.nyala.benchmarks.suite.QueryDialect;
 import io.nyala.benchmarks.suite.Suite;
 import io.nyala.sandbox.control.StartupProgress;
 import java.io.BufferedWriter;
@@ -151,7 +151,7 @@ public final class SideBySide implements Callable<Integer> {
             sessionSettings,
             BenchmarkSettings.readVersions());
     List<String> names =
-        loadQueries(settings, Dialect.HIVE).stream().map(BenchmarkQuery::name).toList();
+        loadQueries(settings, QueryDialect.HIVE).stream().map(BenchmarkQuery::name).toList();
     Files.createDirectories(settings.dataDirectory("answers"));
     Instant startTime = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Path csvFile = settings.dataDirectory("runs-" + startTime.toString().replace(":", "") + ".csv");
@@ -191,7 +191,7 @@ public final class SideBySide implements Callable<Integer> {
                     "Unknown suite '" + suiteName + "' in --suite; see --help"));
   }
 
-  private List<BenchmarkQuery> loadQueries(BenchmarkSettings settings, Dialect dialect)
+  private List<BenchmarkQuery> loadQueries(BenchmarkSettings settings, QueryDialect dialect)
       throws IOException {
     try {
       return BenchmarkQuery.load(

@@ -1,7 +1,7 @@
 package io.nyala.benchmarks.sidebyside;
 
 import io.nyala.benchmarks.peer.JdbcProcess;
-import io.nyala.benchmarks.suite.Dialect;
+import io.nyala.benchmarks.suite.QueryDialect;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,8 +43,8 @@ public final class TrinoPeer implements PeerEngine {
   }
 
   @Override
-  public Dialect dialect() {
-    return Dialect.TRINO;
+  public QueryDialect dialect() {
+    return QueryDialect.TRINO;
   }
 
   @Override

@@ -69,7 +69,7 @@ final class FlightsSuite implements Suite {
   }
 
   @Override
-  public Map<String, String> queries(Dialect dialect) throws IOException {
+  public Map<String, String> queries(QueryDialect dialect) throws IOException {
     Map<String, String> queries = new LinkedHashMap<>();
     QUERY_START
         .splitAsStream(SuiteFiles.readResource("flights.sql"))

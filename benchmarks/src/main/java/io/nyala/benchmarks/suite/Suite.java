@@ -35,5 +35,5 @@ public interface Suite {
       throws SQLException, IOException;
 
   /** Returns the text of each query by its name, in the order in which the queries run. */
-  Map<String, String> queries(Dialect dialect) throws IOException;
+  Map<String, String> queries(QueryDialect dialect) throws IOException;
 }

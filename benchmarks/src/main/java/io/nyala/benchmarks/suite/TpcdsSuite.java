@@ -71,7 +71,7 @@ final class TpcdsSuite implements Suite {
   }
 
   @Override
-  public Map<String, String> queries(Dialect dialect) throws IOException {
+  public Map<String, String> queries(QueryDialect dialect) throws IOException {
     Map<String, String> queries = new LinkedHashMap<>();
     // DuckDB's empty tables tell the number of columns of each result.
     try (Connection connection = DriverManager.getConnection("jdbc:duckdb:");
@@ -80,7 +80,7 @@ final class TpcdsSuite implements Suite {
         duckDb.execute("CREATE TABLE " + table.getKey() + " (" + table.getValue() + ")");
       }
       for (TpcdsQuery query : TpcdsQueries.all()) {
-        try (ResultSet result = duckDb.executeQuery(translate(query.sql(), Dialect.DUCKDB))) {
+        try (ResultSet result = duckDb.executeQuery(translate(query.sql(), QueryDialect.DUCKDB))) {
           int columnCount = result.getMetaData().getColumnCount();
           queries.put(query.name(), translate(query.sqlInTotalOrder(columnCount), dialect));
         }
@@ -91,7 +91,7 @@ final class TpcdsSuite implements Suite {
     return queries;
   }
 
-  private static String translate(String hiveQl, Dialect dialect) {
+  private static String translate(String hiveQl, QueryDialect dialect) {
     // A cast to INT truncates in HiveQL, and rounds in DuckDB and Trino.
     String standardSql =
         hiveQl

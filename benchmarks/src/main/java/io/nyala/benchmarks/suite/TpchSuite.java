@@ -36,7 +36,7 @@ final class TpchSuite implements Suite {
   }
 
   @Override
-  public Map<String, String> queries(Dialect dialect) throws IOException {
+  public Map<String, String> queries(QueryDialect dialect) throws IOException {
     Map<String, String> queries = new LinkedHashMap<>();
     for (int number = 1; number <= QUERY_COUNT; number++) {
       String name = String.format(Locale.ROOT, "q%02d", number);

@@ -3,7 +3,7 @@ package io.nyala.benchmarks.throughput;
 import io.nyala.benchmarks.sidebyside.BenchmarkQuery;
 import io.nyala.benchmarks.sidebyside.PeerEngine;
 import io.nyala.benchmarks.sidebyside.ProcessCpu;
-import io.nyala.benchmarks.suite.Dialect;
+import io.nyala.benchmarks.suite.QueryDialect;
 import io.nyala.benchmarks.suite.SuiteFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,8 +87,8 @@ final class WriteMeasurement {
         wall);
   }
 
-  private List<Write> writesOf(Dialect dialect) {
-    if (dialect == Dialect.DUCKDB) {
+  private List<Write> writesOf(QueryDialect dialect) {
+    if (dialect == QueryDialect.DUCKDB) {
       String file = SuiteFiles.literal(duckDbFile());
       String copy = "COPY lineitem TO " + file + " (FORMAT parquet, COMPRESSION zstd)";
       return List.of(new Write("COPY, Parquet", List.of(), copy, file));
@@ -97,7 +97,7 @@ final class WriteMeasurement {
     for (String format : List.of("ORC", "Parquet")) {
       List<String> preparation = new ArrayList<>(List.of(DROP_TABLE));
       String storage = "STORED AS " + format;
-      if (dialect == Dialect.TRINO) {
+      if (dialect == QueryDialect.TRINO) {
         preparation.add("SET SESSION hive.compression_codec = 'ZSTD'");
         storage = "WITH (format = '" + format + "')";
       }

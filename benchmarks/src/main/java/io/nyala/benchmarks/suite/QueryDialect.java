@@ -1,7 +1,7 @@
 package io.nyala.benchmarks.suite;
 
 /** The SQL dialect in which an engine receives the queries of a suite. */
-public enum Dialect {
+public enum QueryDialect {
   /** HiveQL, for Nyala and Spark. */
   HIVE,
   DUCKDB,
