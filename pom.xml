@@ -182,7 +182,7 @@
     <!-- processes that share a module's test classes: most classes keep one core busy -->
     <nyala.test.forks>2</nyala.test.forks>
     <!-- Tests that take minutes, mostly to restart processes. They run with -Pslow, as in CI, or if -Dtest names them. -->
-    <nyala.test.slow>CommitCrashTest, HdfsPermissionTest, HeaviestQueriesTest, LifecycleTest, SandboxTest</nyala.test.slow>
+    <nyala.test.slow>CommitCrashTest, HdfsPermissionTest, HeaviestQueriesTest, LifecycleTest, ProcessDeathTest, SandboxTest</nyala.test.slow>
   </properties>
 
   <dependencyManagement>

@@ -300,7 +300,7 @@ final class RestConnectionTest {
   @ParameterizedTest
   @CsvSource({
     "lake.uri, http://catalog.invalid, must begin with https",
-    "lake.uri, https://user:hidden@localhost, without user",
+    "lake.uri, https://user:hidden@localhost, without a user",
     "lake.directories, '', at least one directory",
     "lake.oauth2.client.id, nyala, oauth2.token.uri must be a URL",
     "lake.secret.alias, a, together with secret.file",

@@ -23,15 +23,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(TestSandbox.class)
 class SqlFilesTest {
   private static final Path FILES = Path.of("..", "sql");
+  private static final String DEFAULT = "default";
 
   /**
    * {@code -Dnyala.sql.configurations=spill} replays in those whose name contains the word, {@code
-   * all} in all. By default, each file is replayed with the server's defaults, and about half of
-   * the files outside of {@code ddl} also in one of the others.
+   * all} in all. By default, each file is replayed with the server's defaults. With {@code sample},
+   * about half of the files outside of {@code ddl} are also replayed in one of the others.
    */
-  private static final String CHOSEN = System.getProperty("nyala.sql.configurations", "");
-
-  private static final String DEFAULT = "default";
+  private static final String CHOSEN = System.getProperty("nyala.sql.configurations", DEFAULT);
 
   private static final Map<String, List<String>> CONFIGURATIONS =
       Map.of(
@@ -79,7 +78,7 @@ class SqlFilesTest {
 
   private static List<String> configurations(String file) {
     List<String> all = CONFIGURATIONS.keySet().stream().sorted().toList();
-    if (!CHOSEN.isEmpty()) {
+    if (!CHOSEN.equals("sample")) {
       return all.stream().filter(name -> CHOSEN.equals("all") || name.contains(CHOSEN)).toList();
     }
     if (file.startsWith("ddl")) {
