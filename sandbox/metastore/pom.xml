@@ -146,8 +146,10 @@
             <!-- the metastore names an exception that Hadoop keeps in the NameNode's jar and leaves out of hadoop-client-api -->
             <id>snapshot-exception</id>
             <goals><goal>unpack</goal></goals>
-            <phase>process-resources</phase>
+            <phase>process-classes</phase>
             <configuration>
+              <!-- always, because the plugin does not notice that the class was deleted since the last build -->
+              <overWriteReleases>true</overWriteReleases>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.apache.hadoop</groupId>
