@@ -1,10 +1,11 @@
 package io.nyala.storage.column;
 
 import io.nyala.spi.type.DataType;
-import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.DictionaryVector;
+import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.LongVector;
+import io.nyala.spi.vector.TimestampVector;
 import io.nyala.spi.vector.Vector;
 import java.util.List;
 
@@ -42,7 +43,10 @@ public final class PackedColumn {
 
   /** Returns whether columns of a type can be stored as a {@link PackedColumn}. */
   public static boolean isPackable(DataType type) {
-    return type.physical() == PhysicalKind.LONG || type.physical() == PhysicalKind.BYTES;
+    return switch (type.physical()) {
+      case LONG, DOUBLE, TIMESTAMP, BYTES -> true;
+      case DECIMAL128, ARRAY, MAP, STRUCT -> false;
+    };
   }
 
   /**
@@ -54,6 +58,12 @@ public final class PackedColumn {
   public static PackedPage packPage(Vector decoded) {
     if (decoded instanceof LongVector numbers) {
       return PackedNumbers.of(numbers);
+    }
+    if (decoded instanceof DoubleVector numbers) {
+      return new PackedDoubles(numbers);
+    }
+    if (decoded instanceof TimestampVector times) {
+      return new PackedTimestamps(times);
     }
     if (decoded instanceof BytesVector strings) {
       return new PackedStrings(strings);

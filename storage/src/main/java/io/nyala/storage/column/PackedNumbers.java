@@ -1,7 +1,6 @@
 package io.nyala.storage.column;
 
 import io.nyala.spi.vector.LongVector;
-import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorSizes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,7 @@ final class PackedNumbers implements PackedPage {
   }
 
   @Override
-  public Vector read(int from, int count) {
+  public LongVector read(int from, int count) {
     long[] values = new long[count];
     differences.read(from, count, minimum, values);
     boolean[] rangeNulls = nulls == null ? null : Arrays.copyOfRange(nulls, from, from + count);
@@ -43,7 +42,7 @@ final class PackedNumbers implements PackedPage {
   }
 
   @Override
-  public Vector read(int from, int[] rows, int selectedCount) {
+  public LongVector read(int from, int[] rows, int selectedCount) {
     long[] values = new long[selectedCount];
     differences.read(from, rows, selectedCount, minimum, values);
     return new LongVector(selectedCount, selectNulls(nulls, from, rows, selectedCount), values);

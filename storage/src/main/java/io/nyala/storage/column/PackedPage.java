@@ -3,7 +3,8 @@ package io.nyala.storage.column;
 import io.nyala.spi.vector.Vector;
 
 /** A run of consecutive rows of a {@link PackedColumn}, in a compact in-memory form. Immutable. */
-public sealed interface PackedPage permits PackedNumbers, PackedStrings, PackedDictionaryStrings {
+public sealed interface PackedPage
+    permits PackedNumbers, PackedDoubles, PackedTimestamps, PackedStrings, PackedDictionaryStrings {
   /** Returns consecutive rows. */
   Vector read(int from, int count);
 

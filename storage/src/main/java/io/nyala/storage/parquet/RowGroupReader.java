@@ -1,7 +1,6 @@
 package io.nyala.storage.parquet;
 
 import io.nyala.spi.memory.MemoryContext;
-import io.nyala.spi.type.PhysicalKind;
 import io.nyala.storage.column.ColumnRowReader;
 import io.nyala.storage.column.PackedColumn;
 import io.nyala.storage.format.FileReader;
@@ -332,9 +331,11 @@ final class RowGroupReader {
    * stores values in a compact form.
    */
   private static long estimateDecodedBytes(FileColumn column, ColumnChunkMetaData chunk) {
-    return column.column().type().physical() == PhysicalKind.BYTES
-        ? 2L * Integer.BYTES * chunk.getValueCount() + chunk.getTotalUncompressedSize()
-        : Integer.BYTES * chunk.getValueCount();
+    return switch (column.column().type().physical()) {
+      case BYTES -> 2L * Integer.BYTES * chunk.getValueCount() + chunk.getTotalUncompressedSize();
+      case DOUBLE, TIMESTAMP -> Long.BYTES * chunk.getValueCount();
+      default -> Integer.BYTES * chunk.getValueCount();
+    };
   }
 
   /**

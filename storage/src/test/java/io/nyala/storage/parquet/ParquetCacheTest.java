@@ -113,7 +113,7 @@ class ParquetCacheTest {
   @Test
   void columnsThatAreReadAgainAndAgainAreNotReadAnyMore() {
     HdfsBatchSourceFactory factory = new HdfsBatchSourceFactory(hadoop(), config(), Runnable::run);
-    List<Column> some = COLUMNS.stream().filter(c -> !c.name().matches("[fdwvc]|ts|bin")).toList();
+    List<Column> some = COLUMNS.stream().filter(c -> !c.name().matches("[wvc]|bin")).toList();
     Split split = numbered(whole(file, PARQUET));
     assertThat(statistics(factory, some, split).physicalBytes()).isPositive();
     assertThat(statistics(factory, some, split).physicalBytes()).isPositive();

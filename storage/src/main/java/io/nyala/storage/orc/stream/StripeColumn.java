@@ -65,6 +65,7 @@ public record StripeColumn(
               + children.stream()
                   .mapToLong(child -> child == null ? 0 : child.estimateDecodedBytes())
                   .sum();
+      case FLOAT, DOUBLE, TIMESTAMP, TIMESTAMP_INSTANT -> Long.BYTES * values;
       default -> Integer.BYTES * values;
     };
   }
