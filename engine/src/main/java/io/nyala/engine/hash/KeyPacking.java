@@ -6,6 +6,9 @@ import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,9 @@ final class KeyPacking {
   private static final int SPARE_BITS = 3;
 
   private static final int MAX_BITS_PER_KEY = 62;
+
+  private static final VarHandle BIG_ENDIAN_LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   /**
    * The bits of the code that hold one key.
@@ -46,19 +52,19 @@ final class KeyPacking {
      * does not fit.
      */
     boolean tryAddToCodes(DecodedColumn key, int count, long[] codes) {
-      if (key.ids() != null || key.nulls() != null) {
-        long[] outOfRange = new long[count];
-        addToCodesAndMarkOutOfRange(key, count, codes, outOfRange);
-        return Arrays.stream(outOfRange).noneMatch(row -> row < 0);
-      }
       long[] values = ((LongVector) key.base()).values();
+      int[] ids = key.ids();
+      boolean[] nulls = key.nulls();
       long range = range();
       long outOfRangeBits = 0;
       for (int i = 0; i < count; i++) {
-        long offset = values[i] - minValue;
-        // The sign bit is set if the offset is negative or greater than the range.
-        outOfRangeBits |= offset | (range - offset);
-        codes[i] |= (offset + 1) << shift;
+        int position = ids == null ? i : ids[i];
+        if (nulls == null || !nulls[position]) {
+          long offset = values[position] - minValue;
+          // The sign bit is set if the offset is negative or greater than the range.
+          outOfRangeBits |= offset | (range - offset);
+          codes[i] |= (offset + 1) << shift;
+        }
       }
       return outOfRangeBits >= 0;
     }
@@ -210,6 +216,11 @@ final class KeyPacking {
   }
 
   private static long stringToNumber(byte[] data, int start, int length) {
+    if (start >= 0 && start <= data.length - Long.BYTES) {
+      // Reads eight bytes at once, and shifts out those that follow the string.
+      long markerAndSevenBytes = 1L << 56 | (long) BIG_ENDIAN_LONG.get(data, start) >>> Byte.SIZE;
+      return markerAndSevenBytes >>> (56 - Byte.SIZE * length);
+    }
     long number = 1;
     for (int i = 0; i < length; i++) {
       number = number << Byte.SIZE | (data[start + i] & 0xff);
