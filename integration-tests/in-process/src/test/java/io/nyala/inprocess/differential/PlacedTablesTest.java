@@ -112,6 +112,8 @@ class PlacedTablesTest {
         "select day, cust, sum(id), grouping__id from sales group by day, cust with rollup",
         "select day, cust, count(*), sum(id) from sales group by day, cust"
             + " grouping sets ((day), (cust), ())",
+        "select id, day, cust, grouping__id, count(*), avg(id), min(cust) from sales group by rollup (id, day, cust)",
+        "select name, day, avg(s.id), count(s.cust) from sales s left join cust c on s.cust = c.cust group by cube (name, day)",
         "select distinct name, day from sales s join cust c on s.cust = c.cust",
         // of the customers of one day one has a sum of too many digits, and one has none
         "select day, sum(v) from (select day, s.cust, cast(case s.cust when 3 then"

@@ -221,6 +221,15 @@ public final class Estimator {
   }
 
   private static ColumnEstimate estimateExpression(RexNode expression, List<ColumnEstimate> input) {
+    ColumnEstimate estimate = estimateFromReferencedColumns(expression, input);
+    double limit = DatePartEstimates.maxDistinctValues(expression, input);
+    boolean isLimitLower =
+        estimate.hasDistinctCount() ? limit < estimate.distinctValues() : Double.isFinite(limit);
+    return isLimitLower ? estimate.withDistinctCount(limit) : estimate;
+  }
+
+  private static ColumnEstimate estimateFromReferencedColumns(
+      RexNode expression, List<ColumnEstimate> input) {
     Integer column = Selectivity.columnIgnoringCasts(expression);
     double width = assumedWidthBytes(RelTypes.toDataType(expression.getType()));
     if (column != null) {

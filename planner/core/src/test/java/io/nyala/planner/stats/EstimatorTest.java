@@ -13,6 +13,7 @@ import io.nyala.planner.testing.TestCatalog;
 import io.nyala.spi.catalog.ColumnStatistics;
 import io.nyala.spi.catalog.Histogram;
 import io.nyala.spi.catalog.TableStatistics;
+import io.nyala.spi.type.TimestampValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +53,21 @@ class EstimatorTest {
         .table("create table c (id int, name int, city int, since int)")
         .table("create table s (id int, customer int, year int, price int, note int)")
         .table("create table r (sale int, reason int)")
+        .table("create table visits (seen timestamp, birthday date, typed string)")
+        .statistics(
+            "visits",
+            table(
+                100_000,
+                Map.of(
+                    "seen",
+                    new ColumnStatistics(
+                        OptionalLong.of(90_000),
+                        OptionalLong.of(0),
+                        OptionalDouble.empty(),
+                        Optional.of(new TimestampValue(0, 0)),
+                        Optional.of(new TimestampValue(90 * 86_400L, 0))),
+                    "birthday",
+                    column(20_000, 0, -10_000, 15_000))))
         .statistics(
             "c",
             table(
@@ -115,6 +131,22 @@ class EstimatorTest {
       })
   void conditionsOnOneTable(String condition, long expected) {
     assertThat(rows("select * from c where " + condition)).isCloseTo(expected, within(1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "hour(seen), 24",
+    "month(seen), 4",
+    "year(seen), 2",
+    "cast(seen as date), 91",
+    "to_date(seen), 91",
+    "month(birthday), 12",
+    "year(birthday), 70",
+    "dayofweek(birthday), 7",
+    "month(typed), 12"
+  })
+  void partsOfDatesHaveFewValues(String part, long expected) {
+    assertThat(rows("select distinct " + part + " from visits")).isEqualTo(expected);
   }
 
   private static Offset<Long> within(long rows) {

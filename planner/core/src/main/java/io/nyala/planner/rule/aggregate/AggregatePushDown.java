@@ -24,9 +24,11 @@ import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.core.Project;
+import org.apache.calcite.rel.core.Values;
 import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.sql.SqlKind;
@@ -58,11 +60,13 @@ import org.apache.calcite.util.ImmutableBitSet;
  *
  * <p>GROUPING SETS are planned as a cross join that copies each row once per set. The rule also
  * aggregates below that cross join, so that the join copies only the partial results instead of all
- * input rows.
+ * input rows. With three sets or more it does so whatever the estimated number of groups: the
+ * estimate is far too high for keys that depend on each other, and a useless aggregation adds at
+ * most a third.
  *
- * <p>The rule applies if statistics are known, the join keeps most rows of the large side, and
- * grouping greatly reduces the number of these rows. The rule does not apply again to its own
- * result, because grouping the same side again would not reduce it further.
+ * <p>Otherwise the rule applies if statistics are known, the join keeps most rows of the large
+ * side, and grouping greatly reduces the number of these rows. The rule does not apply again to its
+ * own result, because grouping the same side again would not reduce it further.
  */
 public final class AggregatePushDown {
   /**
@@ -79,6 +83,9 @@ public final class AggregatePushDown {
 
   /** A join input with fewer rows than this is not worth aggregating before the join. */
   private static final double MIN_INPUT_ROWS = 100_000;
+
+  /** From this number of grouping sets on, the input is always aggregated before it is copied. */
+  private static final int MIN_SETS_TO_ALWAYS_PRE_AGGREGATE = 3;
 
   private final Estimator estimator;
 
@@ -116,9 +123,9 @@ public final class AggregatePushDown {
                 field ->
                     ExpressionTraits.isMovable(field)
                         && !UserSqlFunction.isUserAggregateCall(field));
-    List<RexNode> aggregateInputs = fields;
     if (!movable
-        || !aggregate.getAggCallList().stream().allMatch(call -> isMergeable(call, aggregateInputs))
+        || !aggregate.getAggCallList().stream()
+            .allMatch(call -> isMergeable(call, aggregate.getInput()))
         || !(input instanceof Join join)
         || !ExpressionTraits.isMovable(join.getCondition())) {
       return Optional.empty();
@@ -146,7 +153,7 @@ public final class AggregatePushDown {
    * Returns whether partial results of the call can be merged without rounding errors. Partial
    * counts are merged by SUM. Other partial results are merged by the call's own function.
    */
-  private static boolean isMergeable(AggregateCall call, List<RexNode> fields) {
+  private static boolean isMergeable(AggregateCall call, RelNode input) {
     if (call.isDistinct() || call.filterArg >= 0 || !call.rexList.isEmpty()) {
       return false;
     }
@@ -156,15 +163,28 @@ public final class AggregatePushDown {
         || function.equals(SqlStdOperatorTable.MAX)
         || (function.equals(SqlStdOperatorTable.SUM)
             && (!SqlTypeFamily.APPROXIMATE_NUMERIC.contains(call.getType())
-                || isCastFromInteger(fields.get(call.getArgList().get(0)))));
+                || isCastFromInteger(input, call.getArgList().get(0))));
   }
 
   /**
-   * Returns whether the expression casts an integer to another type. An example is the cast to
+   * Returns whether a field is an integer that was cast to another type. An example is the cast to
    * DOUBLE around an integer argument of AVG. Such values have no fractional part, so their
    * floating-point sums are treated as exact.
    */
-  private static boolean isCastFromInteger(RexNode value) {
+  private static boolean isCastFromInteger(RelNode node, int field) {
+    if (node instanceof Join join) {
+      int leftCount = join.getLeft().getRowType().getFieldCount();
+      return field < leftCount
+          ? isCastFromInteger(join.getLeft(), field)
+          : isCastFromInteger(join.getRight(), field - leftCount);
+    }
+    if (!(node instanceof Project project)) {
+      return false;
+    }
+    RexNode value = project.getProjects().get(field);
+    if (value instanceof RexInputRef reference) {
+      return isCastFromInteger(project.getInput(), reference.getIndex());
+    }
     return value.getKind() == SqlKind.CAST
         && SqlTypeName.INT_TYPES.contains(
             ((RexCall) value).getOperands().get(0).getType().getSqlTypeName());
@@ -243,12 +263,30 @@ public final class AggregatePushDown {
         }
         arguments.add(positions);
       }
-      RelNode rows = RelNodes.project(side, partialInputs, columnNames(partialInputs.size()));
-      return areEqualKeysIdentical && groupKeyCount > 0 && isProfitable(rows, groupKeyCount)
-          ? Optional.of(
-              joinAndMerge(
-                  createPartialAggregate(rows, groupKeyCount, arguments), fieldsKeptAsKeys))
-          : Optional.empty();
+      RelNode rows = projectSide(partialInputs);
+      if (!areEqualKeysIdentical || groupKeyCount == 0 || !isProfitable(rows, groupKeyCount)) {
+        return Optional.empty();
+      }
+      Aggregate partial = createPartialAggregate(rows, groupKeyCount, arguments);
+      // Below grouping sets, the partial aggregate is an ordinary GROUP BY, which may move further.
+      return Optional.of(
+          joinAndMerge(isCopiedForManyGroupingSets() ? push(partial) : partial, fieldsKeptAsKeys));
+    }
+
+    /**
+     * Projects the side's rows. Fields of a projection are selected without a second projection.
+     */
+    private RelNode projectSide(List<RexNode> expressions) {
+      List<String> names = columnNames(expressions.size());
+      if (side instanceof Project project
+          && project.getVariablesSet().isEmpty()
+          && project.getProjects().stream().allMatch(ExpressionTraits::isMovable)
+          && expressions.stream().allMatch(RexInputRef.class::isInstance)
+          && isCopiedForManyGroupingSets()) {
+        return RelNodes.project(
+            project.getInput(), RelOptUtil.pushPastProject(expressions, project), names);
+      }
+      return RelNodes.project(side, expressions, names);
     }
 
     /**
@@ -279,6 +317,9 @@ public final class AggregatePushDown {
 
     private boolean isProfitable(RelNode rows, int groupKeyCount) {
       RelEstimate estimate = estimator.estimate(rows);
+      if (estimate.rows() >= MIN_INPUT_ROWS && isCopiedForManyGroupingSets()) {
+        return true;
+      }
       RelEstimate joined = estimator.estimate(join);
       return estimate.isFromStatistics()
           && joined.isFromStatistics()
@@ -288,6 +329,17 @@ public final class AggregatePushDown {
                       estimate, IntStream.range(0, groupKeyCount).boxed().toList())
                   * MIN_ROWS_PER_GROUP
               <= estimate.rows();
+    }
+
+    /**
+     * Returns false if the side is an aggregate, so that the rule does not apply to its own result.
+     */
+    private boolean isCopiedForManyGroupingSets() {
+      return isLeftSide
+          && !(side instanceof Aggregate)
+          && join.getCondition().isAlwaysTrue()
+          && join.getRight() instanceof Values sets
+          && sets.getTuples().size() >= MIN_SETS_TO_ALWAYS_PRE_AGGREGATE;
     }
 
     /**
@@ -306,7 +358,7 @@ public final class AggregatePushDown {
           .toList();
     }
 
-    private RelNode createPartialAggregate(
+    private Aggregate createPartialAggregate(
         RelNode rows, int groupKeyCount, List<List<Integer>> arguments) {
       List<AggregateCall> calls = new ArrayList<>();
       for (int i = 0; i < arguments.size(); i++) {

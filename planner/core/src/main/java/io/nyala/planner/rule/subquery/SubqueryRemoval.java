@@ -58,10 +58,10 @@ public final class SubqueryRemoval {
     RelNode withMarkJoins = decorrelateTopDown(applyRules(prepared, subqueryToMarkJoinRules()));
     boolean isComplete = !containsCorrelation(withMarkJoins) && !containsSubQuery(withMarkJoins);
     if (isComplete || containsWindowFunction(rel)) {
-      return expandSearchCalls(withMarkJoins);
+      return toSupportedConditions(withMarkJoins);
     }
     RelBuilder builder = REL_BUILDER_FACTORY.create(rel.getCluster(), null);
-    return expandSearchCalls(
+    return toSupportedConditions(
         RelDecorrelator.decorrelateQuery(
             applyRules(prepared, subqueryToPlainJoinRules()), builder));
   }
@@ -87,6 +87,10 @@ public final class SubqueryRemoval {
           }
         };
     return BottomUpRewriter.rewrite(rel, node -> node.accept(replaceNullComparisons));
+  }
+
+  private static RelNode toSupportedConditions(RelNode rel) {
+    return NullSafeEqualities.apply(expandSearchCalls(rel));
   }
 
   /**

@@ -50,6 +50,10 @@ class AggregatePushDownTest {
         // grouping sets copy the groups of the finest one, not the rows
         "select l_returnflag, l_linestatus, sum(l_quantity), count(*) from lineitem"
             + " group by l_returnflag, l_linestatus with cube",
+        // also if the keys could have as many combinations as there are rows
+        "select l_partkey, l_suppkey, count(*) from lineitem group by rollup (l_partkey, l_suppkey)",
+        // the average of integers, which are cast before the rows are copied
+        "select l_returnflag, avg(l_linenumber) from lineitem group by rollup (l_returnflag)",
       })
   void aggregatesBeforeTheJoin(String text) {
     assertThat(aggregates(plan(text))).isEqualTo(2);
@@ -61,6 +65,8 @@ class AggregatePushDownTest {
         // nearly as many groups as rows
         "select o_orderdate, sum(l_quantity) from lineitem join orders on l_orderkey = o_orderkey"
             + " group by o_orderdate",
+        // only two grouping sets, and nearly as many groups as rows
+        "select l_orderkey, count(*) from lineitem group by rollup (l_orderkey)",
         // the join drops most rows
         "select s_name, sum(l_quantity) from lineitem join supplier on l_suppkey = s_suppkey"
             + " where s_nationkey = 3 group by s_name",
@@ -71,6 +77,8 @@ class AggregatePushDownTest {
             + " on l_suppkey = s_suppkey group by s_name",
         "select s_name, sum(cast(l_quantity as double)) from lineitem join supplier"
             + " on l_suppkey = s_suppkey group by s_name",
+        "select l_returnflag, l_linestatus, sum(cast(l_quantity as double)) from lineitem"
+            + " group by cube (l_returnflag, l_linestatus)",
         // both sides in one value
         "select s_name, sum(l_quantity * s_acctbal) from lineitem join supplier"
             + " on l_suppkey = s_suppkey group by s_name",
@@ -80,6 +88,14 @@ class AggregatePushDownTest {
       })
   void leavesOthersAlone(String text) {
     assertThat(aggregates(plan(text))).isEqualTo(1);
+  }
+
+  @Test
+  void aggregatesBeforeGroupingSetsAndBeforeTheJoinBelowThem() {
+    String text =
+        "select s_nationkey, s_name, avg(l_linenumber) from lineitem join supplier"
+            + " on l_suppkey = s_suppkey group by rollup (s_nationkey, s_name)";
+    assertThat(aggregates(plan(text))).isEqualTo(3);
   }
 
   @Test
