@@ -5,6 +5,9 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorSizes;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -20,6 +23,9 @@ final class BytesStore extends ColumnStore {
    * because it could leave a large part of a shared page unused if it did not fit there.
    */
   private static final int MAX_SHARED_VALUE_BYTES = PAGE_BYTES / 16;
+
+  private static final VarHandle LONG_VIEW =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
   private static final long PAGE_HEADER_BYTES = VectorSizes.of(new byte[0]);
 
@@ -57,7 +63,7 @@ final class BytesStore extends ColumnStore {
       int p = ids == null ? i : ids[i];
       int length = sourceNulls != null && sourceNulls[p] ? 0 : source.lengths()[p];
       long address = allocate(length);
-      System.arraycopy(
+      copyToEnd(
           source.data(),
           length == 0 ? 0 : source.starts()[p],
           pages[(int) (address >>> 32)],
@@ -65,6 +71,20 @@ final class BytesStore extends ColumnStore {
           length);
       addresses.set(size + i, address);
       lengths.set(size + i, length);
+    }
+  }
+
+  /**
+   * Copies a value behind the last value in {@code target}. A short value is copied as one long,
+   * which is quicker and may overwrite the unused bytes that follow.
+   */
+  private static void copyToEnd(byte[] source, int from, byte[] target, int at, int length) {
+    if (length <= Long.BYTES
+        && from <= source.length - Long.BYTES
+        && at <= target.length - Long.BYTES) {
+      LONG_VIEW.set(target, at, (long) LONG_VIEW.get(source, from));
+    } else {
+      System.arraycopy(source, from, target, at, length);
     }
   }
 
@@ -139,11 +159,17 @@ final class BytesStore extends ColumnStore {
 
   @Override
   public Vector gather(int[] rows, int count) {
+    // These loads do not depend on each other, so the processor waits for many cache misses at
+    // once.
+    int[] resultLengths = new int[count];
+    long[] sourceAddresses = new long[count];
     long total = 0;
     boolean hasMissingRows = false;
     for (int i = 0; i < count; i++) {
       if (rows[i] >= 0) {
-        total += lengths.get(rows[i]);
+        resultLengths[i] = lengths.get(rows[i]);
+        sourceAddresses[i] = addresses.get(rows[i]);
+        total += resultLengths[i];
       } else {
         hasMissingRows = true;
       }
@@ -159,19 +185,14 @@ final class BytesStore extends ColumnStore {
     }
     byte[] data = new byte[(int) total];
     int[] starts = new int[count];
-    int[] resultLengths = new int[count];
     int at = 0;
     for (int i = 0; i < count; i++) {
-      int row = rows[i];
-      if (row >= 0) {
-        int length = lengths.get(row);
-        long address = addresses.get(row);
-        if (length > 0) {
-          System.arraycopy(pages[(int) (address >>> 32)], (int) address, data, at, length);
-          starts[i] = at;
-          resultLengths[i] = length;
-          at += length;
-        }
+      int length = resultLengths[i];
+      if (length > 0) {
+        long address = sourceAddresses[i];
+        copyToEnd(pages[(int) (address >>> 32)], (int) address, data, at, length);
+        starts[i] = at;
+        at += length;
       }
     }
     return new BytesVector(
