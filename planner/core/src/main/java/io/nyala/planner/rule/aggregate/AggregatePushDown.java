@@ -29,6 +29,7 @@ import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.sql.SqlKind;
@@ -60,9 +61,9 @@ import org.apache.calcite.util.ImmutableBitSet;
  *
  * <p>GROUPING SETS are planned as a cross join that copies each row once per set. The rule also
  * aggregates below that cross join, so that the join copies only the partial results instead of all
- * input rows. With three sets or more it does so whatever the estimated number of groups: the
- * estimate is far too high for keys that depend on each other, and a useless aggregation adds at
- * most a third.
+ * input rows. If there are three sets or more, and one of them has all keys, the rule does so
+ * whatever the estimated number of groups. That estimate is far too high for keys that depend on
+ * each other, and a useless aggregation only repeats the work of one set.
  *
  * <p>Otherwise the rule applies if statistics are known, the join keeps most rows of the large
  * side, and grouping greatly reduces the number of these rows. The rule does not apply again to its
@@ -339,7 +340,17 @@ public final class AggregatePushDown {
           && !(side instanceof Aggregate)
           && join.getCondition().isAlwaysTrue()
           && join.getRight() instanceof Values sets
-          && sets.getTuples().size() >= MIN_SETS_TO_ALWAYS_PRE_AGGREGATE;
+          && sets.getTuples().size() >= MIN_SETS_TO_ALWAYS_PRE_AGGREGATE
+          && sets.getTuples().stream().anyMatch(SidePreAggregation::isSetOfAllKeys);
+    }
+
+    /** A row of the VALUES list has one boolean per key, which is true if the key is in the set. */
+    private static boolean isSetOfAllKeys(List<RexLiteral> set) {
+      List<RexLiteral> flags =
+          set.stream()
+              .filter(value -> value.getType().getSqlTypeName() == SqlTypeName.BOOLEAN)
+              .toList();
+      return !flags.isEmpty() && flags.stream().allMatch(RexLiteral::isAlwaysTrue);
     }
 
     /**

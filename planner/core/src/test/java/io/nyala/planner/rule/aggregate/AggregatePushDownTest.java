@@ -67,6 +67,10 @@ class AggregatePushDownTest {
             + " group by o_orderdate",
         // only two grouping sets, and nearly as many groups as rows
         "select l_orderkey, count(*) from lineitem group by rollup (l_orderkey)",
+        // no set has all keys, whose combinations are far more than the groups of the sets
+        "select l_shipdate, l_suppkey, l_partkey, count(*) from lineitem"
+            + " group by l_shipdate, l_suppkey, l_partkey"
+            + " grouping sets ((l_shipdate), (l_suppkey), (l_partkey))",
         // the join drops most rows
         "select s_name, sum(l_quantity) from lineitem join supplier on l_suppkey = s_suppkey"
             + " where s_nationkey = 3 group by s_name",
