@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -56,7 +57,12 @@ final class SessionMeasurement {
       int queryCount = sessionCount * roundCount * queries.size();
       Result result =
           new Result(engine.name(), sessionCount, queryCount / hours, cpuSeconds / queryCount);
-      System.out.println(result);
+      System.out.printf(
+          Locale.ROOT,
+          "%s: %d at once: %,.0f queries per hour%n",
+          engine.name(),
+          sessionCount,
+          result.queriesPerHour());
       return result;
     } finally {
       threads.shutdownNow();

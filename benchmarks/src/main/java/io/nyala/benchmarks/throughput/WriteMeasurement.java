@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 
 /** Copies {@code lineitem} into new files with zstd compression, and checks what was written. */
 final class WriteMeasurement {
@@ -54,7 +55,13 @@ final class WriteMeasurement {
       List<Result> runs = new ArrayList<>();
       for (int run = 0; run < warmUpCount + runCount; run++) {
         Result result = writeOnce(engine, write);
-        System.out.println(result);
+        System.out.printf(
+            Locale.ROOT,
+            "%s: %s: wall %.1f s, CPU %.1f s%n",
+            engine.name(),
+            write.label(),
+            result.wall(),
+            result.cpu());
         if (run >= warmUpCount) {
           runs.add(result);
         }
