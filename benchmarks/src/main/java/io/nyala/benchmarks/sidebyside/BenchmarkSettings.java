@@ -52,7 +52,7 @@ public record BenchmarkSettings(
 
   /**
    * Returns the path {@code <directory>/[<suite>-]scale-<scale>/<name>}, for data that depends on
-   * the suite and the scale factor. The path of TPC-H has no suite.
+   * the suite and the scale factor. For TPC-H, the prefix with the name of the suite is omitted.
    */
   public Path dataDirectory(String name) {
     String prefix = suite.equals(Suite.TPCH) ? "" : suite.name() + "-";

@@ -23,7 +23,10 @@ public final class OrcExport {
     return settings.dataDirectory("orc");
   }
 
-  /** Copies all tables of the suite unless they were copied before. Nyala must be running. */
+  /**
+   * Copies the ORC files of the benchmark's tables from HDFS to the local disk, unless an earlier
+   * run has copied them. Nyala must be running, because it provides the tables' locations.
+   */
   public static void exportIfMissing(BenchmarkSettings settings, NyalaPeer nyala) throws Exception {
     Path target = directory(settings);
     if (Files.exists(target)) {

@@ -19,12 +19,15 @@ final class Report {
    */
   private static final int PEERS_PER_TABLE = 5;
 
-  /** A suite with more queries than this shows only its worst queries. */
+  /**
+   * Maximum number of queries that a report lists one by one. For a benchmark with more queries,
+   * the report lists only those with the highest ratio of Nyala's CPU time to DuckDB's.
+   */
   private static final int MAX_LISTED_QUERIES = 25;
 
   private static final int WORST_QUERY_COUNT = 10;
 
-  /** The beginning of the reason with which a query is excluded if its answer is wrong. */
+  /** Prefix of the failure message for a query whose result differs from DuckDB's. */
   static final String WRONG_ANSWER = "wrong answer: ";
 
   private final Suite suite;
@@ -79,7 +82,10 @@ final class Report {
     return text.toString();
   }
 
-  /** Lists the excluded queries of a peer. The log of the run has the differing rows. */
+  /**
+   * Lists the queries that failed on an engine, grouped by the reason. Wrong rows are not listed;
+   * the benchmark prints them while it runs.
+   */
   private static void appendFailures(StringBuilder text, PeerResult peer) {
     Map<String, List<String>> queriesByReason = new LinkedHashMap<>();
     peer.failures()
@@ -208,7 +214,7 @@ final class Report {
   private void appendPerQueryTable(StringBuilder text) {
     List<String> listed = listedQueries();
     if (listed.size() < queries.size()) {
-      text.append("\nThe queries for which Nyala needs the most CPU time in relation to DuckDB:\n");
+      text.append("\nThe ten queries with the highest ratio of Nyala's CPU time to DuckDB's:\n");
     }
     for (int first = 0; first < peers.size(); first += PEERS_PER_TABLE) {
       int end = Math.min(first + PEERS_PER_TABLE, peers.size());

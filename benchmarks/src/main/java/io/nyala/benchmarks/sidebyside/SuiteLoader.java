@@ -16,12 +16,16 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 
-/** Creates the tables of a suite in a sandbox, as ORC (zstd) files with statistics. */
+/**
+ * Creates and analyzes the benchmark's tables in the sandbox, Nyala's local test cluster. The
+ * tables are stored as ORC files with zstd compression.
+ */
 final class SuiteLoader {
   private SuiteLoader() {}
 
   /**
-   * Loads the tables unless an earlier run has loaded them.
+   * Creates the benchmark's tables in Nyala and fills them with rows. Does nothing if an earlier
+   * benchmark run has done so in the same work directory.
    *
    * @return whether anything was loaded
    */

@@ -14,7 +14,7 @@ public interface Suite {
   Suite FLIGHTS = new FlightsSuite();
   List<Suite> ALL = List.of(TPCH, TPCDS, FLIGHTS);
 
-  /** Returns the name that selects the suite on the command line, and that its database has. */
+  /** Returns the value of {@code --suite} that selects this suite. It is also the database name. */
   String name();
 
   /** Returns the name for headings of reports. */

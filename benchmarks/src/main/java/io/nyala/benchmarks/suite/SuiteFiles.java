@@ -13,7 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
 
-/** Reads and writes the files of suites. */
+/** Writes the data files of benchmark tables, and reads the SQL of benchmark queries. */
 public final class SuiteFiles {
   private SuiteFiles() {}
 
@@ -22,7 +22,10 @@ public final class SuiteFiles {
     return directory.resolve(table + ".parquet");
   }
 
-  /** Has DuckDB write one Parquet (zstd) file for each table that has none yet. */
+  /**
+   * Writes the rows of each benchmark table to a zstd-compressed Parquet file, using DuckDB. Skips
+   * tables whose file already exists in the directory.
+   */
   public static void writeMissingParquetFiles(Suite suite, double scale, Path directory)
       throws SQLException, IOException {
     Files.createDirectories(directory);

@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The 99 queries of TPC-DS, four of which have two statements.
+ * The tables and the 99 queries of the TPC-DS benchmark. Four queries consist of two SELECT
+ * statements, which are measured separately.
  *
  * <p>Two things differ from the specification, for all engines alike, so that each query has one
  * right answer. CHAR columns are VARCHAR, because engines pad them differently. A query with a

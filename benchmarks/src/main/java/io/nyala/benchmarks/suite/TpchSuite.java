@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** The 22 queries of TPC-H. All engines receive the same texts. */
+/** The tables and the 22 queries of the TPC-H benchmark. The SQL is the same for all engines. */
 final class TpchSuite implements Suite {
   private static final int QUERY_COUNT = 22;
 

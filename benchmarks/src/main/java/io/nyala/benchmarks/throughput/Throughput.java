@@ -142,7 +142,7 @@ public final class Throughput implements Callable<Integer> {
   private void measureSessions(SessionMeasurement sessions, PeerEngine engine, Connector connector)
       throws Exception {
     sessions.measure(engine, connector, 1, WARM_UP_ROUNDS);
-    // The single session comes last, so that it cannot lose by running less compiled code.
+    // The single session runs last, so that it has at least as much JIT warm-up as the others.
     sessionResults.add(sessions.measure(engine, connector, sessionCount, 1));
     sessionResults.add(sessions.measure(engine, connector, 1, runCount));
   }

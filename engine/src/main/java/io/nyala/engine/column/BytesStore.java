@@ -159,8 +159,8 @@ final class BytesStore extends ColumnStore {
 
   @Override
   public Vector gather(int[] rows, int count) {
-    // These loads do not depend on each other, so the processor waits for many cache misses at
-    // once.
+    // Lengths and addresses are read before any bytes are copied. These reads are independent of
+    // each other, so the processor can overlap their cache misses.
     int[] resultLengths = new int[count];
     long[] sourceAddresses = new long[count];
     long total = 0;

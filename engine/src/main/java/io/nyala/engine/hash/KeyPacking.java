@@ -217,7 +217,8 @@ final class KeyPacking {
 
   private static long stringToNumber(byte[] data, int start, int length) {
     if (start >= 0 && start <= data.length - Long.BYTES) {
-      // Reads eight bytes at once, and shifts out those that follow the string.
+      // One read of eight bytes replaces the loop below. The string is shorter than that, so the
+      // right shifts discard the bytes that do not belong to the string.
       long markerAndSevenBytes = 1L << 56 | (long) BIG_ENDIAN_LONG.get(data, start) >>> Byte.SIZE;
       return markerAndSevenBytes >>> (56 - Byte.SIZE * length);
     }

@@ -6,7 +6,7 @@ import io.nyala.spi.vector.VectorSizes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A page of floating-point numbers, in eight bytes each. */
+/** Consecutive rows of a cached FLOAT or DOUBLE column, stored in eight bytes per row. */
 final class PackedDoubles implements PackedPage {
   private final double[] values;
   private final boolean @Nullable [] nulls;

@@ -7,7 +7,10 @@ import io.nyala.spi.vector.VectorSizes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A page of timestamps. The seconds are packed like integers. */
+/**
+ * Consecutive rows of a cached timestamp column. The seconds since 1970 are stored as differences
+ * from their minimum (see {@link PackedNumbers}), and the nanoseconds in a separate array.
+ */
 final class PackedTimestamps implements PackedPage {
   private final PackedNumbers seconds;
 

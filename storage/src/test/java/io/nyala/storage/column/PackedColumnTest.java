@@ -32,7 +32,10 @@ class PackedColumnTest {
         new TimestampValue(9, 999_999_999));
   }
 
-  /** Reads five values as a whole, as a range, and as selected rows. */
+  /**
+   * Packs exactly five values into a page, and checks that they are unchanged when all rows, a
+   * range of rows, or selected rows are read.
+   */
   private static void assertKept(DataType type, Object... values) {
     List<DataType> types = List.of(type);
     VectorBatch batch =

@@ -10,8 +10,8 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 
 /**
- * Limits the number of distinct values of a part of a date. For example, {@code month(t)} has at
- * most 12 values, and at most 4 if the values of {@code t} lie within 90 days.
+ * Estimates the maximum number of distinct values of a part of a date. For example, {@code
+ * month(t)} has at most 12 values, and about 4 if the values of {@code t} lie within 90 days.
  */
 final class DatePartEstimates {
   private static final double UNLIMITED = Double.POSITIVE_INFINITY;
@@ -39,7 +39,10 @@ final class DatePartEstimates {
 
   private DatePartEstimates() {}
 
-  /** Returns an upper bound for the distinct values of an expression; infinity if it has none. */
+  /**
+   * Returns the estimated maximum of distinct values; infinity if the expression has no known
+   * limit.
+   */
   static double maxDistinctValues(RexNode expression, List<ColumnEstimate> input) {
     if (!(expression instanceof RexCall call) || call.getOperands().size() != 1) {
       return UNLIMITED;

@@ -85,7 +85,10 @@ public final class AggregatePushDown {
   /** A join input with fewer rows than this is not worth aggregating before the join. */
   private static final double MIN_INPUT_ROWS = 100_000;
 
-  /** From this number of grouping sets on, the input is always aggregated before it is copied. */
+  /**
+   * With at least this many grouping sets, one of which has all keys, a large input is grouped
+   * before its rows are copied for each set. The estimated number of groups is then ignored.
+   */
   private static final int MIN_SETS_TO_ALWAYS_PRE_AGGREGATE = 3;
 
   private final Estimator estimator;
