@@ -88,8 +88,8 @@ public final class DrainClient implements AutoCloseable {
    *
    * @param timeLimit empty for the limit in the configuration of the process
    * @param exit whether the process exits after the drain
-   * @param progress receives a description of the work that the process still waits for, each time
-   *     that description changes
+   * @param progress receives a description of the work that the process still waits for, when that
+   *     description has changed, but at most every two seconds
    * @return the work that remained at the time limit; empty if the drain was complete
    * @throws IOException if the process refuses the request, ends early or stops answering
    */

@@ -46,6 +46,9 @@ public final class DrainSocket implements AutoCloseable {
    */
   private static final long HEARTBEAT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** The shortest time between two reports. The counts of a busy process change all the time. */
+  private static final long MIN_REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   /** Records requests in the audit log. */
   public interface AuditRecorder {
     /** Records a request. Throws if the record cannot be written; the request is then refused. */
@@ -188,7 +191,7 @@ public final class DrainSocket implements AutoCloseable {
     private final SocketChannel client;
     private final DrainLog log;
     private String lastReportedWork = "";
-    private long lastReportNanos;
+    private long lastReportNanos = System.nanoTime() - MIN_REPORT_INTERVAL_NANOS;
 
     ProgressSender(SocketChannel client, DrainLog log) {
       this.client = client;
@@ -198,8 +201,9 @@ public final class DrainSocket implements AutoCloseable {
     @Override
     public void onProgress(String work) {
       log.onProgress(work);
-      if (!work.equals(lastReportedWork)
-          || System.nanoTime() - lastReportNanos > HEARTBEAT_INTERVAL_NANOS) {
+      long interval =
+          work.equals(lastReportedWork) ? HEARTBEAT_INTERVAL_NANOS : MIN_REPORT_INTERVAL_NANOS;
+      if (System.nanoTime() - lastReportNanos >= interval) {
         lastReportedWork = work;
         lastReportNanos = System.nanoTime();
         send(WAITING + work);
