@@ -13,11 +13,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -100,24 +101,19 @@ public final class CommitLog {
   }
 
   private List<Entry> entries(FileStatus[] files) {
-    List<Entry> entries = new ArrayList<>();
+    SortedMap<String, Entry> entriesByName = new TreeMap<>();
     for (FileStatus file : files) {
-      CommitState state = stateOf(file.getPath().getName());
-      if (state == null) {
-        continue;
-      }
-      CommitRecord record = readRecord(file);
-      if (record != null) {
-        entries.add(new Entry(record, state, file.getModificationTime()));
+      String name = file.getPath().getName();
+      CommitState state = stateOf(name);
+      CommitRecord record = state == null ? null : readRecord(file);
+      if (state != null && record != null) {
+        entriesByName.put(name, new Entry(record, state, file.getModificationTime()));
       }
     }
     if (recordsByFileName.size() > 2 * files.length + 64) {
-      recordsByFileName
-          .keySet()
-          .retainAll(Arrays.stream(files).map(file -> file.getPath().getName()).toList());
+      recordsByFileName.keySet().retainAll(entriesByName.keySet());
     }
-    entries.sort(Comparator.comparing(entry -> fileName(entry.record(), entry.state())));
-    return entries;
+    return new ArrayList<>(entriesByName.values());
   }
 
   /**
