@@ -13,6 +13,7 @@ import io.nyala.spi.plan.PlanNode.Filter;
 import io.nyala.spi.plan.PlanNode.Join;
 import io.nyala.spi.plan.PlanNode.Limit;
 import io.nyala.spi.plan.PlanNode.Project;
+import io.nyala.spi.plan.PlanNode.RankPrefilter;
 import io.nyala.spi.plan.PlanNode.Sort;
 import io.nyala.spi.plan.PlanNode.TopN;
 import io.nyala.spi.plan.PlanNode.Unnest;
@@ -69,6 +70,7 @@ record SpreadableJoin(int fragmentId, int joinNodeId, List<Integer> keys) {
             || node instanceof UserFunctions
             || node instanceof Sort
             || node instanceof TopN
+            || node instanceof RankPrefilter
             || node instanceof Limit
             || (node instanceof Aggregate aggregate && aggregate.step() == AggregateStep.PARTIAL);
     return ignoresKeyDistribution

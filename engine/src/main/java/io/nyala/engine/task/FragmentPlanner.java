@@ -12,6 +12,7 @@ import io.nyala.engine.operator.scan.SplitQueue;
 import io.nyala.engine.operator.scan.TableScanOperator;
 import io.nyala.engine.operator.sort.SortOperator;
 import io.nyala.engine.operator.sort.TopNOperator;
+import io.nyala.engine.operator.window.RankPrefilterOperator;
 import io.nyala.engine.operator.window.WindowOperator;
 import io.nyala.engine.operator.write.TableWriteOperator;
 import io.nyala.engine.runtimefilter.RuntimeFilterPushdown;
@@ -31,6 +32,7 @@ import io.nyala.spi.plan.PlanNode.GroupedRows;
 import io.nyala.spi.plan.PlanNode.Join;
 import io.nyala.spi.plan.PlanNode.Limit;
 import io.nyala.spi.plan.PlanNode.Project;
+import io.nyala.spi.plan.PlanNode.RankPrefilter;
 import io.nyala.spi.plan.PlanNode.Sort;
 import io.nyala.spi.plan.PlanNode.TableScan;
 import io.nyala.spi.plan.PlanNode.TableWrite;
@@ -99,6 +101,13 @@ final class FragmentPlanner {
     }
     if (node instanceof TopN topN) {
       return planTopN(topN);
+    }
+    if (node instanceof RankPrefilter prefilter) {
+      return planNode(prefilter.input())
+          .add(
+              prefilter.id(),
+              "RankPrefilter",
+              context -> new RankPrefilterOperator(context, prefilter));
     }
     if (node instanceof Window window) {
       return planWindow(window);

@@ -150,9 +150,11 @@ final class MeasuredPlan {
     if (operator instanceof PlanNode.Aggregate aggregate && column < aggregate.groupKeys().size()) {
       return sourceColumnOf(input, aggregate.groupKeys().get(column));
     }
-    return operator instanceof PlanNode.Filter || operator instanceof PlanNode.ExchangeSource
-        ? sourceColumnOf(input, column)
-        : Optional.empty();
+    boolean keepsColumns =
+        operator instanceof PlanNode.Filter
+            || operator instanceof PlanNode.RankPrefilter
+            || operator instanceof PlanNode.ExchangeSource;
+    return keepsColumns ? sourceColumnOf(input, column) : Optional.empty();
   }
 
   /** Returns the number that EXPLAIN prints for each visible fragment, by fragment id. */

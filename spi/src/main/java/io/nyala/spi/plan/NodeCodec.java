@@ -8,6 +8,7 @@ import io.nyala.spi.plan.PlanNode.GroupedRows;
 import io.nyala.spi.plan.PlanNode.Join;
 import io.nyala.spi.plan.PlanNode.Limit;
 import io.nyala.spi.plan.PlanNode.Project;
+import io.nyala.spi.plan.PlanNode.RankPrefilter;
 import io.nyala.spi.plan.PlanNode.Sort;
 import io.nyala.spi.plan.PlanNode.TableScan;
 import io.nyala.spi.plan.PlanNode.TableWrite;
@@ -42,6 +43,7 @@ final class NodeCodec {
   private static final int WRITE_TAG = 12;
   private static final int WINDOW_TAG = 13;
   private static final int UNNEST_TAG = 14;
+  private static final int RANK_PREFILTER_TAG = 15;
   private static final int USER_FUNCTIONS_TAG = 40;
   private static final int GROUPED_ROWS_TAG = 41;
 
@@ -99,6 +101,13 @@ final class NodeCodec {
       out.writeInts(window.partitionKeys());
       writeSortKeys(out, window.orderKeys());
       out.writeList(window.calls(), WindowCodec::writeCall);
+    } else if (node instanceof RankPrefilter prefilter) {
+      writeHeader(out, RANK_PREFILTER_TAG, node);
+      write(out, prefilter.input());
+      out.writeInts(prefilter.partitionKeys());
+      writeSortKey(out, prefilter.orderKey());
+      out.writeCount(prefilter.maxRank());
+      out.writeBoolean(prefilter.isDense());
     } else if (node instanceof Unnest unnest) {
       writeHeader(out, UNNEST_TAG, node);
       write(out, unnest.input());
@@ -169,6 +178,14 @@ final class NodeCodec {
                   in.readInts(),
                   readSortKeys(in),
                   in.readList(WindowCodec::readCall));
+          case RANK_PREFILTER_TAG ->
+              new RankPrefilter(
+                  id,
+                  read(in),
+                  in.readInts(),
+                  readSortKey(in),
+                  in.readNonNegativeInt(),
+                  in.readBoolean());
           case UNNEST_TAG ->
               new Unnest(id, read(in), in.readNonNegativeInt(), in.readBoolean(), in.readBoolean());
           case GROUPED_ROWS_TAG -> new GroupedRows(id, read(in), in.readInts());
@@ -259,17 +276,21 @@ final class NodeCodec {
   }
 
   private static void writeSortKeys(WireWriter out, List<SortKey> keys) {
-    out.writeList(
-        keys,
-        (w, key) -> {
-          w.writeCount(key.column());
-          w.writeBoolean(key.ascending());
-          w.writeBoolean(key.nullsFirst());
-        });
+    out.writeList(keys, NodeCodec::writeSortKey);
+  }
+
+  private static void writeSortKey(WireWriter out, SortKey key) {
+    out.writeCount(key.column());
+    out.writeBoolean(key.ascending());
+    out.writeBoolean(key.nullsFirst());
   }
 
   private static List<SortKey> readSortKeys(WireReader in) {
-    return in.readList(r -> new SortKey(r.readNonNegativeInt(), r.readBoolean(), r.readBoolean()));
+    return in.readList(NodeCodec::readSortKey);
+  }
+
+  private static SortKey readSortKey(WireReader in) {
+    return new SortKey(in.readNonNegativeInt(), in.readBoolean(), in.readBoolean());
   }
 
   static void writeTypes(WireWriter out, List<DataType> types) {

@@ -24,7 +24,7 @@ import java.util.HashSet;
  */
 public final class PlanCodec {
   /** Version of the binary form; the first byte of every message. */
-  public static final int VERSION = 18;
+  public static final int VERSION = 19;
 
   private PlanCodec() {}
 

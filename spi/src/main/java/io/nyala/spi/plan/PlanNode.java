@@ -295,6 +295,49 @@ public sealed interface PlanNode {
   }
 
   /**
+   * Drops rows whose rank in their window partition is certain to exceed {@code maxRank}. It may
+   * keep some of these rows, so a {@link Window} and a {@link Filter} must follow. The rows of a
+   * partition may be spread over several tasks.
+   *
+   * @param orderKey the first ORDER BY key of the window
+   * @param isDense whether rows with equal sort keys count as one, as in {@code dense_rank}
+   */
+  record RankPrefilter(
+      int id,
+      PlanNode input,
+      List<Integer> partitionKeys,
+      SortKey orderKey,
+      int maxRank,
+      boolean isDense)
+      implements PlanNode {
+    /** The largest {@code maxRank}. The cost of each kept row grows with that number. */
+    public static final int MAX_RANK = 1000;
+
+    public RankPrefilter {
+      partitionKeys = List.copyOf(partitionKeys);
+      if (maxRank < 1 || maxRank > MAX_RANK) {
+        throw new IllegalArgumentException(
+            "The highest rank must be between 1 and " + MAX_RANK + ", but is " + maxRank);
+      }
+    }
+
+    @Override
+    public List<PlanNode> inputs() {
+      return List.of(input);
+    }
+
+    @Override
+    public PlanNode withInputs(List<PlanNode> newInputs) {
+      return new RankPrefilter(id, newInputs.get(0), partitionKeys, orderKey, maxRank, isDense);
+    }
+
+    @Override
+    public List<DataType> outputTypes() {
+      return input.outputTypes();
+    }
+  }
+
+  /**
    * Computes window functions. All rows of a partition must be sent to the same task. The output
    * has the input columns, then one column per call. In the output, the rows of each partition are
    * adjacent and sorted by {@code orderKeys}.

@@ -139,7 +139,7 @@ final class PlanCodecTest {
     PlanNode window =
         new PlanNode.Window(
             14,
-            ordered,
+            new PlanNode.RankPrefilter(15, ordered, List.of(0), keys.get(0), 3, true),
             List.of(0),
             keys,
             List.of(

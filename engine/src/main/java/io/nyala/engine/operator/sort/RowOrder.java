@@ -56,7 +56,7 @@ public final class RowOrder {
   }
 
   /** Computes the prefix (the first sort key as a long) of each row of a batch. */
-  void computePrefixes(DecodedColumn[] batch, int count, long[] prefixes) {
+  public void computePrefixes(DecodedColumn[] batch, int count, long[] prefixes) {
     if (sortColumnIndexes.length == 0) {
       Arrays.fill(prefixes, 0, count, 0);
       return;

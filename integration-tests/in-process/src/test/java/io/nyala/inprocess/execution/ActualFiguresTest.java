@@ -81,6 +81,10 @@ class ActualFiguresTest {
           .as("only the last step has all that it was asked for")
           .containsOnlyOnce("actual: rows=")
           .contains("actual: rows=5,");
+      PlannedQuery ranks = lab.plan("select a from t qualify rank() over (order by a) = 1");
+      assertThat(analyzed(cluster, ranks, Set.of(ranks.scans().get(0).nodeId())))
+          .contains("RankPrefilter")
+          .doesNotContainPattern("(RankPrefilter|Exchange|Window) [^\\n]*actual: rows=");
     }
   }
 

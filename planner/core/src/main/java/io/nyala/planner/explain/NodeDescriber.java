@@ -97,6 +97,9 @@ final class NodeDescriber {
     if (node instanceof PlanNode.TopN top) {
       return "TopN " + top.count() + " by " + describeSortKeys(top.keys(), columnNames(top));
     }
+    if (node instanceof PlanNode.RankPrefilter prefilter) {
+      return describeRankPrefilter(prefilter);
+    }
     if (node instanceof PlanNode.Window window) {
       return describeWindow(window);
     }
@@ -195,6 +198,16 @@ final class NodeDescriber {
     return "Join "
         + join.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ')
         + (conditions.isEmpty() ? " cross" : " on " + String.join(" AND ", conditions));
+  }
+
+  private String describeRankPrefilter(PlanNode.RankPrefilter prefilter) {
+    List<String> names = columnNames(prefilter);
+    return "RankPrefilter "
+        + prefilter.maxRank()
+        + (prefilter.isDense() ? " dense by [" : " by [")
+        + String.join(", ", namesAt(names, prefilter.partitionKeys()))
+        + "] ordered by "
+        + describeSortKeys(List.of(prefilter.orderKey()), names);
   }
 
   private String describeWindow(PlanNode.Window window) {

@@ -61,6 +61,7 @@ final class RelPlanner {
   private final WindowPlanner windowPlanner;
   private final ExpressionStages expressionStages;
   private final SharedSubtrees sharedSubtrees;
+  private final boolean isRankPrefilterEnabled;
 
   /** The plans of the subtrees that are computed once and read several times, by subtree id. */
   private final Map<Integer, FragmentBuilder.SharedRel> sharedPlansBySubtreeId = new HashMap<>();
@@ -76,6 +77,7 @@ final class RelPlanner {
       OptimizerContext context) {
     OptimizerSettings settings = context.settings();
     this.sharedSubtrees = sharedSubtrees;
+    this.isRankPrefilterEnabled = !settings.isDisabled(RankLimit.OPTIMIZATION_NAME);
     this.fragments = fragments;
     this.estimator = estimator;
     this.rexTranslator = rexTranslator;
@@ -217,16 +219,27 @@ final class RelPlanner {
             ? scanPlanner.planRawScan(scan, RelOptUtil.conjunctions(filter.getCondition()), this)
             : remotePlanner
                 .planFilterInput(filter)
-                .orElseGet(() -> plan(filter.getInput(), needsOrder));
+                .orElseGet(() -> planFilterInput(filter, needsOrder));
     PlanNode node =
         expressionStages.createFilter(input.node(), rexTranslator.translate(filter.getCondition()));
     return input.withNode(
         recordExplainDetail(node, filter.getRowType(), estimate.rows(), List.of()), estimate);
   }
 
+  private PhysicalRel planFilterInput(Filter filter, boolean needsOrder) {
+    // Other readers of a shared subtree may need the rows that this filter rejects.
+    if (isRankPrefilterEnabled
+        && filter.getInput() instanceof Project project
+        && project.containsOver()
+        && !sharedSubtrees.isShared(project)) {
+      return windowPlanner.plan(project, RankLimit.find(filter.getCondition(), project));
+    }
+    return plan(filter.getInput(), needsOrder);
+  }
+
   private PhysicalRel planProjection(Project project, boolean needsOrder) {
     if (project.containsOver()) {
-      return windowPlanner.plan(project);
+      return windowPlanner.plan(project, Optional.empty());
     }
     PhysicalRel input = plan(project.getInput(), needsOrder);
     return planProjection(input, project.getProjects(), project.getRowType(), estimate(project));

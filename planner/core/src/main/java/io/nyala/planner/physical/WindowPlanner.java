@@ -69,7 +69,12 @@ final class WindowPlanner {
   /** The partition keys and the sort order that all functions of one window operator share. */
   private record WindowGroup(List<Integer> partitionKeys, List<SortKey> order) {}
 
-  PhysicalRel plan(Project project) {
+  /**
+   * Plans a projection with window functions.
+   *
+   * @param rankLimit the limit that the filter above the projection puts on a rank, if any
+   */
+  PhysicalRel plan(Project project, Optional<RankLimit> rankLimit) {
     PhysicalRel input = planner.plan(project.getInput(), false);
     List<String> names = new ArrayList<>(project.getInput().getRowType().getFieldNames());
     WindowColumns columns = new WindowColumns(input.types().size());
@@ -89,6 +94,10 @@ final class WindowPlanner {
             windowCalls ->
                 windowCalls.forEach(over -> over.getOperands().forEach(columns::assignPosition)));
     PhysicalRel current = columns.projectComputedColumns(input, names);
+    if (rankLimit.isPresent() && groups.size() == 1) {
+      WindowGroup group = groups.keySet().iterator().next();
+      current = planRankPrefilter(current, group, rankLimit.get(), names);
+    }
     for (Map.Entry<WindowGroup, List<RexOver>> group : groups.entrySet()) {
       int first = current.types().size();
       current = planWindow(current, group.getKey(), group.getValue(), columns, names);
@@ -135,6 +144,27 @@ final class WindowPlanner {
           }
         });
     return found;
+  }
+
+  /**
+   * Drops most rows with too high a rank before they are exchanged and sorted. The estimate stays
+   * the same, because the prefilter keeps all rows if they arrive in an unfavourable order.
+   */
+  private PhysicalRel planRankPrefilter(
+      PhysicalRel input, WindowGroup group, RankLimit limit, List<String> names) {
+    if (group.order().isEmpty()) {
+      return input;
+    }
+    PlanNode node =
+        new PlanNode.RankPrefilter(
+            fragments.allocateNodeId(),
+            input.node(),
+            group.partitionKeys(),
+            group.order().get(0),
+            limit.maxRank(),
+            limit.isDense());
+    fragments.recordDetail(node, new NodeDetail(names, input.estimate().rows(), List.of()));
+    return input.withNode(node, input.estimate());
   }
 
   private PhysicalRel planWindow(

@@ -9,6 +9,7 @@ import io.nyala.spi.plan.PlanNode.AggregateStep;
 import io.nyala.spi.plan.PlanNode.ExchangeSource;
 import io.nyala.spi.plan.PlanNode.Join;
 import io.nyala.spi.plan.PlanNode.Limit;
+import io.nyala.spi.plan.PlanNode.RankPrefilter;
 import io.nyala.spi.plan.PlanNode.Sort;
 import io.nyala.spi.plan.PlanNode.TopN;
 import java.util.HashMap;
@@ -22,9 +23,9 @@ import java.util.Set;
  * row count of most nodes depends only on the visible rows. There are two exceptions:
  *
  * <ul>
- *   <li>Partial aggregations and limits, which each executor computes for its own share of the
- *       rows. A table with more hidden rows can be scanned by more executors. Each executor returns
- *       its own partial result, so the row count grows.
+ *   <li>Partial aggregations, limits and rank prefilters, which each executor computes for its own
+ *       share of the rows. A table with more hidden rows can be scanned by more executors. Each
+ *       executor returns its own partial result, so the row count grows.
  *   <li>Nodes whose consumer, a LIMIT or a join, may stop reading early. The number of visible rows
  *       that such a node returns before it is stopped depends on how many hidden rows are mixed in.
  * </ul>
@@ -135,7 +136,8 @@ final class RowCountRedaction {
     boolean isPartialStep =
         limitsRows
             ? distribution != Distribution.SINGLE
-            : node instanceof Aggregate && !isFinalAggregate(node);
+            : node instanceof RankPrefilter
+                || (node instanceof Aggregate && !isFinalAggregate(node));
     boolean hasDeterministicCount = limitsRows || node instanceof Join || isFinalAggregate(node);
     if (nodesThatMayStopEarly.contains(node.id())
         || isPartialStep
