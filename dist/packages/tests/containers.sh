@@ -91,7 +91,9 @@ END
 }
 
 is_container_ready() {
-  [[ $(podman logs "$1" 2>&1) == *"READY {"* ]] || { podman top "$1" >/dev/null || { podman logs "$1"; exit 1; }; false; }
+  [[ $(podman logs "$1" 2>&1) != *"READY {"* ]] || return 0
+  [ "$(podman inspect --format '{{.State.Running}}' "$1")" = true ] || { podman logs "$1"; exit 1; }
+  return 1
 }
 
 try_podman() {

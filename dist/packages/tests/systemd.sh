@@ -89,7 +89,7 @@ upgrade() {
   check "the upgraded executor starts" start_units restart executor
   check "the previous executor was drained" journal executor
   expect 'The drain is complete'
-  check "the new executor loads the add-on" inside grep -a add-ons/mariadb "/proc/$(property executor MainPID)/cmdline"
+  check "the new executor loads the add-on" inside grep -q add-ons/mariadb "/proc/$(property executor MainPID)/cmdline"
   check "a query reads the table after the upgrade" query "SELECT sum(n) FROM ${trial}_t" inside nyala
   expect '^42$'
 }
