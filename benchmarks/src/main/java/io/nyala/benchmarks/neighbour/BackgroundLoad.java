@@ -38,7 +38,7 @@ final class BackgroundLoad {
 
   /** Starts the load. The caller must call {@link #stop}. */
   BackgroundLoad(
-      BackgroundLoadKind neighbour, List<Connection> connections, CheckedQueries queries) {
+      BackgroundLoadKind neighbour, List<Connection> connections, NeighbourQueries queries) {
     for (int i = 0; i < neighbour.sessionCount(); i++) {
       sessions.add(threads.submit(new SessionLoop(neighbour, connections.get(i), queries, i)));
     }
@@ -63,13 +63,13 @@ final class BackgroundLoad {
   private final class SessionLoop implements BackgroundLoadKind.Client, Callable<List<Period>> {
     private final BackgroundLoadKind neighbour;
     private final Connection connection;
-    private final CheckedQueries queries;
+    private final NeighbourQueries queries;
     private final Random random;
     private final List<Period> operationPeriods = new ArrayList<>();
     private long operationBeginNanos = System.nanoTime();
 
     SessionLoop(
-        BackgroundLoadKind neighbour, Connection connection, CheckedQueries queries, int seed) {
+        BackgroundLoadKind neighbour, Connection connection, NeighbourQueries queries, int seed) {
       this.neighbour = neighbour;
       this.connection = connection;
       this.queries = queries;
@@ -90,7 +90,7 @@ final class BackgroundLoad {
     }
 
     @Override
-    public CheckedQueries queries() {
+    public NeighbourQueries queries() {
       return queries;
     }
 

@@ -16,14 +16,14 @@ enum BackgroundLoadKind {
   SCANS(6, "queries") {
     @Override
     void runStep(Client client) throws SQLException, IOException {
-      client.queries().run(client.connection(), CheckedQueries.SCAN_QUERY);
+      client.queries().run(client.connection(), NeighbourQueries.SCAN_QUERY);
       client.recordCompletedOperation();
     }
   },
   JOINS(6, "queries") {
     @Override
     void runStep(Client client) throws SQLException, IOException {
-      client.queries().run(client.connection(), CheckedQueries.JOIN_QUERY);
+      client.queries().run(client.connection(), NeighbourQueries.JOIN_QUERY);
       client.recordCompletedOperation();
     }
   },
@@ -52,7 +52,7 @@ enum BackgroundLoadKind {
   SMALL_QUERIES(16, "queries") {
     @Override
     void runStep(Client client) throws SQLException, IOException {
-      String query = CheckedQueries.smallQuery(client.nextRandom(CheckedQueries.NATION_COUNT));
+      String query = NeighbourQueries.smallQuery(client.nextRandom(NeighbourQueries.NATION_COUNT));
       client.queries().run(client.connection(), query);
       client.recordCompletedOperation();
     }
@@ -83,7 +83,7 @@ enum BackgroundLoadKind {
   interface Client {
     Connection connection();
 
-    CheckedQueries queries();
+    NeighbourQueries queries();
 
     /** Returns a number from 0 to {@code bound - 1}. The sequence is the same in each run. */
     int nextRandom(int bound);

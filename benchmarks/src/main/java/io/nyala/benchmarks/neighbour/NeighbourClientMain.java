@@ -35,7 +35,7 @@ public final class NeighbourClientMain {
   /** The arguments are the directories of the sandbox and of the expected answers. */
   public static void main(String[] arguments) {
     try {
-      serve(Path.of(arguments[0]), new CheckedQueries(Path.of(arguments[1])));
+      serve(Path.of(arguments[0]), new NeighbourQueries(Path.of(arguments[1])));
       System.exit(0);
     } catch (Exception e) {
       e.printStackTrace();
@@ -43,7 +43,7 @@ public final class NeighbourClientMain {
     }
   }
 
-  private static void serve(Path sandboxDirectory, CheckedQueries queries) throws Exception {
+  private static void serve(Path sandboxDirectory, NeighbourQueries queries) throws Exception {
     Sandbox sandbox = new Sandbox(new SandboxLayout(sandboxDirectory), Installation.current());
     KerberosUser user = KerberosUser.login(sandbox, SandboxPrincipals.ADMINISTRATOR);
     int sessions =

@@ -32,7 +32,7 @@ final class NeighbourRounds {
 
   private final Connection victimConnection;
   private final NeighbourProcess neighbourClients;
-  private final CheckedQueries queries;
+  private final NeighbourQueries queries;
   private final List<Long> clusterProcessIds;
   private final Random random = new Random(1);
   private final StringBuilder samples =
@@ -47,7 +47,7 @@ final class NeighbourRounds {
   NeighbourRounds(
       Connection victimConnection,
       NeighbourProcess neighbourClients,
-      CheckedQueries queries,
+      NeighbourQueries queries,
       List<Long> clusterProcessIds) {
     this.victimConnection = victimConnection;
     this.neighbourClients = neighbourClients;
@@ -75,7 +75,7 @@ final class NeighbourRounds {
   private void runVictimWithoutPauses(Duration duration) throws Exception {
     long deadline = System.nanoTime() + duration.toNanos();
     while (System.nanoTime() - deadline < 0) {
-      queries.run(victimConnection, CheckedQueries.VICTIM_QUERY);
+      queries.run(victimConnection, NeighbourQueries.VICTIM_QUERY);
     }
   }
 
@@ -153,7 +153,7 @@ final class NeighbourRounds {
       Thread.sleep(random.nextInt(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
       long begin = System.nanoTime();
       block.add(
-          new Period(begin, begin + queries.run(victimConnection, CheckedQueries.VICTIM_QUERY)));
+          new Period(begin, begin + queries.run(victimConnection, NeighbourQueries.VICTIM_QUERY)));
     }
     return block;
   }

@@ -98,7 +98,7 @@ public final class NoisyNeighbours implements Callable<Integer> {
             Map.of(),
             Map.of(),
             BenchmarkSettings.readVersions());
-    Path answers = CheckedQueries.computeAnswers(settings);
+    Path answers = NeighbourQueries.computeAnswers(settings);
     NyalaPeer cluster =
         new NyalaPeer(
             settings, NyalaSetup.DEFAULT, (what, took) -> System.err.println("  " + what));
@@ -129,7 +129,7 @@ public final class NoisyNeighbours implements Callable<Integer> {
         NeighbourProcess clients =
             new NeighbourProcess(cluster.sandbox().layout().root(), answers)) {
       NeighbourRounds runner =
-          new NeighbourRounds(victim, clients, new CheckedQueries(answers), cluster.processIds());
+          new NeighbourRounds(victim, clients, new NeighbourQueries(answers), cluster.processIds());
       runner.warmUp(neighbours, Duration.ofSeconds(warmUpSeconds));
       clients.lowerPriority();
       String tables = runner.measure(neighbours, rounds, Duration.ofSeconds(secondsUnderLoad));

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * measures how much background load slows down one query, the victim. DuckDB computes the expected
  * results from its own copy of the TPC-H data. Thread-safe.
  */
-final class CheckedQueries {
+final class NeighbourQueries {
   /** The query whose latency is measured. It is an aggregation that is typical of a dashboard. */
   static final String VICTIM_QUERY =
       "SELECT l_shipmode, count(DISTINCT l_partkey), sum(l_extendedprice * (1 - l_discount))"
@@ -60,7 +60,7 @@ final class CheckedQueries {
   private final int[] partKeys;
 
   /** Reads the answers that {@link #computeAnswers} has written. */
-  CheckedQueries(Path directory) throws IOException {
+  NeighbourQueries(Path directory) throws IOException {
     List<String> queries = allQueries();
     for (int i = 0; i < queries.size(); i++) {
       expectedRows.put(queries.get(i), AnswerFile.read(answerFile(directory, i)));
