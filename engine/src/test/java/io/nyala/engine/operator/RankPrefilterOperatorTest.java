@@ -47,13 +47,14 @@ final class RankPrefilterOperatorTest {
   @Test
   void keepsEveryRowUpToTheRank() {
     Random random = new Random(7);
+    List<Encodings> encodings = List.of(Encodings.values());
     for (int trial = 0; trial < 200; trial++) {
       SortKey key = new SortKey(1, random.nextBoolean(), random.nextBoolean());
       List<Integer> partitionKeys = random.nextInt(4) == 0 ? List.of() : List.of(0);
       RankPrefilter node =
           prefilter(TYPES, partitionKeys, key, 1 + random.nextInt(6), random.nextBoolean());
       List<List<@Nullable Object>> rows = randomRows(random);
-      Encodings encoding = Encodings.values()[trial % Encodings.values().length];
+      Encodings encoding = encodings.get(trial % encodings.size());
       assertThat(run(node, rows, 1 + random.nextInt(40), encoding))
           .as("%s", node)
           .isSubsetOf(rows)
