@@ -46,7 +46,10 @@ public final class DrainSocket implements AutoCloseable {
    */
   private static final long HEARTBEAT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** The shortest time between two reports. The counts of a busy process change all the time. */
+  /**
+   * The minimum time between two progress lines. Without this limit, a busy process would send a
+   * line whenever its number of running statements or sessions changes.
+   */
   private static final long MIN_REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** Records requests in the audit log. */

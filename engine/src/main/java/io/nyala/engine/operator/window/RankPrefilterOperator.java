@@ -23,10 +23,13 @@ import org.jspecify.annotations.Nullable;
 public final class RankPrefilterOperator implements Operator {
   private static final long MAX_BYTES = 8 << 20;
 
-  /** The operator uses at most the query's memory limit divided by this number. */
+  /** Limits each instance of the operator to 1/32 of the query's memory limit. */
   private static final int MEMORY_LIMIT_DIVISOR = 32;
 
-  /** The number of rows between two checks whether the operator still drops enough rows. */
+  /**
+   * After each interval of this many input rows, the operator gives up if it has kept more than
+   * {@link #MAX_KEPT_FRACTION} of them.
+   */
   private static final int CHECK_INTERVAL_ROWS = 1 << 20;
 
   private static final double MAX_KEPT_FRACTION = 0.9;

@@ -25,7 +25,10 @@ final class SmallestSortPrefixes {
     this.isDense = isDense;
   }
 
-  /** Returns the peak heap bytes of growing to this many partitions. */
+  /**
+   * Returns the heap bytes that {@link #ensurePartitions} needs for this number of partitions. If
+   * the array must grow, the result counts both the old and the new array.
+   */
   long bytesFor(int partitionCount) {
     long needed = (long) partitionCount * maxRank;
     return Long.BYTES * (smallest.length + (needed > smallest.length ? grownLength(needed) : 0));

@@ -29,7 +29,10 @@ record RankLimit(int maxRank, boolean isDense) {
 
   private static final String DENSE_RANK = "DENSE_RANK";
 
-  /** The functions whose result for a row does not depend on the rows that sort after it. */
+  /**
+   * The window functions that allow a prefilter. Dropping the rows that sort after a row does not
+   * change the result of these functions for that row.
+   */
   private static final Set<String> RANKING_FUNCTIONS = Set.of("ROW_NUMBER", "RANK", DENSE_RANK);
 
   /**
