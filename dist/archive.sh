@@ -11,7 +11,7 @@ staging=$(mktemp -d "$(dirname "$archive")/archive.XXXXXX")
 trap 'rm -rf "$staging"' EXIT
 # links, not copies: nothing in the staging directory is written to, names in it are only replaced
 cp -al "$source" "$staging/$name"
-rm -f "$staging/$name/.built"
+rm -rf "$staging/$name/.built" "$staging/$name/archives"
 bash "$(dirname "$0")/link-jars.sh" "$staging/$name/lib"
 
 tar --sort=name --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX --mtime="@${SOURCE_DATE_EPOCH:-1767225600}" \

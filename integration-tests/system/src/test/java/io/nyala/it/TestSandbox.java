@@ -103,6 +103,16 @@ public final class TestSandbox implements BeforeAllCallback {
     }
   }
 
+  /** Runs {@code nyala prepare}. The many starts of the tests repay its time. */
+  private static void prepareArchives() throws IOException, InterruptedException {
+    Process prepare =
+        new ProcessBuilder(launcher().toString(), "prepare").redirectErrorStream(true).start();
+    prepare.getInputStream().transferTo(System.out);
+    if (prepare.waitFor() != 0) {
+      throw new IOException("nyala prepare has failed; see its output above");
+    }
+  }
+
   /** Ends the processes when JUnit closes its root store. */
   private record Running(Sandbox running) implements AutoCloseable {
     static Running start() {
@@ -121,6 +131,7 @@ public final class TestSandbox implements BeforeAllCallback {
       boolean ready = false;
       try {
         delete(root);
+        prepareArchives();
         started.start(OPTIONS, (what, took) -> System.out.printf("sandbox: %s %s%n", what, took));
         sandbox = started;
         new SampleData(started)

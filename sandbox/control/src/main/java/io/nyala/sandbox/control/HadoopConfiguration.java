@@ -203,6 +203,8 @@ final class HadoopConfiguration {
         // Executors do so only if their own configuration enables short-circuit reads.
         .set("dfs.block.local-path-access.user", "nyala")
         .set("dfs.heartbeat.interval", 1)
+        // By default, an idle NameNode looks for deleted blocks every 10 ms.
+        .set("dfs.namenode.block.deletion.unlock.interval.ms", 200)
         .set("dfs.datanode.handler.count", 4)
         .set("dfs.datanode.max.transfer.threads", 512)
         .set("dfs.datanode.du.reserved", 0)

@@ -1,6 +1,7 @@
 package io.nyala.sandbox.control;
 
 import io.nyala.sandbox.control.addon.AddOnDirectory;
+import io.nyala.sandbox.control.archive.ClassArchive;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,6 +118,25 @@ public final class Installation {
    */
   public Optional<AddOnDirectory> addOns() {
     return home.map(AddOnDirectory::of);
+  }
+
+  /**
+   * Returns the archive of classes for a directory below {@code lib}, which need not exist yet;
+   * empty if this installation was created from explicit class paths.
+   */
+  public Optional<ClassArchive> classArchive(String library) {
+    return home.map(path -> new ClassArchive(path, library));
+  }
+
+  /**
+   * Returns the JVM options for the class path of a kind of process, which includes its
+   * configuration directory.
+   */
+  List<String> classPathOptions(String processKind, Path configuration) throws IOException {
+    String classPath = configuration + File.pathSeparator + classPath(processKind);
+    return classArchive(processKind)
+        .map(archive -> archive.classPathOptions(classPath))
+        .orElse(List.of("-cp", classPath));
   }
 
   private String libraryClassPath(String processKind) {

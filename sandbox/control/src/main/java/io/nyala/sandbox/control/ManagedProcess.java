@@ -58,9 +58,7 @@ public final class ManagedProcess {
 
     Path conf = layout.configurationDirectory(specification.configurationDirectoryName());
     command.addAll(systemProperties(conf));
-    command.add("-cp");
-    command.add(
-        conf + File.pathSeparator + installation.classPath(specification.libraryDirectoryName()));
+    command.addAll(installation.classPathOptions(specification.libraryDirectoryName(), conf));
     command.add(specification.mainClass());
     command.add("--conf");
     command.add(conf.toString());

@@ -32,9 +32,9 @@ public record SandboxLayout(Path root) {
   }
 
   /**
-   * Returns the configuration directory of a process. This directory is the first entry of the
-   * process's class path. Tests can put a {@code krb5.conf} into this directory, which then has
-   * precedence over the shared file {@link #krb5Conf()}.
+   * Returns the configuration directory of a process. This directory is on the process's class
+   * path. Tests can put a {@code krb5.conf} into this directory, which then has precedence over the
+   * shared file {@link #krb5Conf()}.
    */
   public Path configurationDirectory(String process) {
     return root.resolve("conf").resolve(process);

@@ -41,19 +41,6 @@ final class SandboxProcesses {
   private static final List<String> NO_OPTIMIZING_JIT =
       List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=128m");
 
-  /**
-   * Uses the optimizing JIT compiler ten times later than by default. DataNodes need this compiler,
-   * because only the code that it generates encrypts with the processor's AES instructions.
-   */
-  private static final List<String> DELAYED_OPTIMIZING_JIT =
-      List.of(
-          "-XX:Tier4InvocationThreshold=50000",
-          "-XX:Tier4MinInvocationThreshold=6000",
-          "-XX:Tier4CompileThreshold=150000",
-          "-XX:Tier4BackEdgeThreshold=400000",
-          "-XX:CompileCommand=quiet",
-          "-XX:CompileCommand=CompileThresholdScaling,com/sun/crypto/provider/*.*,0.01");
-
   private final SandboxOptions options;
 
   SandboxProcesses(SandboxOptions options) {
@@ -97,7 +84,7 @@ final class SandboxProcesses {
         "hdfs",
         "io.nyala.sandbox.hdfs.HdfsMain",
         serviceOptions(
-            DELAYED_OPTIMIZING_JIT,
+            List.of(),
             "-Xmx" + heap,
             "-Djava.security.auth.login.config="
                 + layout.configurationDirectory("hdfs").resolve("jaas.conf")),

@@ -12,17 +12,19 @@ import org.apache.hadoop.hdfs.HdfsConfiguration;
 final class RoleConfigurations {
   private final SandboxProperties sandboxProperties;
 
+  private final Configuration siteFiles = new HdfsConfiguration();
+
   RoleConfigurations(SandboxProperties sandboxProperties) {
     this.sandboxProperties = sandboxProperties;
   }
 
   /** Returns the configuration for clients of this HDFS. */
   Configuration client() {
-    return new HdfsConfiguration();
+    return copyOfSiteFiles();
   }
 
   Configuration journalNode(DaemonRole role) {
-    Configuration conf = new HdfsConfiguration();
+    Configuration conf = copyOfSiteFiles();
     conf.set("dfs.journalnode.rpc-address", sandboxProperties.address(role + ".rpc"));
     conf.set("dfs.journalnode.https-address", sandboxProperties.address(role + ".https"));
     conf.set("dfs.journalnode.edits.dir", directory(role).toString());
@@ -34,7 +36,7 @@ final class RoleConfigurations {
    * NameNode, and to run the NameNode's failover controller.
    */
   Configuration nameNode(int ordinal) {
-    Configuration conf = new HdfsConfiguration();
+    Configuration conf = copyOfSiteFiles();
     conf.set("dfs.nameservice.id", sandboxProperties.nameservice());
     conf.set("dfs.ha.namenode.id", "nn" + ordinal);
     conf.set("dfs.namenode.name.dir", nameDirectory(ordinal).toUri().toString());
@@ -50,7 +52,7 @@ final class RoleConfigurations {
   }
 
   Configuration dataNode(DaemonRole role) {
-    Configuration conf = new HdfsConfiguration();
+    Configuration conf = copyOfSiteFiles();
     // DataNodes that share localhost get made-up host names, so that they can be in different
     // racks.
     String host = sandboxProperties.host(role + ".data");
@@ -60,6 +62,12 @@ final class RoleConfigurations {
     conf.set("dfs.datanode.https.address", sandboxProperties.address(role + ".https"));
     conf.set("dfs.datanode.data.dir", directory(role).toUri().toString());
     return conf;
+  }
+
+  /** Copies the shared settings. {@code size} parses the files, so that the copies need not. */
+  private Configuration copyOfSiteFiles() {
+    int unusedParsedCount = siteFiles.size();
+    return new HdfsConfiguration(siteFiles);
   }
 
   private Path directory(DaemonRole role) {

@@ -37,7 +37,7 @@ public final class MetastoreMain {
   private MetastoreMain() {}
 
   /**
-   * Starts the metastore. The configuration is read from the class path, which begins with the
+   * Starts the metastore. The configuration is read from the class path, which includes the
    * configuration directory. The arguments {@code --conf <directory>} are therefore not needed and
    * are ignored.
    */

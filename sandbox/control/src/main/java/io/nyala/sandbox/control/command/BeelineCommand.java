@@ -6,12 +6,11 @@ import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.TicketCaches;
+import io.nyala.sandbox.control.archive.ClassArchive;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -79,17 +78,13 @@ final class BeelineCommand implements Callable<Integer> {
       if (krb5Conf != null) {
         lines.add("-Djava.security.krb5.conf=" + krb5Conf);
       }
-      lines.addAll(List.of("-cp", classPath(), MAIN_CLASS));
+      lines.addAll(classPathAndMainClass(List.of()));
     } else {
       Sandbox sandbox = dataDirectoryOption.runningSandbox();
       String user = SandboxPrincipals.withoutRealm(principal);
       System.out.println(TicketCaches.refresh(sandbox.layout(), sandbox.ports(), user));
       lines.add("-Djava.security.krb5.conf=" + sandbox.layout().krb5Conf());
-      lines.addAll(
-          List.of(
-              "-cp",
-              sandbox.layout().clientConfigurationDirectory() + File.pathSeparator + classPath(),
-              MAIN_CLASS));
+      lines.addAll(classPathAndMainClass(List.of(sandbox.layout().clientConfigurationDirectory())));
       if (!hasUrl) {
         lines.addAll(List.of("-u", sandbox.jdbcUrl("hive2", database)));
       }
@@ -125,19 +120,15 @@ final class BeelineCommand implements Callable<Integer> {
     return changed;
   }
 
-  /**
-   * Returns Beeline's class path. Hive's standalone driver must be last, because it contains an
-   * incomplete copy of Hadoop's classes that must not hide the classes in Hadoop's own jars.
-   */
-  private static String classPath() throws IOException {
-    Path library = Path.of(System.getProperty(Installation.HOME_PROPERTY), "lib", "beeline");
-    try (Stream<Path> jars = Files.list(library)) {
-      return jars.sorted(
-              Comparator.comparing((Path jar) -> jar.toString().contains("standalone"))
-                  .thenComparing(Path::toString))
-          .map(Path::toString)
-          .collect(Collectors.joining(File.pathSeparator));
-    }
+  /** Returns the JVM's arguments for a class path of the given directories and Beeline's jars. */
+  private static List<String> classPathAndMainClass(List<Path> directories) throws IOException {
+    ClassArchive archive = Installation.current().classArchive("beeline").orElseThrow();
+    String classPath =
+        Stream.concat(directories.stream(), archive.jars().stream())
+            .map(Path::toString)
+            .collect(Collectors.joining(File.pathSeparator));
+    return Stream.concat(archive.classPathOptions(classPath).stream(), Stream.of(MAIN_CLASS))
+        .toList();
   }
 
   private static String quote(String argument) {

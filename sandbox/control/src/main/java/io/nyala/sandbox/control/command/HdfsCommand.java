@@ -4,6 +4,7 @@ import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.TicketCaches;
+import io.nyala.sandbox.control.archive.ClassArchive;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,8 +138,9 @@ final class HdfsCommand implements Callable<Integer> {
     if (Files.exists(krb5Conf)) {
       command.add("-Djava.security.krb5.conf=" + krb5Conf);
     }
-    command.add("-cp");
-    command.add(configuration + File.pathSeparator + home.resolve("lib/hdfs") + "/*");
+    command.addAll(
+        new ClassArchive(home, "hdfs")
+            .classPathOptions(configuration + File.pathSeparator + home.resolve("lib/hdfs/*")));
     command.add(MAIN_CLASSES.get(tool));
     command.addAll(toolArguments);
     return new ProcessBuilder(command);

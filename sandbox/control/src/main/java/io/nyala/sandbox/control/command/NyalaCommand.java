@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
       LoginCommand.class,
       DrainCommand.class,
       AddCommand.class,
+      PrepareCommand.class,
       VersionCommand.class
     })
 public final class NyalaCommand implements Runnable {
@@ -31,7 +32,7 @@ public final class NyalaCommand implements Runnable {
    * its log is turned off. Leaving out Log4j saves the half second that it takes to start.
    */
   private static final List<String> COMMANDS_WITHOUT_LOG =
-      List.of("beeline", "login", "web", HdfsCommand.NAME, "sandbox start");
+      List.of("beeline", "login", "web", "prepare", HdfsCommand.NAME, "sandbox start");
 
   @Spec private CommandSpec spec;
 

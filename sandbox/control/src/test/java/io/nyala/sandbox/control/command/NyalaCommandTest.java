@@ -31,6 +31,7 @@ final class NyalaCommandTest {
         "sandbox tour",
         "beeline",
         "hdfs",
+        "prepare",
         "version"
       })
   void everyCommandHasHelp(String name) {

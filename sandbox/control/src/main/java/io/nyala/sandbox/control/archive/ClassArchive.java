@@ -1,0 +1,242 @@
+package io.nyala.sandbox.control.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URLEncoder;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+import java.util.zip.ZipException;
+
+/**
+ * The archive for class data sharing of one directory of jars, such as {@code lib/coordinator}. A
+ * JVM maps the archive into memory, and so need not find, unpack, parse and verify these classes.
+ *
+ * <p>The archive has two files in the directory {@code archives} of the distribution:
+ *
+ * <ul>
+ *   <li>{@code <library>.jsa} is a dynamic archive, see "Application Class Data Sharing" in the
+ *       JDK's manual of the command {@code java}.
+ *   <li>{@code <library>.jar} lists the archived jars in its manifest. It must be the first entry
+ *       of the class path, because the JVM ignores an archive if the class path begins otherwise.
+ * </ul>
+ *
+ * <p>Nyala's own jars are never archived. The JVM recognizes a changed jar only by its size and
+ * time, and a reproducible build gives all jars the same time. The script {@code bin/nyala} uses
+ * the same file names.
+ */
+public final class ClassArchive {
+  /** The libraries that have a list of classes, the largest first. */
+  public static final List<String> LIBRARIES =
+      List.of("coordinator", "executor", "hdfs", "metastore", "policy-admin", "beeline", "control");
+
+  private static final Attributes.Name FINGERPRINT = new Attributes.Name("Nyala-Fingerprint");
+
+  private final Path home;
+  private final String library;
+
+  public ClassArchive(Path home, String library) {
+    this.home = home;
+    this.library = library;
+  }
+
+  /**
+   * Returns the JVM options that set the class path, and that select the archive if it exists. A
+   * JVM that cannot use the archive, for example after an upgrade, starts without it.
+   */
+  public List<String> classPathOptions(String classPath) {
+    return Files.exists(file("jsa"))
+        ? List.of(
+            "-XX:SharedArchiveFile=" + file("jsa"),
+            "-cp",
+            file("jar") + File.pathSeparator + classPath)
+        : List.of("-cp", classPath);
+  }
+
+  /**
+   * Returns all jars of the library in the order of the class path. Hive's standalone driver is
+   * last, because its incomplete copy of Hadoop must not hide the classes in Hadoop's own jars.
+   */
+  public List<Path> jars() throws IOException {
+    try (Stream<Path> files = Files.list(home.resolve("lib").resolve(library))) {
+      return files
+          .filter(jar -> nameOf(jar).endsWith(".jar"))
+          .sorted(
+              Comparator.comparing((Path jar) -> nameOf(jar).endsWith("-standalone.jar"))
+                  .thenComparing(ClassArchive::nameOf))
+          .toList();
+    }
+  }
+
+  /**
+   * Creates the archive unless it is up to date. Waits while another process creates it.
+   *
+   * @return whether the archive was created
+   */
+  public boolean update() throws IOException, InterruptedException {
+    if (isUpToDate()) {
+      return false;
+    }
+    Path directory = home.resolve("archives");
+    if (Files.notExists(directory)) {
+      setPermissions(Files.createDirectories(directory), "rwxr-xr-x");
+    }
+    try (FileChannel channel = FileChannel.open(file("lock"), CREATE, WRITE);
+        FileLock unused = channel.lock()) {
+      if (isUpToDate()) {
+        return false;
+      }
+      Files.deleteIfExists(file("jsa"));
+      try {
+        writeJar();
+        writeArchive();
+      } finally {
+        Files.deleteIfExists(file("unfinished"));
+      }
+      return true;
+    }
+  }
+
+  /** Returns whether the archive was made for this JDK, these jars and this list of classes. */
+  public boolean isUpToDate() throws IOException {
+    if (Files.notExists(file("jsa")) || Files.notExists(file("jar"))) {
+      return false;
+    }
+    try (JarFile jar = new JarFile(file("jar").toFile())) {
+      Manifest manifest = jar.getManifest();
+      return manifest != null
+          && fingerprint().equals(manifest.getMainAttributes().getValue(FINGERPRINT));
+    } catch (ZipException e) {
+      return false;
+    }
+  }
+
+  private String fingerprint() throws IOException {
+    Path jdk = Path.of(System.getProperty("java.home"));
+    StringBuilder inputs = new StringBuilder();
+    inputs.append(home.toRealPath()).append(Runtime.version()).append(Arrays.hashCode(classList()));
+    for (Path file :
+        Stream.concat(Stream.of(jdk.resolve("lib/modules")), archivedJars().stream()).toList()) {
+      inputs.append(file.toRealPath()).append(Files.size(file));
+      inputs.append(Files.getLastModifiedTime(file));
+    }
+    return UUID.nameUUIDFromBytes(inputs.toString().getBytes(UTF_8)).toString();
+  }
+
+  private List<Path> archivedJars() throws IOException {
+    return jars().stream().filter(jar -> !nameOf(jar).startsWith("nyala-")).toList();
+  }
+
+  private void writeJar() throws IOException {
+    Manifest manifest = new Manifest();
+    Attributes attributes = manifest.getMainAttributes();
+    attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    attributes.put(FINGERPRINT, fingerprint());
+    attributes.put(
+        Attributes.Name.CLASS_PATH,
+        archivedJars().stream().map(this::relativeUrlOf).collect(joining(" ")));
+    String preloader = ClassPreloader.class.getName().replace('.', '/') + ".class";
+    try (JarOutputStream out =
+        new JarOutputStream(Files.newOutputStream(file("unfinished")), manifest)) {
+      out.putNextEntry(new JarEntry(preloader));
+      out.write(readResource("/" + preloader));
+    }
+    publish(file("jar"));
+  }
+
+  private String relativeUrlOf(Path jar) {
+    return "../lib/" + library + "/" + URLEncoder.encode(nameOf(jar), UTF_8).replace("+", "%20");
+  }
+
+  private void writeArchive() throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:MetaspaceSize=512m",
+            "-Xmx512m",
+            // The JVM warns of each class that refers to a missing optional library.
+            "-Xlog:disable",
+            "-Xlog:all=error",
+            "-XX:ArchiveClassesAtExit=" + file("unfinished"),
+            "-cp",
+            file("jar").toString(),
+            ClassPreloader.class.getName());
+    Process jvm = builder.redirectErrorStream(true).start();
+    try {
+      try (OutputStream in = jvm.getOutputStream()) {
+        in.write(classList());
+      } catch (IOException e) {
+        // The JVM has exited without reading. Its output tells why.
+        jvm.waitFor();
+      }
+      String output = new String(jvm.getInputStream().readAllBytes(), Charset.defaultCharset());
+      if (jvm.waitFor() != 0 || Files.notExists(file("unfinished"))) {
+        throw new IOException(
+            "The JDK cannot create "
+                + file("jsa")
+                + ". Nyala works without this file, but starts more slowly. The JVM said: "
+                + output.strip().replaceAll("\\s+", " "));
+      }
+    } finally {
+      jvm.destroyForcibly();
+    }
+    publish(file("jsa"));
+  }
+
+  /** Renames the unfinished file once it is on the disk. A damaged archive can crash a JVM. */
+  private void publish(Path target) throws IOException {
+    try (FileChannel channel = FileChannel.open(file("unfinished"), READ)) {
+      channel.force(true);
+    }
+    setPermissions(file("unfinished"), "rw-r--r--");
+    Files.move(file("unfinished"), target, ATOMIC_MOVE);
+  }
+
+  /** Ignores the umask: every user must be able to read archives, and only the owner to write. */
+  private static void setPermissions(Path path, String permissions) throws IOException {
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+  }
+
+  private byte[] classList() throws IOException {
+    return readResource(library + ".classes");
+  }
+
+  private static byte[] readResource(String name) throws IOException {
+    try (InputStream in = requireNonNull(ClassArchive.class.getResourceAsStream(name), name)) {
+      return in.readAllBytes();
+    }
+  }
+
+  private Path file(String extension) {
+    return home.resolve("archives").resolve(library + "." + extension);
+  }
+
+  private static String nameOf(Path file) {
+    return file.getFileName().toString();
+  }
+}

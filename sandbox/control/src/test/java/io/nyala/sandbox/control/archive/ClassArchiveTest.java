@@ -1,0 +1,60 @@
+package io.nyala.sandbox.control.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+
+final class ClassArchiveTest {
+  private static final String FROM_ARCHIVE = "picocli.CommandLine source: shared objects file";
+
+  @TempDir Path directory;
+
+  @Test
+  void aJvmUsesTheArchiveUntilAJarChangesAndThenStartsWithoutIt() throws Exception {
+    Path home = directory.resolve("a home");
+    Path library = Files.createDirectories(home.resolve("lib/control"));
+    Path jar =
+        Files.copy(
+            Path.of(CommandLine.class.getProtectionDomain().getCodeSource().getLocation().toURI()),
+            library.resolve("picocli 1+2.jar"));
+    ClassArchive archive = new ClassArchive(home, "control");
+    assertThat(archive.classPathOptions("x")).containsExactly("-cp", "x");
+
+    assertThat(archive.update()).isTrue();
+    assertThat(archive.update()).isFalse();
+    assertThat(loadedClasses(archive, jar)).contains(FROM_ARCHIVE);
+    assertThat(Files.getPosixFilePermissions(home.resolve("archives/control.jsa")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
+
+    Files.copy(jar, library.resolve("nyala-part.jar"));
+    assertThat(archive.isUpToDate()).as("Nyala's own jars are not archived").isTrue();
+
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
+    assertThat(archive.isUpToDate()).isFalse();
+    assertThat(loadedClasses(archive, jar))
+        .contains("picocli.CommandLine source: file:")
+        .doesNotContain(FROM_ARCHIVE);
+  }
+
+  private static String loadedClasses(ClassArchive archive, Path jar) throws Exception {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xlog:class+load"));
+    command.addAll(archive.classPathOptions(jar.toString()));
+    command.addAll(List.of(AutoComplete.class.getName(), "--help"));
+    Process jvm = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(jvm.getInputStream().readAllBytes(), UTF_8);
+    assertThat(jvm.waitFor()).isZero();
+    return output;
+  }
+}
