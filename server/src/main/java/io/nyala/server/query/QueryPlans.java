@@ -144,7 +144,9 @@ final class QueryPlans {
       CancellationToken cancellation) {
     try {
       return cancellation.runInterruptibly(
-          () -> planSplits(planned, snapshot, partition -> true, hiddenNodes));
+          () ->
+              snapshot.withSharedCommitListing(
+                  () -> planSplits(planned, snapshot, partition -> true, hiddenNodes)));
     } catch (NyalaException e) {
       throw RedactedErrors.redactFileError(hiddenNodes, planned.plan().constants().queryId(), e);
     }

@@ -21,6 +21,7 @@ import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.storage.acid.TransactionalDataFile;
 import io.nyala.storage.acid.VisibleWrites;
+import io.nyala.storage.commit.log.PendingCommits;
 import io.nyala.storage.iceberg.IcebergSnapshot;
 import io.nyala.storage.iceberg.MetadataTable;
 import io.nyala.storage.iceberg.ScannedFile;
@@ -95,6 +96,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
    * visible to that read transaction committed before this time.
    */
   private long readTransactionStartNanos;
+
+  private boolean sharesCommitListing;
+
+  /** The latest listing of the commit records during {@link #withSharedCommitListing}. */
+  private @Nullable PendingCommits lastCommitListing;
 
   /**
    * Creates an empty snapshot.
@@ -590,50 +596,34 @@ public final class QuerySnapshot implements CatalogSnapshot {
     return parameters == null ? Map.of() : new TableTags(parameters).tagParameters();
   }
 
+  /**
+   * Runs an action that lists the files of several tables. The tables share one listing of the
+   * commit records, which begins after this call.
+   */
+  public <T> T withSharedCommitListing(Supplier<T> action) {
+    sharesCommitListing = true;
+    try {
+      return action.get();
+    } finally {
+      sharesCommitListing = false;
+      lastCommitListing = null;
+    }
+  }
+
+  private PendingCommits listCommits() {
+    PendingCommits commits = catalog.commitLog().pendingCommits();
+    lastCommitListing = sharesCommitListing ? commits : null;
+    return commits;
+  }
+
   private void pinFiles(TableSnapshot table, List<PartitionSnapshot> partitions) {
     List<String> locations = partitions.stream().map(PartitionSnapshot::location).toList();
-    String user = hdfsUser(table.name());
-    RecentListings recent = catalog.listings().recentListings();
     for (int attempt = 0; attempt < MAX_LISTING_ATTEMPTS; attempt++) {
-      long invalidationCount = recent.invalidationCount();
-      var before = catalog.commitLog().pendingCommits();
-      List<List<DataFile>> known = recent.files(user, table.name(), locations, before);
-      if (known != null) {
-        // The files come from the listing of an earlier query. That query checked the security tags
-        // after its listing, so the cached table parameters are at least as recent as the files.
-        requireSecurityTagsUnchanged(
-            table.name(),
-            () ->
-                catalog
-                    .metastore()
-                    .table(table.name())
-                    .map(TableSnapshot::parameters)
-                    .orElse(null));
-        pinFiles(locations, known);
-        return;
-      }
-      List<CompletableFuture<List<DataFile>>> listings = new ArrayList<>();
-      boolean parallel = partitions.size() > MAX_SEQUENTIAL_LISTINGS;
-      for (PartitionSnapshot partition : partitions) {
-        listings.add(
-            parallel
-                ? CompletableFuture.supplyAsync(
-                    () ->
-                        catalog.listings().files(user, table.name(), partition.location(), before),
-                    catalog.executor())
-                : CompletableFuture.completedFuture(
-                    catalog.listings().files(user, table.name(), partition.location(), before)));
-      }
-      List<List<DataFile>> found = awaitAll(listings);
-      if (before.isUnchangedIn(catalog.commitLog().pendingCommits(), table.name(), locations)) {
-        long listingEndNanos = System.nanoTime();
-        requireSecurityTagsUnchanged(
-            table.name(),
-            () -> catalog.metastore().parametersNotOlderThan(table.name(), listingEndNanos));
-        long oldestListingNanos = catalog.listings().oldestListingNanos(user, locations);
-        recent.put(
-            user, table.name(), locations, found, before, invalidationCount, oldestListingNanos);
-        pinFiles(locations, found);
+      List<List<DataFile>> found = tryListFiles(table.name(), locations);
+      if (found != null) {
+        for (int i = 0; i < locations.size(); i++) {
+          filesByLocation.put(locations.get(i), found.get(i));
+        }
         return;
       }
     }
@@ -646,10 +636,55 @@ public final class QuerySnapshot implements CatalogSnapshot {
             + " files; try again");
   }
 
-  private void pinFiles(List<String> locations, List<List<DataFile>> found) {
-    for (int i = 0; i < locations.size(); i++) {
-      filesByLocation.put(locations.get(i), found.get(i));
+  /** Returns the files of each location, or null if a commit has changed them meanwhile. */
+  private @Nullable List<List<DataFile>> tryListFiles(TableName table, List<String> locations) {
+    String user = hdfsUser(table);
+    RecentListings recent = catalog.listings().recentListings();
+    long invalidationCount = recent.invalidationCount();
+    PendingCommits before = lastCommitListing == null ? listCommits() : lastCommitListing;
+    List<List<DataFile>> found = recent.files(user, table, locations, before);
+    if (found != null) {
+      requireCachedSecurityTagsUnchanged(table);
+      return found;
     }
+    found = listDirectories(user, table, locations, before);
+    // Without notifications, the cached tags may be much older than a listing.
+    if (catalog.metastore().usesNotifications()
+        && recent.wereUsedBefore(user, table, locations, found, before)) {
+      requireCachedSecurityTagsUnchanged(table);
+    } else if (before.isUnchangedIn(listCommits(), table, locations)) {
+      long listingEndNanos = System.nanoTime();
+      requireSecurityTagsUnchanged(
+          table, () -> catalog.metastore().parametersNotOlderThan(table, listingEndNanos));
+    } else {
+      return null;
+    }
+    long oldestListingNanos = catalog.listings().oldestListingNanos(user, locations);
+    recent.put(user, table, locations, found, before, invalidationCount, oldestListingNanos);
+    return found;
+  }
+
+  /**
+   * Checks the tags for files that an earlier query has listed. That query checked the tags after
+   * its listing, so the cached table parameters are at least as recent as the files.
+   */
+  private void requireCachedSecurityTagsUnchanged(TableName table) {
+    requireSecurityTagsUnchanged(
+        table, () -> catalog.metastore().table(table).map(TableSnapshot::parameters).orElse(null));
+  }
+
+  private List<List<DataFile>> listDirectories(
+      String user, TableName table, List<String> locations, PendingCommits commits) {
+    List<CompletableFuture<List<DataFile>>> listings = new ArrayList<>();
+    for (String location : locations) {
+      Supplier<List<DataFile>> listing =
+          () -> catalog.listings().files(user, table, location, commits);
+      listings.add(
+          locations.size() > MAX_SEQUENTIAL_LISTINGS
+              ? CompletableFuture.supplyAsync(listing, catalog.executor())
+              : CompletableFuture.completedFuture(listing.get()));
+    }
+    return awaitAll(listings);
   }
 
   /**

@@ -75,6 +75,31 @@ final class RecentListings {
   }
 
   /**
+   * Returns whether an earlier query has used the very same listings, however long ago. {@link
+   * FileListings} returns the same list object for as long as a directory has not changed. Empty
+   * lists are excluded, because all of them may be one object.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  synchronized boolean wereUsedBefore(
+      String user,
+      TableName table,
+      List<String> locations,
+      List<List<DataFile>> files,
+      PendingCommits commits) {
+    for (int i = 0; i < locations.size(); i++) {
+      String location = locations.get(i);
+      ListedDirectory seen = listingsByDirectory.get(new DirectoryKey(user, table, location));
+      if (seen == null
+          || seen.files() != files.get(i)
+          || seen.files().isEmpty()
+          || !commits.isUnchangedIn(seen.commits(), table, List.of(location))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
    * Caches the files that a query saw, unless the cache has been cleared since the listing began.
    *
    * @param user the HDFS user who listed the files
