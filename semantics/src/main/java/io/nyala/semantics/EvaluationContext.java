@@ -7,6 +7,7 @@ import io.nyala.spi.session.QueryConstants;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.util.Random;
 
 /**
  * Holds the per-query constants that expressions can read, such as the query's start time. The
@@ -17,17 +18,22 @@ import java.time.ZoneId;
  *     query
  * @param zone the session's time zone
  * @param user the authenticated user
- * @param seed the seed that rand() uses if the call has no seed argument
+ * @param seeds supplies a seed to each occurrence of rand() that has no seed argument
  * @param cancellation the token that slow functions check in order to stop when the query is
  *     cancelled
  */
 public record EvaluationContext(
-    Instant queryTime, ZoneId zone, String user, long seed, CancellationToken cancellation) {
+    Instant queryTime, ZoneId zone, String user, Random seeds, CancellationToken cancellation) {
   public EvaluationContext {
     requireNonNull(queryTime);
     requireNonNull(zone);
     requireNonNull(user);
     requireNonNull(cancellation);
+  }
+
+  public EvaluationContext(
+      Instant queryTime, ZoneId zone, String user, long seed, CancellationToken cancellation) {
+    this(queryTime, zone, user, new Random(seed), cancellation);
   }
 
   /** Creates a context that is never cancelled. */

@@ -137,22 +137,27 @@ final class BytesStore extends ColumnStore {
     int[] starts = source.starts();
     int[] sourceLengths = source.lengths();
     int[] ids = column.ids();
+    // As in gather, the cache misses of the first loop overlap, because it has no branches.
+    long[] storedAddresses = new long[count];
+    for (int i = 0; i < count; i++) {
+      int p = ids == null ? positions[i] : ids[positions[i]];
+      matches[i] &= lengths.get(storeRows[i]) == sourceLengths[p];
+      storedAddresses[i] = addresses.get(storeRows[i]);
+    }
     for (int i = 0; i < count; i++) {
       if (matches[i]) {
         int p = ids == null ? positions[i] : ids[positions[i]];
-        int row = storeRows[i];
-        int length = lengths.get(row);
-        long address = addresses.get(row);
+        long address = storedAddresses[i];
         int offset = (int) address;
+        int length = sourceLengths[p];
         matches[i] =
-            length == sourceLengths[p]
-                && Arrays.equals(
-                    pages[(int) (address >>> 32)],
-                    offset,
-                    offset + length,
-                    data,
-                    starts[p],
-                    starts[p] + length);
+            Arrays.equals(
+                pages[(int) (address >>> 32)],
+                offset,
+                offset + length,
+                data,
+                starts[p],
+                starts[p] + length);
       }
     }
   }
@@ -227,6 +232,25 @@ final class BytesStore extends ColumnStore {
         vector.data(),
         vector.starts()[p],
         vector.starts()[p] + vector.lengths()[p]);
+  }
+
+  @Override
+  void markValueChanges(int count, boolean[] changes) {
+    long previousPrefix = 0;
+    int previousLength = 0;
+    for (int row = 0; row < count; row++) {
+      long address = addresses.get(row);
+      int length = lengths.get(row);
+      long prefix = SortPrefix.of(pages[(int) (address >>> 32)], (int) address, length);
+      if (row > 0 && !changes[row] && !nulls.isNullAt(row)) {
+        changes[row] =
+            prefix != previousPrefix
+                || length != previousLength
+                || (length > Long.BYTES && compare(row - 1, row) != 0);
+      }
+      previousPrefix = prefix;
+      previousLength = length;
+    }
   }
 
   @Override

@@ -180,6 +180,10 @@ public final class ColumnHash {
     for (; at + 8 <= end; at += 8) {
       h = Long.rotateLeft(h ^ hashLong((long) LONG_VIEW.get(data, at)), 27) * MULTIPLIER;
     }
+    if (at < end && at <= data.length - Long.BYTES) {
+      long word = Long.reverseBytes((long) LONG_VIEW.get(data, at));
+      return hashLong(h ^ (word >>> (Long.SIZE - Byte.SIZE * (end - at))));
+    }
     long tail = 0;
     for (; at < end; at++) {
       tail = (tail << 8) | (data[at] & 0xff);

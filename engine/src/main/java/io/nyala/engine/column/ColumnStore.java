@@ -154,6 +154,29 @@ public abstract sealed class ColumnStore
   }
 
   /**
+   * Sets {@code changes[row]} to true for each row from 1 to {@code count - 1} whose value differs
+   * from that of the row before it. Leaves the other elements unchanged. Two NULLs are equal.
+   */
+  public final void markChanges(int count, boolean[] changes) {
+    if (nulls.hasNulls()) {
+      for (int row = 1; row < count; row++) {
+        changes[row] |= nulls.isNullAt(row) != nulls.isNullAt(row - 1);
+      }
+    }
+    markValueChanges(count, changes);
+  }
+
+  /**
+   * Like {@link #markChanges}, but must skip NULL rows, and need not notice that the row before is
+   * NULL.
+   */
+  void markValueChanges(int count, boolean[] changes) {
+    for (int row = 1; row < count; row++) {
+      changes[row] = changes[row] || (!nulls.isNullAt(row) && compare(row - 1, row) != 0);
+    }
+  }
+
+  /**
    * Computes a sort prefix for each row. A sort prefix is a signed long that a sort compares in
    * place of the value. If two prefixes differ, the values have the same order as their prefixes.
    * If the prefixes are equal, the values must be compared. Prefixes of NULL rows are arbitrary.

@@ -17,11 +17,18 @@ import org.jspecify.annotations.Nullable;
  *     single constant value
  * @param ids for each row, the position of its value in {@code base}; null if the column is flat
  * @param size number of rows in the column
+ * @param nulls the NULL flags of {@code base}, or null if no value is NULL. They are kept here, so
+ *     that {@link #isNull} needs no virtual call
  */
 @SuppressWarnings(
     "ArrayRecordComponent") // Safe: equals, which compares arrays by identity, is never called on
 // this record.
-public record DecodedColumn(FlatVector base, int @Nullable [] ids, int size) {
+public record DecodedColumn(
+    FlatVector base, int @Nullable [] ids, int size, boolean @Nullable [] nulls) {
+  public DecodedColumn(FlatVector base, int @Nullable [] ids, int size) {
+    this(base, ids, size, base.nulls());
+  }
+
   public static DecodedColumn of(Vector vector) {
     if (vector instanceof FlatVector flat) {
       return new DecodedColumn(flat, null, flat.size());
@@ -44,18 +51,12 @@ public record DecodedColumn(FlatVector base, int @Nullable [] ids, int size) {
     return decoded;
   }
 
-  /** Returns the NULL flags, indexed by position in {@code base}, or null if no value is NULL. */
-  public boolean @Nullable [] nulls() {
-    return base.nulls();
-  }
-
   /** Returns the position in {@code base} that holds the value of the given row. */
   public int basePosition(int position) {
     return ids == null ? position : ids[position];
   }
 
   public boolean isNull(int position) {
-    boolean[] nulls = base.nulls();
     return nulls != null && nulls[basePosition(position)];
   }
 

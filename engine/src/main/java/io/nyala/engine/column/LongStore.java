@@ -56,6 +56,13 @@ final class LongStore extends ColumnStore {
   }
 
   @Override
+  void markValueChanges(int count, boolean[] changes) {
+    for (int row = 1; row < count; row++) {
+      changes[row] |= values.get(row) != values.get(row - 1) && !nulls.isNullAt(row);
+    }
+  }
+
+  @Override
   public void computeSortPrefixes(int from, int count, long[] prefixes) {
     values.copyTo(from, prefixes, count);
   }

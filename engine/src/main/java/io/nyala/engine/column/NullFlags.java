@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class NullFlags {
-  private boolean @Nullable [] @Nullable [] pages;
+  private static final int WORDS_PER_PAGE = LongPages.PAGE_LENGTH / Long.SIZE;
+
+  /** One bit per row, so that the flags of many rows fit into the processor's cache. */
+  private long @Nullable [] @Nullable [] pages;
+
   private long heapBytes;
 
   boolean hasNulls() {
@@ -17,39 +21,42 @@ final class NullFlags {
   }
 
   boolean isNullAt(int row) {
-    boolean[] @Nullable [] currentPages = pages;
-    if (currentPages == null) {
-      return false;
-    }
+    long[] words = pageOf(row);
+    return words != null && ((words[wordOf(row)] >>> row) & 1) != 0;
+  }
+
+  private long @Nullable [] pageOf(int row) {
+    long[] @Nullable [] currentPages = pages;
     int page = row >>> LongPages.PAGE_SHIFT;
-    return page < currentPages.length
-        && currentPages[page] != null
-        && currentPages[page][row & LongPages.OFFSET_MASK];
+    return currentPages != null && page < currentPages.length ? currentPages[page] : null;
+  }
+
+  private static int wordOf(int row) {
+    return (row & LongPages.OFFSET_MASK) / Long.SIZE;
   }
 
   void markNull(int row) {
     int page = row >>> LongPages.PAGE_SHIFT;
-    boolean[] @Nullable [] currentPages = pages;
+    long[] @Nullable [] currentPages = pages;
     if (currentPages == null) {
-      currentPages = new boolean[page + 1][];
+      currentPages = new long[page + 1][];
     } else if (page >= currentPages.length) {
       currentPages = Arrays.copyOf(currentPages, Math.max(page + 1, currentPages.length * 2));
     }
-    boolean[] flags = currentPages[page];
-    if (flags == null) {
-      flags = new boolean[LongPages.PAGE_LENGTH];
-      currentPages[page] = flags;
-      heapBytes += VectorSizes.of(flags);
+    long[] words = currentPages[page];
+    if (words == null) {
+      words = new long[WORDS_PER_PAGE];
+      currentPages[page] = words;
+      heapBytes += VectorSizes.of(words);
     }
-    flags[row & LongPages.OFFSET_MASK] = true;
+    words[wordOf(row)] |= 1L << row;
     pages = currentPages;
   }
 
   void clearNull(int row) {
-    int page = row >>> LongPages.PAGE_SHIFT;
-    boolean[] @Nullable [] currentPages = pages;
-    if (currentPages != null && page < currentPages.length && currentPages[page] != null) {
-      currentPages[page][row & LongPages.OFFSET_MASK] = false;
+    long[] words = pageOf(row);
+    if (words != null) {
+      words[wordOf(row)] &= ~(1L << row);
     }
   }
 
@@ -85,6 +92,6 @@ final class NullFlags {
   long growthBytes(int rows) {
     long pageCount = pages == null ? 0 : pages.length;
     long needed = ((long) rows + LongPages.PAGE_LENGTH - 1) >>> LongPages.PAGE_SHIFT;
-    return Math.max(1, needed - pageCount + 1) * (LongPages.PAGE_LENGTH + 16L);
+    return Math.max(1, needed - pageCount + 1) * (Long.BYTES * WORDS_PER_PAGE + 16L);
   }
 }

@@ -5,6 +5,9 @@ import io.nyala.spi.vector.Decimal128Vector;
 import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -12,6 +15,9 @@ import java.util.Arrays;
  * that need more than 64 bits can have the same prefix although they differ.
  */
 final class SortPrefix {
+  private static final VarHandle BIG_ENDIAN_LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   private SortPrefix() {}
 
   static long of(double value) {
@@ -38,8 +44,12 @@ final class SortPrefix {
    * comparing the bytes as unsigned numbers.
    */
   static long of(byte[] data, int start, int length) {
+    int bytes = Math.min(Long.BYTES, length);
+    if (bytes > 0 && start <= data.length - Long.BYTES) {
+      long mask = -1L << (Long.SIZE - Byte.SIZE * bytes);
+      return ((long) BIG_ENDIAN_LONG.get(data, start) & mask) ^ Long.MIN_VALUE;
+    }
     long prefix = 0;
-    int bytes = Math.min(8, length);
     for (int i = 0; i < bytes; i++) {
       prefix |= (data[start + i] & 0xffL) << (56 - 8 * i);
     }

@@ -77,6 +77,13 @@ final class TimestampStore extends ColumnStore {
   }
 
   @Override
+  void markValueChanges(int count, boolean[] changes) {
+    for (int row = 1; row < count; row++) {
+      changes[row] |= compare(row - 1, row) != 0 && !nulls.isNullAt(row);
+    }
+  }
+
+  @Override
   public void computeSortPrefixes(int from, int count, long[] prefixes) {
     seconds.copyTo(from, prefixes, count);
   }

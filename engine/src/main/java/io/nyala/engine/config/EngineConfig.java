@@ -82,8 +82,8 @@ public record EngineConfig(
           1_000_000_000,
           "rows",
           "Number of rows that the interpreter evaluates before an expression is"
-              + " compiled. For a small query, compiling would take longer than running the"
-              + " query.");
+              + " compiled. The rows of all queries with such an expression count together. For a"
+              + " small query, compiling would take longer than running the query.");
   public static final ConfigKey<Boolean> RUNTIME_FILTERS =
       ConfigKey.bool(
           "nyala.engine.runtime.filters",

@@ -138,14 +138,16 @@ final class LongGroupTable implements GroupTable {
       long[] grownKeys = new long[needed];
       int mask = needed - 1;
       int shift = Integer.numberOfLeadingZeros(mask) + 32;
-      for (int group = 0; group < size; group++) {
-        if (group != nullGroup) {
-          long key = groupKeys.get(group);
+      // The top bits of the hash select the slot. Copying in the order of the old slots therefore
+      // fills the new slots nearly in order too, without cache misses.
+      for (int oldSlot = 0; oldSlot < slots.length; oldSlot++) {
+        if (slots[oldSlot] != 0) {
+          long key = slotKeys[oldSlot];
           int slot = (int) ((key * HASH_MULTIPLIER) >>> shift);
           while (grown[slot] != 0) {
             slot = (slot + 1) & mask;
           }
-          grown[slot] = group + 1;
+          grown[slot] = slots[oldSlot];
           grownKeys[slot] = key;
         }
       }

@@ -41,8 +41,8 @@ public record OperatorProfile(int planNodeId, String name, long[] values) {
   /**
    * Returns whether the operator exists only because a task runs on several threads: a local
    * exchange, or a per-thread step such as LocalTopN. A task has such operators only if it has
-   * enough splits to use several threads, so the presence of these operators reveals something
-   * about the size of a table. A redacted profile therefore omits them.
+   * enough data to use several threads, so the presence of these operators reveals something about
+   * the size of a table. A redacted profile therefore omits them.
    */
   public boolean existsOnlyForParallelism() {
     return name.startsWith("Local");

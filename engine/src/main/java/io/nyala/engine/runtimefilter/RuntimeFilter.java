@@ -333,21 +333,34 @@ public final class RuntimeFilter {
   }
 
   private int retainInBitmap(long[] values, int @Nullable [] ids, int[] rows, int count) {
-    long[] bits = words;
-    long minValue = min;
-    long range = max - min;
     int kept = 0;
-    for (int i = 0; i < count; i++) {
-      int row = rows[i];
-      long offset = values[ids == null ? row : ids[row]] - minValue;
-      // If the subtraction overflows, the offset also fails this check.
-      if (offset >= 0 && offset <= range) {
-        rows[kept] = row;
-        // Add the row's bit (0 or 1) to the count, which avoids a branch.
-        kept += (int) (bits[(int) (offset >>> 6)] >>> offset) & 1;
+    for (int from = 0; from < count; from += Long.SIZE) {
+      long matches = matchesInBitmap(values, ids, rows, from, Math.min(Long.SIZE, count - from));
+      for (; matches != 0; matches &= matches - 1) {
+        rows[kept++] = rows[from + Long.numberOfTrailingZeros(matches)];
       }
     }
     return kept;
+  }
+
+  /**
+   * Returns one bit for each of up to 64 rows. The loop neither branches on values nor stores
+   * anything, so the processor can work on many rows at once.
+   */
+  private long matchesInBitmap(
+      long[] values, int @Nullable [] ids, int[] rows, int from, int count) {
+    long[] bits = words;
+    long minValue = min;
+    long range = max - min;
+    long matches = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[from + i];
+      long offset = values[ids == null ? row : ids[row]] - minValue;
+      // Has all bits set, or none. An offset that has overflowed is out of range too.
+      long inRange = ~(offset | (range - offset)) >> 63;
+      matches |= ((bits[(int) ((offset & inRange) >>> 6)] >>> offset) & inRange & 1) << i;
+    }
+    return matches;
   }
 
   private int retainInBloomFilter(long[] values, int @Nullable [] ids, int[] rows, int count) {

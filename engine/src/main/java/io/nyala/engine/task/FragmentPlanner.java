@@ -162,7 +162,7 @@ final class FragmentPlanner {
     scope.services().authorization().checkAuthorized(scan, scope.constants());
     BatchSourceFactory sources = scope.services().sourceFactory().actingAs(scan.decision());
     SplitQueue splits = scope.getOrCreateSplitQueue(scan.id());
-    int drivers = Math.max(1, Math.min(scope.parallelDriverCount(), splits.splitCount()));
+    int drivers = Math.min(scope.parallelDriverCount(), splits.usefulDriverCount());
     List<RuntimeSplitFilter.Target> targets =
         scope.runtimeFilters().splitFilterTargets(scope.spec().id(), scan.id());
     List<RuntimeRowFilter.Target> rowTargets =
@@ -237,7 +237,8 @@ final class FragmentPlanner {
                 scope
                     .services()
                     .expressions()
-                    .createProcessor(filter, projections, scope.constants(), scope.cancellation()),
+                    .createProcessor(
+                        filter, projections, scope.constantsWithOwnSeed(), scope.cancellation()),
                 new RuntimeRowFilter(targets)));
   }
 
@@ -282,10 +283,13 @@ final class FragmentPlanner {
 
   private PipelineBuilder planWindow(Window window) {
     PipelineBuilder input = planNode(window.input());
-    return (window.partitionKeys().isEmpty()
+    PipelineBuilder partitioned =
+        window.partitionKeys().isEmpty()
             ? exchangePlanner.gatherToOneDriver(input, window.id())
-            : exchangePlanner.partitionByHash(input, window.partitionKeys(), window.id()))
-        .add(window.id(), "Window", context -> new WindowOperator(context, window));
+            : exchangePlanner.partitionByHash(input, window.partitionKeys(), window.id());
+    int drivers = partitioned.driverCount();
+    return partitioned.add(
+        window.id(), "Window", context -> new WindowOperator(context, window, drivers));
   }
 
   private PipelineBuilder planGroupedRows(GroupedRows rows) {

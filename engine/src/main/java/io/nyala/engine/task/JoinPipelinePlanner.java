@@ -81,7 +81,7 @@ final class JoinPipelinePlanner {
                 scope
                     .services()
                     .expressions()
-                    .createEvaluator(condition, scope.constants(), scope.cancellation()))
+                    .createEvaluator(condition, scope.constantsWithOwnSeed(), scope.cancellation()))
         .orElse(null);
   }
 }

@@ -1,9 +1,11 @@
 package io.nyala.engine.task;
 
+import io.nyala.engine.column.ColumnHash;
 import io.nyala.engine.exchange.OutputBuffer;
 import io.nyala.engine.exchange.SharedOutputBuffer;
 import io.nyala.engine.exchange.TaskOutput;
 import io.nyala.engine.memory.MemoryPool;
+import io.nyala.engine.operator.filter.CompiledExpressions;
 import io.nyala.engine.operator.scan.SplitQueue;
 import io.nyala.engine.plan.TaskSpec;
 import io.nyala.engine.runtimefilter.RuntimeFilterPlan;
@@ -11,13 +13,18 @@ import io.nyala.engine.skew.JoinSkewHandler;
 import io.nyala.engine.spill.SpillArea;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.plan.OutputRouting;
+import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.QueryConstants;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +40,7 @@ final class TaskScope {
   private final TaskOutput output;
   private final RuntimeFilterPlan runtimeFilters;
   private final JoinSkewHandler skewHandler;
+  private final AtomicInteger seedCount = new AtomicInteger();
   private final Pipelines pipelines = new Pipelines();
   private final Map<Integer, SplitQueue> splitQueuesByScanId = new HashMap<>();
   private final List<AutoCloseable> resourcesToClose = new ArrayList<>();
@@ -104,6 +112,16 @@ final class TaskScope {
   }
 
   /**
+   * Returns the query's constants with a random seed for one operator. Each call in each task gives
+   * another seed, so that {@code rand()} does not repeat its numbers. Thread-safe.
+   */
+  QueryConstants constantsWithOwnSeed() {
+    long taskNumber = ((long) spec.fragment().id() << 16) + spec.id().index();
+    long operatorNumber = (taskNumber << 24) + seedCount.getAndIncrement();
+    return constants.withRandomSeed(constants.randomSeed() + ColumnHash.hashLong(operatorNumber));
+  }
+
+  /**
    * Returns the number of drivers for a pipeline that can run in parallel. This is the number of
    * worker threads, or less if the query has too little memory for that many drivers.
    */
@@ -125,7 +143,47 @@ final class TaskScope {
                         lender ->
                             TaskProtocol.createSplitStealingClient(
                                 services.peerClient(), lender, id, spec))
-                    .toList()));
+                    .toList(),
+                mayShareSplits()));
+  }
+
+  /**
+   * Returns whether several drivers may read one split. The order of its rows must be kept in these
+   * cases:
+   *
+   * <ul>
+   *   <li>The task writes files, whose order decides how well later scans can skip row groups.
+   *   <li>The task draws random numbers, which are repeatable for a given seed and order.
+   *   <li>The task passes its rows on unchanged in their order, and a user may see that order.
+   * </ul>
+   */
+  private boolean mayShareSplits() {
+    PlanNode root = spec.fragment().root();
+    return !contains(root, node -> node instanceof PlanNode.TableWrite || !isDeterministic(node))
+        && (spec.fragment().outputRouting().kind() == OutputRouting.Kind.HASH
+            || contains(
+                root,
+                node ->
+                    node instanceof PlanNode.Aggregate
+                        || node instanceof PlanNode.Join
+                        || node instanceof PlanNode.Sort
+                        || node instanceof PlanNode.TopN
+                        || node instanceof PlanNode.Window));
+  }
+
+  private static boolean isDeterministic(PlanNode node) {
+    return node instanceof PlanNode.Project project
+        ? project.expressions().stream().allMatch(CompiledExpressions::isDeterministic)
+        : !(node instanceof PlanNode.Filter filter)
+            || CompiledExpressions.isDeterministic(filter.predicate());
+  }
+
+  private static boolean contains(PlanNode root, Predicate<PlanNode> condition) {
+    Deque<PlanNode> nodes = new ArrayDeque<>(List.of(root));
+    while (!nodes.isEmpty() && !condition.test(nodes.element())) {
+      nodes.addAll(nodes.remove().inputs());
+    }
+    return !nodes.isEmpty();
   }
 
   /**

@@ -11,14 +11,13 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates expressions with generated code: either one expression, or several that have common
- * subexpressions. The first rows are interpreted, and code is generated only when more rows arrive.
+ * subexpressions. Rows are interpreted until the {@link ExpressionCompiler} has code for them.
  *
  * <p>The generated code for a filter or projection has two variants, each generated on first use.
  * One variant reads flat vectors, which store one value per row. The other variant reads vectors of
@@ -57,6 +56,9 @@ final class CompiledEvaluator implements ExpressionEvaluator {
    */
   private final @Nullable RowProgram[] programsByVariant = new RowProgram[4];
 
+  /** The source of each variant in {@link #programsByVariant}. */
+  private final @Nullable GeneratedSource[] sourcesByVariant = new GeneratedSource[4];
+
   /** One interpreter per expression; null until a row must be interpreted. */
   private @Nullable List<InterpretedEvaluator> interpreters;
 
@@ -66,8 +68,8 @@ final class CompiledEvaluator implements ExpressionEvaluator {
    */
   private boolean compilable = true;
 
-  /** Number of rows that remain to be interpreted before code is generated. */
-  private long remainingRowsToInterpret;
+  /** Number of rows that have arrived before their variant of the code existed. */
+  private long rowsWithoutProgram;
 
   /** The dictionary whose results are cached; null until results are first cached. */
   private @Nullable FlatVector cachedDictionary;
@@ -83,14 +85,9 @@ final class CompiledEvaluator implements ExpressionEvaluator {
 
   /**
    * @param expressions either one filter condition, or one or more projection expressions
-   * @param rowsBeforeCompiling number of rows to interpret before code is generated; ignored if the
-   *     expressions are not deterministic
    */
   CompiledEvaluator(
-      ExpressionCompiler compiler,
-      List<Expression> expressions,
-      EvaluationContext context,
-      int rowsBeforeCompiling) {
+      ExpressionCompiler compiler, List<Expression> expressions, EvaluationContext context) {
     this.compiler = compiler;
     this.expressions = List.copyOf(expressions);
     this.context = context;
@@ -100,9 +97,6 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     this.inputColumnIndexes = List.copyOf(readColumns);
     this.deterministic = expressions.stream().allMatch(ExpressionAnalysis::isDeterministic);
     this.leakproof = expressions.stream().allMatch(ExpressionAnalysis::isLeakproof);
-    // Compile non-deterministic expressions from the first row on. The interpreter and compiled
-    // code have separate random generators, so a later switch would restart the random sequence.
-    this.remainingRowsToInterpret = deterministic ? rowsBeforeCompiling : 0;
   }
 
   /**
@@ -110,23 +104,29 @@ final class CompiledEvaluator implements ExpressionEvaluator {
    * the code on first use. Returns null if these rows must be interpreted.
    */
   private @Nullable RowProgram programForNextRows(boolean flat, boolean filter, int rows) {
-    if (remainingRowsToInterpret > 0) {
-      remainingRowsToInterpret -= rows;
-      return null;
-    }
     // There is one program for each combination of "flat" and "filter".
     int index = (flat ? 1 : 0) + (filter ? 2 : 0);
     RowProgram program = programsByVariant[index];
-    if (program == null && compilable) {
-      Optional<RowProgram> created =
-          compiler.createProgram(SourceGenerator.generate(expressions, flat, filter), context);
-      if (created.isPresent()) {
-        program = created.get();
-        programsByVariant[index] = program;
-      } else {
-        compilable = false;
-      }
+    if (program != null || !compilable) {
+      return program;
     }
+    rowsWithoutProgram += rows;
+    if (deterministic && compiler.areTooFewRowsToLookForClass(rowsWithoutProgram)) {
+      return null;
+    }
+    GeneratedSource source = sourcesByVariant[index];
+    if (source == null) {
+      source = SourceGenerator.generate(expressions, flat, filter);
+      sourcesByVariant[index] = source;
+    }
+    // Non-deterministic expressions are compiled from the first row on. The interpreter and
+    // compiled code have separate random generators, so a later switch would restart the sequence.
+    if (deterministic && compiler.countRowsAndDecideToInterpret(source, rows)) {
+      return null;
+    }
+    program = compiler.createProgram(source, context).orElse(null);
+    programsByVariant[index] = program;
+    compilable = program != null;
     return program;
   }
 
@@ -343,9 +343,9 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     int found = 0;
     for (int i = 0; i < count; i++) {
       int row = rows[i];
-      if (entryResults[ids[row]] == FILTER_TRUE) {
-        selectedRows[found++] = row;
-      }
+      selectedRows[found] = row;
+      // Only FILTER_TRUE is odd. Adding the lowest bit avoids a branch that is hard to predict.
+      found += entryResults[ids[row]] & FILTER_TRUE;
     }
     return found;
   }

@@ -30,10 +30,20 @@ public final class ExpressionCompiler {
   private static final int MAX_CACHED_CLASSES = 2_000;
   private static final String GENERATED_CLASS_NAME = "io.nyala.semantics.compile.generated.Program";
 
+  /** Interpreting this many rows takes about as long as writing the source of a class. */
+  private static final int MAX_ROWS_WITHOUT_SOURCE = 64;
+
   private final boolean generatesCode;
   private final int rowsBeforeCompiling;
   private final Map<String, Constructor<? extends RowProgram>> constructorsBySource =
       new ConcurrentHashMap<>();
+
+  /**
+   * The number of rows so far, by the hash of the source that has not been compiled yet. A
+   * collision only makes the compilation happen earlier.
+   */
+  private final Map<Integer, Long> rowCountsBySourceHash = new ConcurrentHashMap<>();
+
   private JavaCompiler javaCompiler = newCompiler(); // guarded by this
   private final AtomicLong compiledClassCounter = new AtomicLong();
   private final AtomicLong interpretedExpressionCounter = new AtomicLong();
@@ -52,11 +62,10 @@ public final class ExpressionCompiler {
   }
 
   /**
-   * Creates a compiler that interprets each expression for its first {@code interpretedRows} rows,
-   * and generates code only if more rows follow. The delay makes small inputs faster, because
-   * generating a class takes as long as interpreting thousands of rows.
-   *
-   * @param interpretedRows number of rows to interpret, per expression and processor
+   * Creates a compiler that generates the class for an expression only once the expression has been
+   * given more than {@code interpretedRows} rows, in all processors and queries together. The delay
+   * makes small inputs faster, because generating a class takes as long as interpreting thousands
+   * of rows.
    */
   public static ExpressionCompiler compilingAfter(int interpretedRows) {
     return new ExpressionCompiler(true, interpretedRows);
@@ -132,11 +141,7 @@ public final class ExpressionCompiler {
       result.add(
           new ProjectionStep.SharedComputation(
               group.stream().map(compilablePositions::get).toList(),
-              new CompiledEvaluator(
-                  this,
-                  group.stream().map(compilable::get).toList(),
-                  context,
-                  rowsBeforeCompiling)));
+              new CompiledEvaluator(this, group.stream().map(compilable::get).toList(), context)));
     }
     return result;
   }
@@ -198,8 +203,7 @@ public final class ExpressionCompiler {
       Expression expression, EvaluationContext context) {
     Optional<Expression> preparedExpression = prepareIfCompilable(expression);
     if (preparedExpression.isPresent()) {
-      return new CompiledEvaluator(
-          this, List.of(preparedExpression.get()), context, rowsBeforeCompiling);
+      return new CompiledEvaluator(this, List.of(preparedExpression.get()), context);
     }
     interpretedExpressionCounter.incrementAndGet();
     return new InterpretedEvaluator(expression, context);
@@ -216,6 +220,27 @@ public final class ExpressionCompiler {
         : Optional.empty();
   }
 
+  /** Returns whether an evaluator should interpret so few rows without looking for a class. */
+  boolean areTooFewRowsToLookForClass(long rows) {
+    return rowsBeforeCompiling > 0
+        && rows <= Math.min(rowsBeforeCompiling, MAX_ROWS_WITHOUT_SOURCE);
+  }
+
+  /**
+   * Adds rows to the count of a source. Returns true if its class neither exists nor is worth
+   * generating yet.
+   */
+  boolean countRowsAndDecideToInterpret(GeneratedSource source, int rows) {
+    if (rowsBeforeCompiling == 0 || constructorsBySource.containsKey(source.classBody())) {
+      return false;
+    }
+    if (rowCountsBySourceHash.size() >= MAX_CACHED_CLASSES) {
+      rowCountsBySourceHash.clear();
+    }
+    return rowCountsBySourceHash.merge(source.classBody().hashCode(), (long) rows, Long::sum)
+        <= rowsBeforeCompiling;
+  }
+
   /**
    * Compiles the generated source, unless its class is already cached, and creates an instance of
    * that class. Returns empty if the source cannot be compiled.
@@ -228,6 +253,8 @@ public final class ExpressionCompiler {
       }
       return Optional.of(constructor.newInstance(source.constants().toArray(), context));
     } catch (CompileException | InternalCompilerException e) {
+      // The next attempt must wait for as many rows as the first one.
+      rowCountsBySourceHash.remove(source.classBody().hashCode());
       interpretedExpressionCounter.incrementAndGet();
       return Optional.empty();
     } catch (ReflectiveOperationException e) {

@@ -460,7 +460,7 @@ public final class MathKernels {
   }
 
   public static double rand(EvaluationContext context, RandomSource random) {
-    return random.next(context.seed());
+    return random.nextWithSeedFrom(context.seeds());
   }
 
   public static double rand(long seed, RandomSource random) {

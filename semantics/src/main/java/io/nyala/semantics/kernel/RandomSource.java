@@ -10,6 +10,11 @@ import org.jspecify.annotations.Nullable;
 public final class RandomSource {
   private @Nullable Random random;
 
+  /** Like {@link #next}, but draws the seed from another generator. */
+  double nextWithSeedFrom(Random seeds) {
+    return next(random == null ? seeds.nextLong() : 0);
+  }
+
   double next(long seed) {
     Random current = random;
     if (current == null) {

@@ -1,6 +1,9 @@
 package io.nyala.semantics.kernel;
 
 import io.nyala.semantics.value.ByteRange;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /**
  * Counts, skips and searches characters (code points) in UTF-8 bytes. Malformed bytes do not cause
@@ -19,6 +22,10 @@ public final class Utf8 {
    * is used up, {@link #indexOf} switches to the Knuth-Morris-Pratt algorithm.
    */
   private static final int NAIVE_COMPARISON_BUDGET = 10_000;
+
+  private static final long LOWEST_BIT_OF_EACH_BYTE = 0x0101010101010101L;
+  private static final VarHandle LITTLE_ENDIAN_LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private Utf8() {}
 
@@ -102,25 +109,56 @@ public final class Utf8 {
     if (partLength == 0) {
       return from;
     }
-    byte first = part[partStart];
     int last = end - partLength;
     long comparisonCount = 0;
     for (int i = from; i <= last; i++) {
-      if (data[i] == first) {
-        int k = 1;
-        while (k < partLength && data[i + k] == part[partStart + k]) {
-          k++;
-        }
-        if (k == partLength) {
-          return i;
-        }
-        comparisonCount += k;
-        if (comparisonCount > NAIVE_COMPARISON_BUDGET + 8L * (i - from)) {
-          return indexOfWithKmp(data, i + 1, end, part, partStart, partLength);
-        }
+      i =
+          nextCandidate(
+              data, i, last, part[partStart], part[partStart + partLength - 1], partLength - 1);
+      if (i > last) {
+        break;
+      }
+      int k = 0;
+      while (k < partLength && data[i + k] == part[partStart + k]) {
+        k++;
+      }
+      if (k == partLength) {
+        return i;
+      }
+      comparisonCount += k;
+      if (comparisonCount > NAIVE_COMPARISON_BUDGET + 8L * (i - from)) {
+        return indexOfWithKmp(data, i + 1, end, part, partStart, partLength);
       }
     }
     return NOT_FOUND;
+  }
+
+  /**
+   * Returns the first index from {@code from} on that has the byte {@code head}, and the byte
+   * {@code tail} at the given distance. Returns an index above {@code last} if there is none up to
+   * {@code last}. Tests eight indexes at a time.
+   */
+  private static int nextCandidate(
+      byte[] data, int from, int last, byte head, byte tail, int distance) {
+    long heads = (head & 0xffL) * LOWEST_BIT_OF_EACH_BYTE;
+    long tails = (tail & 0xffL) * LOWEST_BIT_OF_EACH_BYTE;
+    int lastWord = Math.min(last, data.length - Long.BYTES - distance);
+    int i = from;
+    for (; i <= lastWord; i += Long.BYTES) {
+      long differences =
+          ((long) LITTLE_ENDIAN_LONG.get(data, i) ^ heads)
+              | ((long) LITTLE_ENDIAN_LONG.get(data, i + distance) ^ tails);
+      // The lowest set bit lies in the first byte of "differences" that is 0.
+      long zeroBytes =
+          (differences - LOWEST_BIT_OF_EACH_BYTE) & ~differences & (LOWEST_BIT_OF_EACH_BYTE << 7);
+      if (zeroBytes != 0) {
+        return i + Long.numberOfTrailingZeros(zeroBytes) / Byte.SIZE;
+      }
+    }
+    while (i <= last && (data[i] != head || data[i + distance] != tail)) {
+      i++;
+    }
+    return i;
   }
 
   /**

@@ -25,6 +25,15 @@ public final class CivilCalendar {
    */
   private static final int DAYS_PER_400_YEARS = 146_097;
 
+  /** The packed dates from 1970 to 2059, by epoch day. A lookup saves seven divisions. */
+  private static final int[] COMMON_DATES = new int[1 << 15];
+
+  static {
+    for (int epochDay = 0; epochDay < COMMON_DATES.length; epochDay++) {
+      COMMON_DATES[epochDay] = (int) computePackedDate(epochDay);
+    }
+  }
+
   private CivilCalendar() {}
 
   /**
@@ -33,6 +42,12 @@ public final class CivilCalendar {
    * and the day is {@code packed & 31}.
    */
   public static long toPackedDate(long epochDay) {
+    return epochDay >= 0 && epochDay < COMMON_DATES.length
+        ? COMMON_DATES[(int) epochDay]
+        : computePackedDate(epochDay);
+  }
+
+  private static long computePackedDate(long epochDay) {
     long shifted = epochDay + DAYS_FROM_MARCH_0000_TO_EPOCH;
     long era = Math.floorDiv(shifted, DAYS_PER_400_YEARS);
     int dayOfEra = (int) (shifted - era * DAYS_PER_400_YEARS);

@@ -248,6 +248,23 @@ class CompiledAgainstInterpretedTest {
   }
 
   @Test
+  void theRowsOfAllProcessorsCountTowardsCompiling() {
+    ExpressionCompiler patient = ExpressionCompiler.compilingAfter(2 * ROWS);
+    Expression column = new Expression.ColumnReference(3, DataType.BIGINT);
+    VectorBatch batch = batch(new RandomExpressions(new Random(1)), new Random(1));
+    int[] rows = new int[ROWS];
+    for (long run = 0; run < 4; run++) {
+      Expression sum =
+          new Expression.Call(
+              "+", DataType.BIGINT, List.of(column, new Literal(DataType.BIGINT, run + 2)));
+      BatchProcessor processor = patient.createProcessor(Optional.empty(), List.of(sum), CONTEXT);
+      assertThat(processor.project(batch, rows, processor.filter(batch, rows)).size())
+          .isEqualTo(ROWS);
+      assertThat(patient.compiledClassCount()).isEqualTo(run < 2 ? 0 : 1);
+    }
+  }
+
+  @Test
   void longFormsAreSplitIntoMethods() {
     Expression column = new Expression.ColumnReference(3, DataType.BIGINT);
     List<Expression> branches = new ArrayList<>();

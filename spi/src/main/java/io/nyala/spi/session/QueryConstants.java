@@ -39,4 +39,8 @@ public record QueryConstants(
   public QueryConstants withPool(PoolShare share) {
     return new QueryConstants(queryId, startTime, zone, user, groups, randomSeed, share);
   }
+
+  public QueryConstants withRandomSeed(long seed) {
+    return new QueryConstants(queryId, startTime, zone, user, groups, seed, pool);
+  }
 }

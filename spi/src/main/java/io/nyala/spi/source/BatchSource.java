@@ -31,6 +31,29 @@ public interface BatchSource extends AutoCloseable {
 
   boolean isFinished();
 
+  /** Rows that {@link #divide} has taken from a source. They hold no resources until opened. */
+  @FunctionalInterface
+  interface Part {
+    /** Opens a source for the rows. Any thread may call this method, once. */
+    BatchSource open(SourceContext context);
+  }
+
+  /**
+   * Returns whether many of the remaining rows can be read by another thread without I/O. Call this
+   * method directly after {@link #poll} has returned a batch.
+   */
+  default boolean isDivisible() {
+    return false;
+  }
+
+  /**
+   * Removes some of the remaining rows from this source, and returns them. Call this method only
+   * directly after {@link #isDivisible} has returned true.
+   */
+  default Part divide() {
+    throw new UnsupportedOperationException("This source is not divisible");
+  }
+
   SourceStatistics statistics();
 
   @Override

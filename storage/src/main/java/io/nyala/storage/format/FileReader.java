@@ -64,4 +64,17 @@ public interface FileReader {
   default boolean isNextBatchBuffered() {
     return false;
   }
+
+  /** Returns whether {@link #divide} may be called now. */
+  default boolean isDivisible() {
+    return false;
+  }
+
+  /**
+   * Removes some of the remaining rows from this reader, and returns a reader for them. The new
+   * reader never blocks, and works even after this reader is closed.
+   */
+  default FileReader divide() {
+    throw new UnsupportedOperationException("This reader is not divisible");
+  }
 }

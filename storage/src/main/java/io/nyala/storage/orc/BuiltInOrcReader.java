@@ -1,5 +1,7 @@
 package io.nyala.storage.orc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -12,6 +14,7 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.column.ColumnRowReader;
 import io.nyala.storage.column.PackedColumn;
+import io.nyala.storage.format.CachedRows;
 import io.nyala.storage.format.FileReader;
 import io.nyala.storage.hdfs.CachedFileSystem;
 import io.nyala.storage.orc.stream.ChunkDecompressor;
@@ -154,7 +157,9 @@ final class BuiltInOrcReader implements FileReader {
   /** A stripe, or a section of it, whose selected row groups are returned in order. */
   private static final class StripeCursor {
     private final long firstRow;
-    private final long rows;
+
+    /** The number of rows in the stripe, without the last ones if another reader has taken them. */
+    private long rows;
 
     /** Flags the row groups to return; null if all are returned. */
     private final boolean @Nullable [] selectedGroups;
@@ -261,6 +266,30 @@ final class BuiltInOrcReader implements FileReader {
         && current != null
         && current.nextRow > 0
         && current.advanceAndCountRows() > 0;
+  }
+
+  @Override
+  public boolean isDivisible() {
+    StripeCursor current = stripeCursor;
+    return current != null
+        && current.selectedGroups == null
+        && convertedColumnReader == null
+        && CachedRows.isDivisible(current.columns, current.nextRow, current.rows)
+        && !columns.contains(OrcLayout.ROW_NUMBER);
+  }
+
+  @Override
+  public FileReader divide() {
+    StripeCursor current = requireNonNull(stripeCursor);
+    CachedRows half =
+        CachedRows.secondHalfOf(
+            columns.stream().map(ScanColumn::type).toList(),
+            current.columns,
+            current.maxRowsPerBatch,
+            current.nextRow,
+            current.rows);
+    current.rows = half.nextRow();
+    return half;
   }
 
   private VectorBatch createBatch(StripeCursor from, long row, int count) throws IOException {

@@ -1,5 +1,7 @@
 package io.nyala.storage.parquet;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -11,6 +13,7 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.column.ColumnRowReader;
 import io.nyala.storage.column.PackedColumn;
+import io.nyala.storage.format.CachedRows;
 import io.nyala.storage.format.FileReader;
 import io.nyala.storage.format.RowNumbers;
 import io.nyala.storage.hdfs.CachedFileSystem;
@@ -86,6 +89,10 @@ final class ParquetReader implements FileReader {
     private final boolean endsBatchesAtCachePageBoundaries;
     private int rangeIndex;
     private long row;
+
+    /** The end of this cursor's rows, if another reader has taken the later rows. */
+    private long endRow = Long.MAX_VALUE;
+
     private boolean hasReturnedBatch;
 
     /**
@@ -117,9 +124,11 @@ final class ParquetReader implements FileReader {
           endsBatchesAtCachePageBoundaries
               ? Math.min(limit, PackedColumn.rowsLeftInPage(row))
               : limit;
-      return rangeIndex == ranges.size()
-          ? 0
-          : (int) Math.min(maxRows, ranges.get(rangeIndex).to + 1 - row);
+      return rangeIndex == ranges.size() ? 0 : (int) Math.min(maxRows, endOfRange() - row);
+    }
+
+    long endOfRange() {
+      return Math.min(endRow, ranges.get(rangeIndex).to + 1);
     }
 
     void advance(int count) {
@@ -182,6 +191,30 @@ final class ParquetReader implements FileReader {
   public boolean isNextBatchBuffered() {
     SectionCursor current = sectionCursor;
     return current != null && current.hasReturnedBatch && current.consecutiveSelectedRows(1) > 0;
+  }
+
+  @Override
+  public boolean isDivisible() {
+    SectionCursor current = sectionCursor;
+    return current != null
+        && !includesRowNumbers
+        && current.ranges.size() == 1
+        && current.rangeIndex == 0
+        && CachedRows.isDivisible(current.decoders, current.row, current.endOfRange());
+  }
+
+  @Override
+  public FileReader divide() {
+    SectionCursor current = requireNonNull(sectionCursor);
+    CachedRows half =
+        CachedRows.secondHalfOf(
+            columns.stream().map(column -> column.column().type()).toList(),
+            current.decoders,
+            current.maxRowsPerBatch,
+            current.row,
+            current.endOfRange());
+    current.endRow = half.nextRow();
+    return half;
   }
 
   private VectorBatch createBatch(SectionCursor from, long row, int count) {

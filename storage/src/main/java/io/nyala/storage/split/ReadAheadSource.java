@@ -1,5 +1,7 @@
 package io.nyala.storage.split;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.ErrorCode;
@@ -304,6 +306,22 @@ final class ReadAheadSource implements BatchSource {
     synchronized (lock) {
       return closed || (readingEnded && failure == null && readyBatch == null);
     }
+  }
+
+  @Override
+  public boolean isDivisible() {
+    synchronized (lock) {
+      FileReader open = isReadInProgress || readingEnded || closed ? null : reader;
+      return open != null && filter == null && open.isDivisible();
+    }
+  }
+
+  @Override
+  public Part divide() {
+    FileReader rows = requireNonNull(reader).divide();
+    return newContext ->
+        new ReadAheadSource(() -> rows, scan, split, newContext, Runnable::run, new AtomicLong())
+            .start();
   }
 
   @Override

@@ -39,7 +39,7 @@ public final class CompiledExpressions implements ProcessorFactory {
    * Creates a factory that interprets an expression at first and compiles it later.
    *
    * @param rowsBeforeCompiling code for an expression is generated after the interpreter has
-   *     evaluated the expression for this many rows
+   *     evaluated the expression for this many rows, in all queries together
    */
   public CompiledExpressions(int rowsBeforeCompiling) {
     compiler = io.nyala.semantics.compile.ExpressionCompiler.compilingAfter(rowsBeforeCompiling);
@@ -86,7 +86,8 @@ public final class CompiledExpressions implements ProcessorFactory {
     };
   }
 
-  private static boolean isDeterministic(Expression expression) {
+  /** Returns false if the expression calls a function such as {@code rand}. */
+  public static boolean isDeterministic(Expression expression) {
     return !(expression instanceof Expression.Call call
             && !BuiltInFunctions.registry().get(call.name()).properties().deterministic())
         && expression.children().stream().allMatch(CompiledExpressions::isDeterministic);

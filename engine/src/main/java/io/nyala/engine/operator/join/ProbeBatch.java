@@ -161,20 +161,25 @@ final class ProbeBatch {
   private int nextCandidatesIncludingMatched(int[] positions, int[] buildRows, int limit) {
     int count = 0;
     int size = batch.size();
-    while (currentProbeRow < size && count < limit) {
-      if (pendingCandidate == BEFORE_FIRST_CANDIDATE) {
-        pendingCandidate =
-            keys.length > 0 ? firstCandidates[currentProbeRow] : table.size() > 0 ? 0 : -1;
+    int row = currentProbeRow;
+    int candidate = pendingCandidate;
+    for (; row < size; row++, candidate = BEFORE_FIRST_CANDIDATE) {
+      if (candidate == BEFORE_FIRST_CANDIDATE) {
+        candidate = keys.length > 0 ? firstCandidates[row] : table.size() > 0 ? 0 : -1;
       }
-      if (pendingCandidate < 0 || (stopsAtFirstMatch && matched[currentProbeRow])) {
-        currentProbeRow++;
-        pendingCandidate = BEFORE_FIRST_CANDIDATE;
-      } else {
-        positions[count] = currentProbeRow;
-        buildRows[count++] = pendingCandidate;
-        pendingCandidate = nextCandidate(pendingCandidate);
+      if (stopsAtFirstMatch && matched[row]) {
+        continue;
+      }
+      for (; candidate >= 0 && count < limit; candidate = nextCandidate(candidate)) {
+        positions[count] = row;
+        buildRows[count++] = candidate;
+      }
+      if (count == limit) {
+        break;
       }
     }
+    currentProbeRow = row;
+    pendingCandidate = candidate;
     return count;
   }
 

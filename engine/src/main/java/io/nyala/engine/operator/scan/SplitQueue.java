@@ -41,6 +41,9 @@ public final class SplitQueue {
    */
   private static final long LENDING_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** A scan gets more drivers than splits only if each driver would have this much of the files. */
+  private static final long MIN_BYTES_PER_DRIVER = 2 << 20;
+
   /**
    * A task on another executor that runs the same scan. The task that owns this queue can take over
    * splits from the lender.
@@ -58,6 +61,8 @@ public final class SplitQueue {
   private record Borrower(
       String host, String rack, CompletableFuture<Optional<AssignedSplit>> response) {}
 
+  private final SplitSharing sharing;
+
   // The fields below are guarded by this object's monitor.
   private final ArrayDeque<AssignedSplit> pendingSplits;
   private final ArrayDeque<Lender> lenders;
@@ -74,11 +79,25 @@ public final class SplitQueue {
    * Creates a queue with the splits that were assigned to this task.
    *
    * @param lenders tasks that may give splits to this task when it has none left
+   * @param sharesSplits whether several drivers may read parts of one split
    */
-  public SplitQueue(Collection<AssignedSplit> splits, Collection<Lender> lenders) {
+  public SplitQueue(
+      Collection<AssignedSplit> splits, Collection<Lender> lenders, boolean sharesSplits) {
+    this.sharing = new SplitSharing(sharesSplits);
     this.pendingSplits = new ArrayDeque<>(splits);
     this.lenders = new ArrayDeque<>(lenders);
     this.totalSplits = splits.size();
+  }
+
+  /** Returns how many drivers could have work. Call this method before the first driver starts. */
+  public synchronized int usefulDriverCount() {
+    long bytes = pendingSplits.stream().mapToLong(split -> split.split().length()).sum();
+    long bySize = sharing.isEnabled() ? bytes / MIN_BYTES_PER_DRIVER : 0;
+    return (int) Math.min(Integer.MAX_VALUE, Math.max(1, Math.max(totalSplits, bySize)));
+  }
+
+  SplitSharing sharing() {
+    return sharing;
   }
 
   /**

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Enough splits remain in the queue for the other parallel instances of this operator.
  * </ul>
  *
+ * <p>When no splits are left, the operator helps to read those of other drivers; see {@link
+ * SplitSharing}.
+ *
  * <p>The operator does not check permissions. {@link TableAccessAuthorization} checks them when the
  * task is planned.
  */
@@ -53,7 +56,12 @@ public final class TableScanOperator implements SourceOperator {
   private final BatchSourceFactory sourceFactory;
   private final SourceContext sourceContext;
 
-  private record OpenSplit(AssignedSplit split, BatchSource source) {}
+  private final SplitSharing.Member sharing;
+
+  /**
+   * @param split null for a part of a split that another driver has opened
+   */
+  private record OpenSplit(@Nullable AssignedSplit split, BatchSource source) {}
 
   private @Nullable OpenSplit currentSplit;
   private @Nullable OpenSplit prefetchedSplit;
@@ -76,6 +84,7 @@ public final class TableScanOperator implements SourceOperator {
     this.scan = scan;
     this.splits = splits;
     splits.registerDriver();
+    this.sharing = splits.sharing().newMember();
     this.splitFilter = runtimeSplitFilter;
     this.runtimeFilterPushdown = runtimeFilterPushdown;
     this.sourceFactory = sourceFactory;
@@ -102,13 +111,16 @@ public final class TableScanOperator implements SourceOperator {
       if (batch != null) {
         hasReturnedRows = true;
         isCurrentSplitPrefetchedAndUnread = false;
+        sharing.shareIfWanted(openSplit.source());
         return batch;
       }
       if (!requireNonNull(currentSplit).source().isFinished()) {
         return null;
       }
       closeCurrentSplit();
-      splits.onSplitFinished();
+      if (openSplit.split() != null) {
+        splits.onSplitFinished();
+      }
     }
     return null;
   }
@@ -117,13 +129,30 @@ public final class TableScanOperator implements SourceOperator {
   private boolean tryOpenNextSplit() {
     isCurrentSplitPrefetchedAndUnread = prefetchedSplit != null;
     if (isCurrentSplitPrefetchedAndUnread) {
+      sharing.becomeDonor();
       currentSplit = prefetchedSplit;
       prefetchedSplit = null;
     } else if (splitFilter.whenFiltersReady().isDone()) {
-      currentSplit = open(splits::pollSplit);
-      finished = currentSplit == null && splits.isExhausted();
+      if (!splits.isExhausted()) {
+        sharing.becomeDonor();
+        currentSplit = open(splits::pollSplit);
+      }
+      if (currentSplit == null) {
+        sharing.stopDonating();
+        if (splits.isExhausted()) {
+          takePartOfOtherSplit();
+        }
+      }
     }
     return currentSplit != null;
+  }
+
+  private void takePartOfOtherSplit() {
+    BatchSource.Part part = sharing.takePart();
+    if (part != null) {
+      currentSplit = new OpenSplit(null, part.open(sourceContext));
+    }
+    finished = part == null && !sharing.isWaiting();
   }
 
   private boolean hasMemoryForPrefetch() {
@@ -171,7 +200,7 @@ public final class TableScanOperator implements SourceOperator {
       }
       isCurrentSplitPrefetchedAndUnread = false;
       closeCurrentSplit();
-      currentSplit = open(openSplit.split());
+      currentSplit = open(requireNonNull(openSplit.split()));
       return null;
     }
   }
@@ -203,7 +232,10 @@ public final class TableScanOperator implements SourceOperator {
   private void close(OpenSplit split) {
     SourceStatistics statistics = split.source().statistics();
     context.statistics().add(Counter.PHYSICAL_BYTES, statistics.physicalBytes());
-    context.statistics().add(byteCounterFor(split.split().locality()), statistics.physicalBytes());
+    AssignedSplit assigned = split.split();
+    if (assigned != null) {
+      context.statistics().add(byteCounterFor(assigned.locality()), statistics.physicalBytes());
+    }
     context.statistics().add(Counter.CACHED_BYTES, statistics.cachedBytes());
     context.statistics().add(Counter.ROW_GROUPS, statistics.rowGroups());
     context.statistics().add(Counter.ROW_GROUPS_SKIPPED, statistics.rowGroupsSkipped());
@@ -215,11 +247,13 @@ public final class TableScanOperator implements SourceOperator {
   public CompletableFuture<Void> blocked() {
     OpenSplit openSplit = currentSplit;
     if (openSplit == null) {
-      return finished
-          ? NOT_BLOCKED
-          : splitFilter.whenFiltersReady().isDone()
-              ? splits.whenProgressPossible()
-              : splitFilter.whenFiltersReady();
+      if (finished) {
+        return NOT_BLOCKED;
+      }
+      if (!splitFilter.whenFiltersReady().isDone()) {
+        return splitFilter.whenFiltersReady();
+      }
+      return sharing.isWaiting() ? sharing.whenChanged() : splits.whenProgressPossible();
     }
     return openSplit.source().isFinished() ? NOT_BLOCKED : openSplit.source().blocked();
   }
@@ -227,6 +261,7 @@ public final class TableScanOperator implements SourceOperator {
   @Override
   public void finish() {
     finished = true;
+    sharing.leave();
   }
 
   @Override
@@ -236,7 +271,7 @@ public final class TableScanOperator implements SourceOperator {
 
   @Override
   public void close() {
-    finished = true;
+    finish();
     if (!closed) {
       closed = true;
       splits.unregisterDriver();

@@ -1,20 +1,27 @@
 package io.nyala.engine.operator.sort;
 
 import io.nyala.spi.session.CancellationToken;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A stable sort of an array of {@code long} sort keys. A parallel array of row numbers is reordered
- * together with the keys. Large inputs are sorted by radix sort, starting with the least
- * significant byte; bytes that are equal in all keys are skipped. Small inputs are sorted by merge
- * sort.
+ * together with the keys.
+ *
+ * <p>It is a radix sort that starts with the most significant bits. After one or two passes, the
+ * buckets fit into the processor's cache. A bucket that is already in order costs no further pass,
+ * which is common if the rows arrive in the order of the last sort column.
  */
 public final class LongKeySort {
-  /** Minimum input size for radix sort. Merge sort is faster for smaller inputs. */
-  private static final int MIN_RADIX_SORT_COUNT = 1024;
+  /** Ranges up to this length are sorted by insertion. */
+  private static final int MAX_INSERTION_SORT_COUNT = 32;
+
+  /** The most bits that one pass distributes by. More buckets would cause more cache misses. */
+  private static final int MAX_DIGIT_BITS = 11;
 
   private static final int INITIAL_RUN_LENGTH = 16;
-  private static final int BYTE_MASK = 0xff;
 
   /** Number of keys that are processed between two checks for cancellation. */
   private static final int CANCELLATION_CHECK_INTERVAL = 1 << 16;
@@ -30,6 +37,9 @@ public final class LongKeySort {
   private final long[] scratchKeys;
   private final int[] scratchRows;
   private final CancellationToken cancellation;
+
+  /** For each depth of the recursion, the boundaries of the buckets. */
+  private final List<int[]> boundariesByDepth = new ArrayList<>();
 
   /**
    * Prepares to sort both arrays in place. The sort needs as much additional memory as the two
@@ -61,78 +71,87 @@ public final class LongKeySort {
    * their keys.
    */
   void sort(int from, int end) {
-    if (end - from < MIN_RADIX_SORT_COUNT) {
-      sort(from, end, null);
-    } else {
-      radixSort(from, end);
-    }
+    radixSort(from, end, 0);
   }
 
-  private void radixSort(int from, int end) {
-    long varyingBits = 0;
+  private void radixSort(int from, int end, int depth) {
+    if (end - from <= MAX_INSERTION_SORT_COUNT) {
+      insertionSort(from, end, null);
+      return;
+    }
+    long min = sortKeys[from];
+    long max = min;
     boolean inOrder = true;
     for (int i = from + 1; i < end; i++) {
-      varyingBits |= sortKeys[i] ^ sortKeys[from];
-      inOrder &= sortKeys[i - 1] <= sortKeys[i];
+      long key = sortKeys[i];
+      inOrder &= sortKeys[i - 1] <= key;
+      min = Math.min(min, key);
+      max = Math.max(max, key);
     }
-    long[] source = sortKeys;
-    int[] sourceRows = rowNumbers;
-    long[] target = scratchKeys;
-    int[] targetRows = scratchRows;
-    for (int shift = 0; shift < Long.SIZE && !inOrder; shift += Byte.SIZE) {
-      if ((varyingBits >>> shift & BYTE_MASK) == 0) {
-        continue;
+    if (inOrder) {
+      return;
+    }
+    // The difference is unsigned. There are about a quarter as many buckets as keys.
+    int rangeBits = Long.SIZE - Long.numberOfLeadingZeros(max - min);
+    int digitBits =
+        Math.min(MAX_DIGIT_BITS, Integer.SIZE - Integer.numberOfLeadingZeros(end - from) - 2);
+    int shift = Math.max(0, rangeBits - digitBits);
+    int bucketCount = (int) ((max - min) >>> shift) + 1;
+    int[] boundaries = clearedBoundaries(depth, bucketCount);
+    computeBucketStarts(from, end, min, shift, boundaries, bucketCount);
+    distribute(from, end, min, shift, boundaries);
+    for (int bucket = 0, start = from; shift > 0 && bucket < bucketCount; bucket++) {
+      if (boundaries[bucket] - start > 1) {
+        radixSort(start, boundaries[bucket], depth + 1);
       }
-      distributeByByte(source, sourceRows, target, targetRows, from, end, shift);
-      long[] swap = source;
-      source = target;
-      target = swap;
-      int[] swapRows = sourceRows;
-      sourceRows = targetRows;
-      targetRows = swapRows;
-    }
-    if (source != sortKeys) {
-      System.arraycopy(source, from, sortKeys, from, end - from);
-      System.arraycopy(sourceRows, from, rowNumbers, from, end - from);
+      start = boundaries[bucket];
     }
   }
 
-  private void distributeByByte(
-      long[] source,
-      int[] sourceRows,
-      long[] target,
-      int[] targetRows,
-      int from,
-      int end,
-      int shift) {
-    // flips the sign bit in the top byte, so that negative numbers come first
-    int sign = shift + Byte.SIZE == Long.SIZE ? 1 << Byte.SIZE - 1 : 0;
-    int[] bucketStarts = new int[BYTE_MASK + 2];
+  private int[] clearedBoundaries(int depth, int bucketCount) {
+    if (depth == boundariesByDepth.size()) {
+      boundariesByDepth.add(new int[Math.min(rowNumbers.length, 1 << MAX_DIGIT_BITS)]);
+    }
+    int[] boundaries = boundariesByDepth.get(depth);
+    Arrays.fill(boundaries, 0, bucketCount, 0);
+    return boundaries;
+  }
+
+  private void computeBucketStarts(
+      int from, int end, long min, int shift, int[] starts, int bucketCount) {
     for (int i = from; i < end; i++) {
-      bucketStarts[((int) (source[i] >>> shift) & BYTE_MASK ^ sign) + 1]++;
+      starts[(int) ((sortKeys[i] - min) >>> shift)]++;
     }
-    bucketStarts[0] = from;
-    for (int i = 1; i < bucketStarts.length; i++) {
-      bucketStarts[i] += bucketStarts[i - 1];
+    for (int bucket = 0, start = from; bucket < bucketCount; bucket++) {
+      int count = starts[bucket];
+      starts[bucket] = start;
+      start += count;
     }
+  }
+
+  /** Moves each key to its bucket. The starts of the buckets thereby become their ends. */
+  private void distribute(int from, int end, long min, int shift, int[] boundaries) {
     for (int next = from; next < end; next += CANCELLATION_CHECK_INTERVAL) {
       cancellation.check();
       int stop = Math.min(end - next, CANCELLATION_CHECK_INTERVAL) + next;
       for (int i = next; i < stop; i++) {
-        int targetIndex = bucketStarts[(int) (source[i] >>> shift) & BYTE_MASK ^ sign]++;
-        target[targetIndex] = source[i];
-        targetRows[targetIndex] = sourceRows[i];
+        long key = sortKeys[i];
+        int target = boundaries[(int) ((key - min) >>> shift)]++;
+        scratchKeys[target] = key;
+        scratchRows[target] = rowNumbers[i];
       }
     }
+    System.arraycopy(scratchKeys, from, sortKeys, from, end - from);
+    System.arraycopy(scratchRows, from, rowNumbers, from, end - from);
   }
 
   /**
    * Sorts the range {@code from} (inclusive) to {@code end} (exclusive) with merge sort. Rows with
-   * equal keys are ordered by {@code tieBreaker}, if it is not null. Each sort key is moved
-   * together with its row number, so the merge reads both arrays sequentially. Looking keys up by
-   * row number would need random access.
+   * equal keys are ordered by {@code tieBreaker}. Each sort key is moved together with its row
+   * number, so the merge reads both arrays sequentially. Looking keys up by row number would need
+   * random access.
    */
-  void sort(int from, int end, @Nullable RowComparison tieBreaker) {
+  void sort(int from, int end, RowComparison tieBreaker) {
     for (int first = from; first < end; first += INITIAL_RUN_LENGTH) {
       if ((first - from & CANCELLATION_CHECK_INTERVAL - 1) == 0) {
         cancellation.check();
@@ -193,7 +212,7 @@ public final class LongKeySort {
       int from,
       int middle,
       int end,
-      @Nullable RowComparison tieBreaker) {
+      RowComparison tieBreaker) {
     int left = from;
     int right = middle;
     for (int at = from; at < end; at++) {

@@ -10,7 +10,9 @@ import io.nyala.engine.spill.SpillFile;
 import io.nyala.spi.plan.SortKey;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.VectorBatch;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -19,20 +21,41 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sorts its whole input. It sorts in memory if the rows fit. Otherwise it writes sorted runs to
  * disk and merges them at the end. Equal rows keep their order.
+ *
+ * <p>The first sort keys can be declared as group keys. Rows with equal group keys are then
+ * adjacent and sorted, but the groups come in any order. A large input is then sorted in {@link
+ * SortBuckets}, which is faster.
  */
 public final class SortOperator extends SpillingOperator {
   /** Largest number of runs that are merged at once. Fewer are merged if memory is short. */
   private static final int MAX_FAN_IN = 64;
 
+  private static final int BUCKET_COUNT = 32;
+
+  /** The collected rows are divided into buckets when they reach this size. */
+  private static final long MIN_BYTES_FOR_BUCKETS = 2 << 20;
+
+  /** Each column of each bucket has unused space, so buckets need this much memory per column. */
+  private static final long MIN_LIMIT_PER_COLUMN_FOR_BUCKETS = 32 << 20;
+
+  private static final int ROWS_PER_COPY = 4096;
+
   private final OperatorContext context;
   private final List<DataType> types;
   private final RowOrder order;
   private final int[] allColumnIndexes;
+  private final int[] groupColumns;
   private final List<SpillFile> runs = new ArrayList<>();
 
-  private @Nullable RowStore rows;
+  /** The collected rows; null once their output from memory has begun, or after closing. */
+  private @Nullable SortBuckets rows;
 
-  /** The row numbers in sorted order. Set when the input ends, unless rows were spilled. */
+  private boolean mayDivideIntoBuckets;
+
+  /** The buckets whose rows remain to be returned from memory. */
+  private final Deque<RowStore> outputBuckets = new ArrayDeque<>();
+
+  /** The sorted row numbers of the first output bucket; null until that bucket is sorted. */
   private int @Nullable [] sortedRows;
 
   private int emittedRowCount;
@@ -40,12 +63,31 @@ public final class SortOperator extends SpillingOperator {
   private @Nullable IntermediateMerge intermediateMerge;
 
   public SortOperator(OperatorContext context, List<DataType> types, List<SortKey> keys) {
+    this(context, types, keys, new Grouping(0, 1));
+  }
+
+  /**
+   * Allows a sort to return groups in any order.
+   *
+   * @param keyCount how many of the first sort keys are group keys
+   * @param driverCount how many such sorts share the query's memory
+   */
+  public record Grouping(int keyCount, int driverCount) {}
+
+  public SortOperator(
+      OperatorContext context, List<DataType> types, List<SortKey> keys, Grouping grouping) {
     super(context.memory());
     this.context = context;
     this.types = types;
     this.order = new RowOrder(keys);
     this.allColumnIndexes = IntStream.range(0, types.size()).toArray();
-    this.rows = new RowStore(types);
+    this.groupColumns =
+        keys.stream().limit(grouping.keyCount()).mapToInt(SortKey::column).toArray();
+    this.rows = new SortBuckets(types, groupColumns, 1);
+    this.mayDivideIntoBuckets =
+        grouping.keyCount() > 0
+            && context.memory().effectiveLimit() / grouping.driverCount() / types.size()
+                >= MIN_LIMIT_PER_COLUMN_FOR_BUCKETS;
   }
 
   @Override
@@ -55,73 +97,115 @@ public final class SortOperator extends SpillingOperator {
 
   @Override
   protected boolean tryAdd(VectorBatch batch) {
-    RowStore store = rows;
-    if (store == null) {
+    SortBuckets collected = rows;
+    if (collected == null) {
       return true;
     }
-    DecodedColumn[] columns = DecodedColumn.of(batch, allColumnIndexes);
-    int size = store.size() + batch.size();
-    // Also reserve the memory for sorting now, so that the rows can still be sorted and spilled
-    // when memory is short.
+    SortBuckets.DividedBatch divided =
+        collected.divide(DecodedColumn.of(batch, allColumnIndexes), batch.size());
     if (!reserveUnlessSpillNeeded(
-        store.heapBytes()
-            + store.growthBytes(columns, batch.size())
-            + RowOrder.bytesNeededToSort(size))) {
+        bytesToKeepAndSort(collected)
+            + divided.growthBytes()
+            + RowOrder.bytesNeededToSort(batch.size()))) {
       return false;
     }
-    store.append(columns, null, batch.size());
-    context.memory().setReservedBytes(store.heapBytes() + RowOrder.bytesNeededToSort(size));
+    divided.append();
+    if (mayDivideIntoBuckets && collected.heapBytes() >= MIN_BYTES_FOR_BUCKETS) {
+      mayDivideIntoBuckets = false;
+      collected = divideIntoBuckets(collected);
+      rows = collected;
+    }
+    context.memory().setReservedBytes(bytesToKeepAndSort(collected));
     return true;
+  }
+
+  /**
+   * Returns the bytes of the rows and of their sort. Reserving both ensures that the rows can still
+   * be sorted and spilled when memory is short.
+   */
+  private static long bytesToKeepAndSort(SortBuckets collected) {
+    return collected.heapBytes() + RowOrder.bytesNeededToSort(collected.size());
+  }
+
+  /** Returns a copy of the rows in many buckets, or the rows themselves if memory is short. */
+  private SortBuckets divideIntoBuckets(SortBuckets undivided) {
+    RowStore source = undivided.filledBuckets().get(0);
+    SortBuckets copy = new SortBuckets(types, groupColumns, BUCKET_COUNT);
+    for (int from = 0; from < source.size(); from += ROWS_PER_COPY) {
+      int[] part = IntStream.range(from, Math.min(source.size(), from + ROWS_PER_COPY)).toArray();
+      long bytes =
+          bytesToKeepAndSort(undivided)
+              + copy.heapBytes()
+              + source.gatherResultBytes(part, part.length);
+      if (!context.memory().trySetReservedBytes(bytes)) {
+        return undivided;
+      }
+      SortBuckets.DividedBatch divided =
+          copy.divide(
+              DecodedColumn.of(source.gather(part, part.length), allColumnIndexes), part.length);
+      if (!context.memory().trySetReservedBytes(bytes + divided.growthBytes())) {
+        return undivided;
+      }
+      divided.append();
+    }
+    return copy;
   }
 
   /** Returns the bytes that spilling the collected rows could free. */
   @Override
   public long revocableBytes() {
-    RowStore store = rows;
+    SortBuckets collected = rows;
     boolean canSpill =
         context.spillArea() != null
             && merger == null
             && intermediateMerge == null
-            && sortedRows == null
             && !isWritingToDisk();
-    return canSpill && store != null && store.size() > 0
-        ? store.heapBytes() + RowOrder.bytesNeededToSort(store.size())
+    return canSpill && collected != null && collected.size() > 0
+        ? bytesToKeepAndSort(collected)
         : 0;
   }
 
-  /** Starts to free memory by writing the collected rows to disk as one sorted run. */
+  /** Starts to free memory by writing each bucket to disk as a sorted run. */
   @Override
   public CompletableFuture<Void> startRevokingMemory() {
-    RowStore store = rows;
+    SortBuckets collected = rows;
     SpillArea spill = context.spillArea();
-    if (store == null || spill == null) {
+    if (collected == null || spill == null) {
       return NOT_BLOCKED;
     }
-    int[] sortedOrder = order.sort(store, context.cancellation());
-    SpillFile run = spill.createFile(context.statistics(), context.cancellation());
-    runs.add(run);
-    return registerSpillWrite(
-        run.write(SpillBatches.of(store, sortedOrder, 0, sortedOrder.length)));
+    mayDivideIntoBuckets = false;
+    // One run is written at a time, because each write needs a buffer.
+    CompletableFuture<Void> writes = NOT_BLOCKED;
+    for (RowStore bucket : collected.filledBuckets()) {
+      int[] sortedOrder = order.sort(bucket, context.cancellation());
+      SpillFile run = spill.createFile(context.statistics(), context.cancellation());
+      runs.add(run);
+      writes =
+          writes.thenCompose(
+              unused -> run.write(SpillBatches.of(bucket, sortedOrder, 0, sortedOrder.length)));
+    }
+    return registerSpillWrite(writes);
   }
 
   @Override
   protected void onWriteFinished() {
     if (intermediateMerge == null) {
-      rows = new RowStore(types);
+      rows = new SortBuckets(types, groupColumns, 1);
       context.memory().setReservedBytes(0);
     }
   }
 
-  /** Handles the end of the input: sorts the rows in memory, or merges the spilled runs. */
+  /** Handles the end of the input: begins the output from memory, or merges the spilled runs. */
   @Override
   protected void onInputEnded() {
-    RowStore store = rows;
-    if (store == null || intermediateMerge != null) {
+    SortBuckets collected = rows;
+    if (collected == null || intermediateMerge != null) {
       return;
     }
     if (runs.isEmpty()) {
-      sortedRows = order.sort(store, context.cancellation());
-    } else if (store.size() > 0) {
+      outputBuckets.addAll(collected.filledBuckets());
+      rows = null;
+    } else if (collected.size() > 0) {
       var unused = startRevokingMemory(); // onInputEnded() is called again after the write
     } else {
       mergeRuns();
@@ -204,33 +288,53 @@ public final class SortOperator extends SpillingOperator {
     if (activeMerger != null) {
       return activeMerger.nextOutputBatch();
     }
-    RowStore store = rows;
+    RowStore bucket = outputBuckets.peek();
+    return bucket == null ? null : nextBatchOf(bucket);
+  }
+
+  private VectorBatch nextBatchOf(RowStore bucket) {
     int[] sortedOrder = sortedRows;
-    if (store == null || sortedOrder == null || emittedRowCount == sortedOrder.length) {
-      return null;
+    if (sortedOrder == null) {
+      sortedOrder = order.sort(bucket, context.cancellation());
+      sortedRows = sortedOrder;
     }
-    int[] part = context.chooseOutputRows(store, sortedOrder, emittedRowCount, sortedOrder.length);
+    int[] part = context.chooseOutputRows(bucket, sortedOrder, emittedRowCount, sortedOrder.length);
     emittedRowCount += part.length;
-    long heldBytes = store.heapBytes() + 4L * sortedOrder.length;
-    context.memory().setReservedBytes(heldBytes + store.gatherResultBytes(part, part.length));
-    VectorBatch batch = store.gather(part, part.length);
+    context.memory().setReservedBytes(outputBytes() + bucket.gatherResultBytes(part, part.length));
+    VectorBatch batch = bucket.gather(part, part.length);
+    if (emittedRowCount == sortedOrder.length) {
+      outputBuckets.remove();
+      sortedRows = null;
+      emittedRowCount = 0;
+    }
     // Releases the reservation for the batch, which the caller accounts for.
-    context.memory().setReservedBytes(heldBytes);
+    context.memory().setReservedBytes(outputBytes());
     return batch;
+  }
+
+  /** Returns the bytes of the output buckets, with the memory for sorting the unsorted ones. */
+  private long outputBytes() {
+    long bytes = 0;
+    boolean isSorted = sortedRows != null;
+    for (RowStore bucket : outputBuckets) {
+      bytes += bucket.heapBytes();
+      bytes += isSorted ? 4L * bucket.size() : RowOrder.bytesNeededToSort(bucket.size());
+      isSorted = false;
+    }
+    return bytes;
   }
 
   @Override
   public boolean isFinished() {
-    int[] sortedOrder = sortedRows;
     StreamMerger activeMerger = merger;
-    return rows == null
-        || (sortedOrder != null && emittedRowCount == sortedOrder.length)
+    return (rows == null && outputBuckets.isEmpty())
         || (activeMerger != null && activeMerger.isFinished());
   }
 
   @Override
   protected void releaseResources() {
     rows = null;
+    outputBuckets.clear();
     sortedRows = null;
     StreamMerger activeMerger = merger;
     merger = null;

@@ -3,7 +3,6 @@ package io.nyala.engine.operator.window;
 import io.nyala.engine.column.ColumnStore;
 import io.nyala.engine.column.DecodedColumn;
 import io.nyala.engine.column.RowStore;
-import io.nyala.engine.operator.sort.RowOrder;
 import io.nyala.spi.plan.SortKey;
 import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.Vector;
@@ -56,16 +55,11 @@ record SortedRows(
     for (int i = 0; i < size; i++) {
       order[i] = i;
     }
-    int[] partitionStart = new int[size];
-    int[] peerStart = new int[size];
-    RowOrder byPartition = new RowOrder(sortKeysForPartitioning(partitionKeys));
-    RowOrder byOrder = new RowOrder(orderKeys);
-    for (int i = 1; i < size; i++) {
-      boolean samePartition = byPartition.compare(rows, order[i - 1], order[i]) == 0;
-      partitionStart[i] = samePartition ? partitionStart[i - 1] : i;
-      boolean isPeer = samePartition && byOrder.compare(rows, order[i - 1], order[i]) == 0;
-      peerStart[i] = isPeer ? peerStart[i - 1] : i;
-    }
+    boolean[] changes = new boolean[size];
+    partitionKeys.forEach(key -> rows.column(key).markChanges(size, changes));
+    int[] partitionStart = startsFromChanges(changes);
+    orderKeys.forEach(key -> rows.column(key.column()).markChanges(size, changes));
+    int[] peerStart = startsFromChanges(changes);
     return new SortedRows(
         rows,
         orderKeys,
@@ -80,6 +74,16 @@ record SortedRows(
   /** Returns sort keys that bring the rows of each partition together. */
   static List<SortKey> sortKeysForPartitioning(List<Integer> partitionKeys) {
     return partitionKeys.stream().map(key -> new SortKey(key, true, false)).toList();
+  }
+
+  private static int[] startsFromChanges(boolean[] changes) {
+    int[] starts = new int[changes.length];
+    int start = 0;
+    for (int i = 0; i < starts.length; i++) {
+      start = changes[i] ? i : start;
+      starts[i] = start;
+    }
+    return starts;
   }
 
   private static int[] endsFromStarts(int[] starts) {

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes window functions. The operator sorts its input by the PARTITION BY and ORDER BY keys,
  * and spills to disk if necessary. Then it computes the functions over a few whole partitions at a
- * time. A long partition is processed one part at a time (see {@link StreamedPartition}). The rows
- * are returned in sorted order. All rows of a partition must go to the same instance of this
- * operator.
+ * time. A long partition is processed one part at a time (see {@link StreamedPartition}). The
+ * partitions are returned in any order, each with its rows sorted. All rows of a partition must go
+ * to the same instance of this operator.
  */
 public final class WindowOperator implements Operator {
   private static final long MAX_COMPUTE_THRESHOLD_BYTES = 1 << 20;
@@ -56,7 +56,15 @@ public final class WindowOperator implements Operator {
   private @Nullable ComputedRows computedRows;
   private boolean closed;
 
+  /** Creates the operator of a pipeline with one driver. */
   public WindowOperator(OperatorContext operatorContext, Window window) {
+    this(operatorContext, window, 1);
+  }
+
+  /**
+   * @param driverCount how many instances of this operator share the query's memory
+   */
+  public WindowOperator(OperatorContext operatorContext, Window window, int driverCount) {
     this.operatorContext = operatorContext;
     this.bufferedRowsContext = operatorContext.childContext("partitions");
     this.window = window;
@@ -71,7 +79,9 @@ public final class WindowOperator implements Operator {
     List<SortKey> keys = new ArrayList<>(partitions);
     keys.addAll(window.orderKeys());
     this.sortContext = operatorContext.childContext("sorting");
-    this.sortOperator = new SortOperator(sortContext, types, keys);
+    this.sortOperator =
+        new SortOperator(
+            sortContext, types, keys, new SortOperator.Grouping(partitions.size(), driverCount));
   }
 
   @Override

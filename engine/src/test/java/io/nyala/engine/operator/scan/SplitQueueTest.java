@@ -47,7 +47,7 @@ final class SplitQueueTest {
   /** More would wait here, while those who had them could have begun them. */
   @Test
   void aDriverTakesOverOneSplitAtATime() {
-    SplitQueue splits = new SplitQueue(List.of(), Collections.nCopies(3, lender));
+    SplitQueue splits = new SplitQueue(List.of(), Collections.nCopies(3, lender), false);
     splits.registerDriver();
     for (int i = 0; i < 5; i++) {
       assertThat(splits.pollSplit()).isNull();
@@ -69,7 +69,7 @@ final class SplitQueueTest {
 
   @Test
   void splitsThatNobodyWantsAreNotGivenAway() {
-    SplitQueue splits = new SplitQueue(List.of(split(0), split(1)), List.of());
+    SplitQueue splits = new SplitQueue(List.of(split(0), split(1)), List.of(), false);
     splits.registerDriver();
     assertThat(splits.pollSplit()).isEqualTo(split(0));
     splits.unregisterDriver();

@@ -79,7 +79,7 @@ class TableScanOperatorTest {
   private TableScanOperator scan(int splits, long memory) {
     SplitQueue queue =
         new SplitQueue(
-            IntStream.range(0, splits).mapToObj(SplitQueueTest::split).toList(), List.of());
+            IntStream.range(0, splits).mapToObj(SplitQueueTest::split).toList(), List.of(), false);
     return new TableScanOperator(
         Contexts.context(MemoryPool.root("test", memory), new CancellationToken(), 100),
         SCAN,
