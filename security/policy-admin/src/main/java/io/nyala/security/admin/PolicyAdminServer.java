@@ -26,6 +26,7 @@ import jakarta.servlet.DispatcherType;
 import jakarta.servlet.MultipartConfigElement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -163,7 +164,7 @@ public final class PolicyAdminServer implements AutoCloseable {
       AuditArchive archive,
       SpnegoFilter filter) {
     JERSEY_PROVIDER_LOG.setLevel(Level.SEVERE);
-    JERSEY_RESPONSE_LOG.setFilter(entry -> !isClientDisconnect(entry.getThrown()));
+    JERSEY_RESPONSE_LOG.setFilter(entry -> !isClosedConnection(entry.getThrown()));
     ResourceConfig resources = new ResourceConfig();
     resources.property(ServerProperties.WADL_FEATURE_DISABLE, true);
     resources.register(new JsonBodies());
@@ -202,9 +203,15 @@ public final class PolicyAdminServer implements AutoCloseable {
     return context;
   }
 
-  private static boolean isClientDisconnect(@Nullable Throwable failure) {
+  /**
+   * Jetty throws {@link EofException} if a write finds the connection closed. Its {@code
+   * WriteFlusher.onClose} throws {@link ClosedChannelException} if the write was already waiting.
+   */
+  private static boolean isClosedConnection(@Nullable Throwable failure) {
     return failure != null
-        && (failure instanceof EofException || isClientDisconnect(failure.getCause()));
+        && (failure instanceof EofException
+            || failure instanceof ClosedChannelException
+            || isClosedConnection(failure.getCause()));
   }
 
   private static Optional<BasicScheme> createPasswordScheme(SiteConfiguration configuration) {

@@ -341,19 +341,18 @@ class PolicyAdminExtrasTest {
       String request =
           "GET %s HTTP/1.1\r\nHost: localhost\r\nCookie: %s\r\n\r\n"
               .formatted(path, cookie.split(";", 2)[0]);
-      try (Socket socket = new Socket("localhost", alone.port())) {
-        socket.setSoLinger(true, 0);
-        socket.getOutputStream().write(request.repeat(200).getBytes(StandardCharsets.US_ASCII));
-        assertThat(socket.getInputStream().read()).isEqualTo('H');
+      for (int client = 0; client < 10; client++) {
+        try (Socket socket = new Socket("localhost", alone.port())) {
+          socket.setSoLinger(true, 0);
+          socket.getOutputStream().write(request.repeat(200).getBytes(StandardCharsets.US_ASCII));
+          assertThat(socket.getInputStream().read()).isEqualTo('H');
+        }
       }
+      // Check before the server stops, because its stop makes requests fail for other reasons.
+      assertThat(logged).extracting(LogRecord::getThrown).isEmpty();
     } finally {
       jersey.removeHandler(handler);
     }
-    // A request that still runs when the server stops fails for that reason, not for its client.
-    assertThat(logged)
-        .filteredOn(entry -> !String.valueOf(entry.getThrown()).endsWith("has been shut down"))
-        .extracting(LogRecord::getMessage)
-        .isEmpty();
   }
 
   private static AuditRecord denial(String user) {
