@@ -14,7 +14,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,8 +103,9 @@ public final class ClassArchive {
     if (Files.notExists(directory)) {
       setPermissions(Files.createDirectories(directory), "rwxr-xr-x");
     }
-    try (FileChannel channel = FileChannel.open(file("lock"), CREATE, WRITE);
-        FileLock unused = channel.lock()) {
+    try (FileChannel channel = FileChannel.open(file("lock"), CREATE, WRITE)) {
+      // Closing the channel releases the lock.
+      channel.lock();
       if (isUpToDate()) {
         return false;
       }
