@@ -3,6 +3,8 @@ package io.nyala.sandbox.control.archive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -11,22 +13,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.AutoComplete;
-import picocli.CommandLine;
 
 final class ClassArchiveTest {
-  private static final String FROM_ARCHIVE = "picocli.CommandLine source: shared objects file";
+  private static final String FROM_ARCHIVE = "core.JsonFactory source: shared objects file";
 
   @TempDir Path directory;
 
   @Test
   void aJvmUsesTheArchiveUntilAJarChangesAndThenStartsWithoutIt() throws Exception {
-    Path home = directory.resolve("a home");
+    Path home = directory.resolve("home");
     Path library = Files.createDirectories(home.resolve("lib/control"));
     Path jar =
         Files.copy(
-            Path.of(CommandLine.class.getProtectionDomain().getCodeSource().getLocation().toURI()),
-            library.resolve("picocli 1+2.jar"));
+            Path.of(JsonFactory.class.getProtectionDomain().getCodeSource().getLocation().toURI()),
+            library.resolve("jackson-core.jar"));
     ClassArchive archive = new ClassArchive(home, "control");
     assertThat(archive.classPathOptions("x")).containsExactly("-cp", "x");
 
@@ -42,7 +42,7 @@ final class ClassArchiveTest {
     Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
     assertThat(archive.isUpToDate()).isFalse();
     assertThat(loadedClasses(archive, jar))
-        .contains("picocli.CommandLine source: file:")
+        .contains("core.JsonFactory source: file:")
         .doesNotContain(FROM_ARCHIVE);
   }
 
@@ -51,8 +51,11 @@ final class ClassArchiveTest {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xlog:class+load"));
     command.addAll(archive.classPathOptions(jar.toString()));
-    command.addAll(List.of(AutoComplete.class.getName(), "--help"));
+    command.add(ClassPreloader.class.getName());
     Process jvm = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try (OutputStream in = jvm.getOutputStream()) {
+      in.write("com.fasterxml.jackson.core JsonFactory".getBytes(UTF_8));
+    }
     String output = new String(jvm.getInputStream().readAllBytes(), UTF_8);
     assertThat(jvm.waitFor()).isZero();
     return output;
