@@ -348,7 +348,7 @@ class PolicyAdminExtrasTest {
           assertThat(socket.getInputStream().read()).isEqualTo('H');
         }
       }
-      // Check before the server stops, because its stop makes requests fail for other reasons.
+      // Check the log while the server runs: stopping it aborts requests, which logs other errors.
       assertThat(logged).extracting(LogRecord::getThrown).isEmpty();
     } finally {
       jersey.removeHandler(handler);
