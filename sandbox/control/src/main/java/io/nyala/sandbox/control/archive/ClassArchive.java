@@ -150,7 +150,8 @@ public final class ClassArchive {
     return jars().stream().filter(jar -> !nameOf(jar).startsWith("nyala-")).toList();
   }
 
-  private void writeJar() throws IOException {
+  /** Writes the jar whose manifest lists the archived jars. Tests call this method directly. */
+  void writeJar() throws IOException {
     Manifest manifest = new Manifest();
     Attributes attributes = manifest.getMainAttributes();
     attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import java.io.OutputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +48,23 @@ final class ClassArchiveTest {
     assertThat(loadedClasses(archive, jar))
         .contains("core.JsonFactory source: file:")
         .doesNotContain(FROM_ARCHIVE);
+  }
+
+  @Test
+  void aClassLoaderFindsJarsWithSpacesInTheirNamesThroughTheManifest() throws Exception {
+    Path library = Files.createDirectories(directory.resolve("lib/control"));
+    Path archives = Files.createDirectory(directory.resolve("archives"));
+    try (JarOutputStream out =
+        new JarOutputStream(Files.newOutputStream(library.resolve("a driver 1+2 100%.jar")))) {
+      out.putNextEntry(new JarEntry("marker"));
+    }
+
+    new ClassArchive(directory, "control").writeJar();
+
+    URL[] classPath = {archives.resolve("control.jar").toUri().toURL()};
+    try (URLClassLoader loader = new URLClassLoader(classPath, null)) {
+      assertThat(loader.findResource("marker")).isNotNull();
+    }
   }
 
   private static String loadedClasses(ClassArchive archive, Path jar) throws Exception {
