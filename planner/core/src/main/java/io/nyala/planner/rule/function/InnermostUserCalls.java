@@ -1,6 +1,5 @@
 package io.nyala.planner.rule.function;
 
-import io.nyala.planner.logical.NyalaFunction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,11 +8,7 @@ import java.util.function.IntFunction;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
-import org.apache.calcite.sql.SqlOperator;
-import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * For example, {@code CASE WHEN a THEN f(b) END} needs f only for rows in which a is true. For the
  * other rows, f must not be called, because it might fail.
  */
-final class InnermostUserCalls extends RexShuttle {
-  private final RexBuilder builder;
+final class InnermostUserCalls extends ConditionTrackingShuttle {
   private final List<InnermostCall> calls = new ArrayList<>();
   private final Map<InnermostCall, Integer> indexByCall = new HashMap<>();
 
@@ -32,9 +26,6 @@ final class InnermostUserCalls extends RexShuttle {
    * calls can share an index.
    */
   private final List<Integer> callIndexByOccurrence = new ArrayList<>();
-
-  /** The conditions under which the currently visited expression is evaluated. */
-  private List<RexNode> conditions = List.of();
 
   /**
    * Maps the index of a collected call to its replacement. Null while calls are being collected.
@@ -51,7 +42,7 @@ final class InnermostUserCalls extends RexShuttle {
   record InnermostCall(RexCall call, List<RexNode> conditions) {}
 
   InnermostUserCalls(RexBuilder builder) {
-    this.builder = builder;
+    super(builder);
   }
 
   void collect(RexNode expression) {
@@ -79,34 +70,10 @@ final class InnermostUserCalls extends RexShuttle {
     if (UserFunctionColumns.isNonAggregateUserFunction(call)) {
       boolean dependsOnOtherUserCall =
           call.getOperands().stream().anyMatch(UserFunctionExtraction::callsUserFunction)
-              || conditions.stream().anyMatch(UserFunctionExtraction::callsUserFunction);
+              || conditions().stream().anyMatch(UserFunctionExtraction::callsUserFunction);
       return dependsOnOtherUserCall ? super.visitCall(call) : collectOrReplace(call);
     }
-    return switch (call.getKind()) {
-      case CASE -> visitCase(call);
-      case AND -> visitShortCircuit(call, SqlStdOperatorTable.IS_NOT_FALSE);
-      case OR -> visitShortCircuit(call, SqlStdOperatorTable.IS_NOT_TRUE);
-      case COALESCE -> visitShortCircuit(call, SqlStdOperatorTable.IS_NULL);
-      default ->
-          isCoalesce(call)
-              ? visitShortCircuit(call, SqlStdOperatorTable.IS_NULL)
-              : super.visitCall(call);
-    };
-  }
-
-  private static boolean isCoalesce(RexCall call) {
-    return call.getOperator() instanceof NyalaFunction function
-        && (function.function().name().equals("coalesce")
-            || function.function().name().equals("nvl"));
-  }
-
-  /**
-   * Visits a window function and ignores the enclosing conditions. The function reads its arguments
-   * from all rows, even from rows that do not need its result.
-   */
-  @Override
-  public RexNode visitOver(RexOver over) {
-    return visitUnderConditions(List.of(), () -> super.visitOver(over));
+    return super.visitCall(call);
   }
 
   private RexNode collectOrReplace(RexCall call) {
@@ -114,7 +81,7 @@ final class InnermostUserCalls extends RexShuttle {
     if (replace != null) {
       return replace.apply(callIndexByOccurrence.get(nextOccurrence++));
     }
-    InnermostCall found = new InnermostCall(call, conditions);
+    InnermostCall found = new InnermostCall(call, conditions());
     Integer index = RexUtil.isDeterministic(call) ? indexByCall.get(found) : null;
     if (index == null) {
       index = calls.size();
@@ -123,69 +90,5 @@ final class InnermostUserCalls extends RexShuttle {
     }
     callIndexByOccurrence.add(index);
     return call;
-  }
-
-  /**
-   * Visits the operands of AND, OR or COALESCE. Each operand is needed only if the preceding ones
-   * have not decided the result.
-   *
-   * @param undecidedTest a test that is true for an operand that leaves the result open, such as IS
-   *     NOT FALSE for AND
-   */
-  private RexNode visitShortCircuit(RexCall call, SqlOperator undecidedTest) {
-    List<RexNode> operands = new ArrayList<>();
-    List<RexNode> enclosingConditions = conditions;
-    List<RexNode> activeConditions = enclosingConditions;
-    for (RexNode operand : call.getOperands()) {
-      operands.add(visitUnderConditions(activeConditions, () -> operand.accept(this)));
-      activeConditions =
-          appendConditionIfRepeatable(activeConditions, builder.makeCall(undecidedTest, operand));
-    }
-    return call.clone(call.getType(), operands);
-  }
-
-  private RexNode visitCase(RexCall call) {
-    List<RexNode> operands = new ArrayList<>();
-    List<RexNode> activeConditions = conditions;
-    int last = call.getOperands().size() - 1;
-    for (int i = 0; i < last; i += 2) {
-      RexNode when = call.getOperands().get(i);
-      RexNode then = call.getOperands().get(i + 1);
-      operands.add(visitUnderConditions(activeConditions, () -> when.accept(this)));
-      operands.add(
-          visitUnderConditions(
-              appendConditionIfRepeatable(activeConditions, when), () -> then.accept(this)));
-      activeConditions =
-          appendConditionIfRepeatable(
-              activeConditions, builder.makeCall(SqlStdOperatorTable.IS_NOT_TRUE, when));
-    }
-    operands.add(
-        visitUnderConditions(activeConditions, () -> call.getOperands().get(last).accept(this)));
-    return call.clone(call.getType(), operands);
-  }
-
-  private RexNode visitUnderConditions(
-      List<RexNode> newConditions, java.util.function.Supplier<RexNode> visit) {
-    List<RexNode> enclosingConditions = conditions;
-    conditions = newConditions;
-    RexNode result = visit.get();
-    conditions = enclosingConditions;
-    return result;
-  }
-
-  /**
-   * Extends the list of conditions under which a call is needed. These conditions are evaluated
-   * twice: before the call, and again in the original expression. A condition that is
-   * non-deterministic or contains a window function cannot safely be evaluated twice, so it is left
-   * out. The user-defined function is then called for more rows than necessary.
-   */
-  private static List<RexNode> appendConditionIfRepeatable(
-      List<RexNode> existingConditions, RexNode condition) {
-    if (!RexUtil.isDeterministic(condition) || RexOver.containsOver(condition)) {
-      return existingConditions;
-    }
-    List<RexNode> extended = new ArrayList<>(existingConditions);
-    extended.add(condition);
-    return extended;
   }
 }
