@@ -17,6 +17,9 @@ import org.apache.calcite.sql.type.OperandTypes;
  * Calcite's own operators instead of this class: AND, OR, NOT, IS NULL, IS NOT NULL, CASE, CAST,
  * the comparisons of two values of one type, and {@code <=>} (IS NOT DISTINCT FROM). IN with a list
  * of constants is represented by {@link HiveOperators#IN}.
+ *
+ * <p>Each nondeterministic call in the SQL text must have an instance of its own. The optimizer
+ * recognizes the copies of a call by that instance.
  */
 public final class NyalaFunction extends SqlFunction {
   private final ResolvedFunction function;

@@ -28,6 +28,9 @@ import org.apache.calcite.util.Util;
  * row with an additional column. This column holds the aggregate's result in one row of the group
  * and NULL in the other rows. Second, a built-in MAX over that column picks the result; see {@link
  * io.nyala.planner.rule.function.UserAggregateExtraction}.
+ *
+ * <p>Each nondeterministic call in the SQL text must have an instance of its own. The optimizer
+ * recognizes the copies of a call by that instance.
  */
 public final class UserSqlFunction extends SqlFunction {
   private final UserFunction function;

@@ -12,6 +12,7 @@ import io.nyala.planner.rule.ScanPushDown;
 import io.nyala.planner.rule.aggregate.AggregatePushDown;
 import io.nyala.planner.rule.aggregate.AggregateRewrite;
 import io.nyala.planner.rule.aggregate.GroupReduction;
+import io.nyala.planner.rule.function.NondeterministicCallExtraction;
 import io.nyala.planner.rule.function.UserFunctionExtraction;
 import io.nyala.planner.rule.join.JoinReorder;
 import io.nyala.planner.rule.join.SemiJoinPushDown;
@@ -64,8 +65,12 @@ public final class Optimizer {
     SemiJoinPushDown semiJoinPushDown = new SemiJoinPushDown(estimator);
     List<Phase> all =
         List.of(
+            new Phase(
+                "nondeterministic-calls", false, false, NondeterministicCallExtraction::apply),
             new Phase("subquery-to-join", true, false, SubqueryToJoin::apply),
             new Phase("subquery-removal", false, true, SubqueryRemoval::apply),
+            new Phase(
+                "nondeterministic-calls-again", false, true, NondeterministicCallExtraction::apply),
             new Phase("protected-scans", false, true, this::optimizeProtectedScans),
             new Phase("constant-folding", true, true, constantFolding::apply),
             new Phase("aggregate-rewrite", false, true, AggregateRewrite::apply),

@@ -68,6 +68,21 @@ class UserFunctionPlanTest {
   }
 
   @Test
+  void callsANondeterministicOperandOnce() {
+    assertThat(plan("select nullif(draw(delay), 1) between 1 and 5 from flights"))
+        .containsOnlyOnce("default.draw(");
+    assertThat(plan("select 1 from flights join airports on draw(state) between delay and 5"))
+        .containsOnlyOnce("default.draw(");
+  }
+
+  @Test
+  void callsANondeterministicOperandOnlyInItsBranch() {
+    assertThat(plan("select if(dest = 'SFO', draw(delay) between 1 and 5, false) from flights"))
+        .containsOnlyOnce("default.draw(")
+        .containsSubsequence("UserFunctions default.draw(", "(dest = 'SFO')", "TableScan");
+  }
+
+  @Test
   void evaluatesCallsOfCallsInRounds() {
     assertThat(plan("select f(g(delay)) + 1 from flights"))
         .containsSubsequence(

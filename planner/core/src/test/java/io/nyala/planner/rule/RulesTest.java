@@ -2,6 +2,7 @@ package io.nyala.planner.rule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.planner.rule.function.NondeterministicCallExtraction;
 import io.nyala.planner.rule.subquery.SubqueryRemoval;
 import io.nyala.planner.rule.subquery.SubqueryToJoin;
 import io.nyala.planner.testing.PlannerFixture;
@@ -50,6 +51,24 @@ class RulesTest {
     RelNode once = folded(tree("select a + 1 from t where b = concat('x', 'y')"));
     assertThat(text(once)).contains("'xy'");
     assertThat(text(folded(once))).isEqualTo(text(once));
+  }
+
+  @Test
+  void computesACopiedRandomNumberOnceAboveTheOtherConditions() {
+    RelNode once =
+        NondeterministicCallExtraction.apply(
+            tree("select b from t where rand() between 0.4 and 0.6 and a = 1"));
+    assertThat(text(once)).containsOnlyOnce("RAND").containsSubsequence("RAND", "=($0, 1)");
+    assertThat(NondeterministicCallExtraction.apply(once)).isSameAs(once);
+  }
+
+  @Test
+  void leavesSingleRandomNumbersAndDeterministicOperandsInPlace() {
+    RelNode rel =
+        tree(
+            "select rand(), nvl(rand(), 1), greatest(rand(), 0.5), nullif(a + 1, 2) from t"
+                + " where rand() < 0.5 and abs(a) between 1 and 2");
+    assertThat(NondeterministicCallExtraction.apply(rel)).isSameAs(rel);
   }
 
   @Test

@@ -15,7 +15,8 @@ import java.util.Optional;
 /**
  * Functions that users may have made, and nobody can run: {@code f} and {@code g} of {@code
  * default} give a BIGINT for each row, {@code total} one for each group, {@code parts} rows of a
- * BIGINT and a STRING; {@code t} is temporary.
+ * BIGINT and a STRING; {@code t} is temporary. The scalar function {@code draw} is
+ * nondeterministic.
  */
 public final class TestFunctions implements UserFunctionCatalog {
   private final Map<String, Macro> macros = new HashMap<>();
@@ -42,7 +43,7 @@ public final class TestFunctions implements UserFunctionCatalog {
 
   @Override
   public Optional<UserFunction> findPermanent(String database, String name) {
-    return List.of("f", "g", "total", "parts").contains(name)
+    return List.of("f", "g", "draw", "total", "parts").contains(name)
         ? Optional.of(function(database + "." + name))
         : Optional.empty();
   }
@@ -69,6 +70,10 @@ public final class TestFunctions implements UserFunctionCatalog {
             true,
             List.of(DataType.BIGINT, DataType.STRING),
             List.of("n", "s"))
-        : new Signature(kindOf(function), true, List.of(DataType.BIGINT), List.of());
+        : new Signature(
+            kindOf(function),
+            !function.name().equals("default.draw"),
+            List.of(DataType.BIGINT),
+            List.of());
   }
 }

@@ -78,10 +78,12 @@ final class JoinSubqueryPlanner {
 
   private RelNode buildInnerJoin(RexNode condition) {
     List<RexNode> joinConjuncts = new ArrayList<>();
-    List<RexNode> subqueryConjuncts = new ArrayList<>();
+    List<RexNode> filterConjuncts = new ArrayList<>();
     for (RexNode conjunct : RelOptUtil.conjunctions(condition)) {
-      (RexUtil.SubQueryFinder.find(conjunct) == null ? joinConjuncts : subqueryConjuncts)
-          .add(conjunct);
+      // All copies of a nondeterministic call must be in one node to get the same value.
+      boolean staysInJoin =
+          RexUtil.SubQueryFinder.find(conjunct) == null && RexUtil.isDeterministic(conjunct);
+      (staysInJoin ? joinConjuncts : filterConjuncts).add(conjunct);
     }
     RelNode join =
         LogicalJoin.create(
@@ -93,7 +95,7 @@ final class JoinSubqueryPlanner {
             joinType);
     return LogicalFilter.create(
         join,
-        RexUtil.composeConjunction(rexBuilder, subqueryConjuncts),
+        RexUtil.composeConjunction(rexBuilder, filterConjuncts),
         com.google.common.collect.ImmutableSet.copyOf(conditionScope.correlationVariables()));
   }
 

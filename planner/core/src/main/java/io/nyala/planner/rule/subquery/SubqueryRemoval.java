@@ -127,8 +127,10 @@ public final class SubqueryRemoval {
     }
     RelNode current = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
     return current instanceof Correlate && RelOptUtil.getVariablesUsed(current).isEmpty()
-        ? TopDownGeneralDecorrelator.decorrelateQuery(
-            current, REL_BUILDER_FACTORY.create(rel.getCluster(), null))
+        ? NondeterministicBarrier.removeAll(
+            TopDownGeneralDecorrelator.decorrelateQuery(
+                NondeterministicBarrier.insertAll(current),
+                REL_BUILDER_FACTORY.create(rel.getCluster(), null)))
         : current;
   }
 
