@@ -112,7 +112,7 @@ public final class TrinoPeer implements PeerEngine {
   }
 
   /** Creates the partitioned table for point queries, unless an earlier run has created it. */
-  void createFlightsTable() throws IOException {
+  public void createFlightsTable() throws IOException {
     if (client == null) {
       throw new IllegalStateException("Trino has not been started; call start() first");
     }

@@ -1,5 +1,8 @@
-package io.nyala.benchmarks.sidebyside;
+package io.nyala.benchmarks.points;
 
+import io.nyala.benchmarks.sidebyside.Connector;
+import io.nyala.benchmarks.sidebyside.PeerEngine;
+import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;

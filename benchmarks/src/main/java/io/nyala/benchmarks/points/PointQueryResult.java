@@ -1,4 +1,4 @@
-package io.nyala.benchmarks.sidebyside;
+package io.nyala.benchmarks.points;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,16 @@
-package io.nyala.benchmarks.sidebyside;
+package io.nyala.benchmarks.points;
 
+import io.nyala.benchmarks.sidebyside.BenchmarkSettings;
+import io.nyala.benchmarks.sidebyside.Connector;
+import io.nyala.benchmarks.sidebyside.GeneratedSection;
+import io.nyala.benchmarks.sidebyside.Machine;
+import io.nyala.benchmarks.sidebyside.NyalaPeer;
+import io.nyala.benchmarks.sidebyside.NyalaSetup;
+import io.nyala.benchmarks.sidebyside.OrcExport;
+import io.nyala.benchmarks.sidebyside.PathOptions;
+import io.nyala.benchmarks.sidebyside.PeerEngine;
+import io.nyala.benchmarks.sidebyside.ProcessCpu;
+import io.nyala.benchmarks.sidebyside.TrinoPeer;
 import io.nyala.benchmarks.suite.Suite;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.data.KerberosUser;
