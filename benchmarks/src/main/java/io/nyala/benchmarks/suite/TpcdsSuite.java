@@ -101,8 +101,21 @@ final class TpcdsSuite implements Suite {
     return switch (dialect) {
       case HIVE -> hiveQl;
       case DUCKDB -> standardSql;
-      // Trino does not compare a date with a text.
-      case TRINO -> standardSql.replaceAll("(?<!date )('\\d{4}-\\d{1,2}-\\d{1,2}')", "date $1");
+      case TRINO -> translateForTrino(standardSql);
     };
+  }
+
+  private static String translateForTrino(String standardSql) {
+    return standardSql
+        // Trino neither compares a date with a text nor adds a number to a date.
+        .replaceAll("(?<!date )('\\d{4}-\\d{1,2}-\\d{1,2}')", "date $1")
+        .replaceAll("d_date \\+ (\\d+)", "d_date + interval '$1' day")
+        .replaceAll("\\b(dec|numeric)\\(", "decimal(")
+        // Trino truncates the quotient of two integers. These columns are the integer dividends.
+        .replaceAll(
+            "\\b(inv_after|\\w+\\.hd_dep_count|ss_qty|[scw]r_item_qty)\\s*/",
+            "cast($1 as double) /")
+        // Hive sorts NULL as the greatest value, while Trino puts it last in both directions.
+        .replaceAll("(?i)\\bdesc\\b", "desc nulls first");
   }
 }
