@@ -1,6 +1,13 @@
 package io.nyala.benchmarks.kernel;
 
+import io.nyala.benchmarks.figures.FigureStore;
+import io.nyala.benchmarks.figures.PerformanceTarget;
+import io.nyala.benchmarks.figures.TargetFigure;
+import io.nyala.benchmarks.sidebyside.Machine;
+import io.nyala.planner.testing.TpcdsQueries;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -10,9 +17,9 @@ import java.util.Locale;
  * sensitive than elapsed time to other load on the machine.
  *
  * <p>Prints one Markdown table row: the workload, the CPU milliseconds of the first run, and the
- * median CPU milliseconds after the warm-up. The command-line argument selects one workload of
- * {@link PlanningBenchmark}. Start a new process for each workload, so that each measurement begins
- * in a cold JVM.
+ * median CPU milliseconds after the warm-up. The first argument selects one workload of {@link
+ * PlanningBenchmark}. Start a new process for each workload, so that each measurement begins in a
+ * cold JVM. The second argument is the work directory, which receives the figure for TPC-DS.
  */
 public final class PlanningTimes {
   private static final int WARM_UP_RUNS = 6;
@@ -20,7 +27,8 @@ public final class PlanningTimes {
 
   private PlanningTimes() {}
 
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws IOException {
+    String commit = Machine.describeCommit(Path.of(System.getProperty("nyala.source", ".")));
     PlanningBenchmark benchmark = new PlanningBenchmark();
     benchmark.statements = arguments[0];
     benchmark.setUp();
@@ -35,6 +43,12 @@ public final class PlanningTimes {
     Arrays.sort(hot);
     System.out.printf(
         Locale.ROOT, "| %s | %.0f | %.0f |%n", arguments[0], cold, hot[MEASURED_RUNS / 2]);
+    if (arguments[0].equals("tpcds")) {
+      double millisPerQuery = hot[MEASURED_RUNS / 2] / TpcdsQueries.COUNT;
+      String rounds = (1 + WARM_UP_RUNS) + "+" + MEASURED_RUNS;
+      new FigureStore(Path.of(arguments[1]), 1)
+          .write(PerformanceTarget.PLANNING, new TargetFigure(millisPerQuery, rounds, ""), commit);
+    }
   }
 
   private static double measureCpuMillis(PlanningBenchmark benchmark) {

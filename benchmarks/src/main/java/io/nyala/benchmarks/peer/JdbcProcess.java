@@ -13,9 +13,14 @@ public final class JdbcProcess {
   private JdbcProcess() {}
 
   public static void main(String[] arguments) throws Exception {
-    try (Connection connection = DriverManager.getConnection(arguments[0]);
-        Statement statement = connection.createStatement()) {
-      QueryLoop.serve((sql, rows) -> JdbcRows.run(statement, sql, rows));
+    try (Connection connection = DriverManager.getConnection(arguments[0])) {
+      QueryLoop.serve(
+          (sql, rows) -> {
+            // A driver may close a statement that fails, so each query gets a new one.
+            try (Statement statement = connection.createStatement()) {
+              JdbcRows.run(statement, sql, rows);
+            }
+          });
     }
   }
 }

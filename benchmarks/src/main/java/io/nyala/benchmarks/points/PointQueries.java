@@ -1,5 +1,8 @@
 package io.nyala.benchmarks.points;
 
+import io.nyala.benchmarks.figures.FigureStore;
+import io.nyala.benchmarks.figures.PerformanceTarget;
+import io.nyala.benchmarks.figures.TargetFigure;
 import io.nyala.benchmarks.sidebyside.BenchmarkSettings;
 import io.nyala.benchmarks.sidebyside.Connector;
 import io.nyala.benchmarks.sidebyside.GeneratedSection;
@@ -11,16 +14,21 @@ import io.nyala.benchmarks.sidebyside.PathOptions;
 import io.nyala.benchmarks.sidebyside.PeerEngine;
 import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import io.nyala.benchmarks.sidebyside.TrinoPeer;
+import io.nyala.benchmarks.sidebyside.UnavailablePeerException;
 import io.nyala.benchmarks.suite.Suite;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.data.KerberosUser;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -28,6 +36,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +47,7 @@ import picocli.CommandLine.ParameterException;
 /**
  * Measures the latency of point queries on Nyala and Trino, through their JDBC drivers. Each query
  * reads a few rows of one partition. Half of the measurements repeat the same SQL, so that the
- * engine can reuse a cached plan; the other half use a new constant in each query. Before the point
+ * engine can reuse a cached plan; the other half use a new constant in each query. After the point
  * queries, the command also measures the cost of fetching a whole table.
  */
 @Command(
@@ -48,6 +58,13 @@ import picocli.CommandLine.ParameterException;
         "Measures latency and CPU time of point queries on a local test cluster with sample data,"
             + " and the CPU time of fetching a whole table.")
 public final class PointQueries implements Callable<Integer> {
+  private static final String FETCH_QUERY = "SELECT * FROM lineitem";
+  private static final String NYALA_WITH_HIVE_JDBC = "nyala, hive-jdbc";
+  private static final String HIVE = "hive, hive-jdbc";
+
+  /** Trino delivers only this many rows, because the whole table would take minutes. */
+  private static final long TRINO_FETCH_ROWS = 500_000;
+
   /** Whether all queries have the same SQL text, or each query has a different constant. */
   private enum SqlVariation {
     SAME,
@@ -94,14 +111,31 @@ public final class PointQueries implements Callable<Integer> {
 
   @Option(
       names = "--scale",
-      defaultValue = "0.01",
+      defaultValue = "1",
       description = "TPC-H scale factor of the sample data (default: ${DEFAULT-VALUE}).")
   private double scale;
+
+  @Option(
+      names = "--hive-url",
+      paramLabel = "<url>",
+      description =
+          "JDBC URL of a HiveServer2 on this machine, for the comparison of fetching."
+              + " Its database must have lineitem at the same scale.")
+  private @Nullable String hiveUrl;
+
+  @Option(
+      names = "--hive-pid",
+      split = ",",
+      paramLabel = "<pid>",
+      description = "Process ids of that HiveServer2, and of its HDFS and metastore.")
+  private List<Long> hiveProcessIds = new ArrayList<>();
 
   @Mixin private PathOptions paths = new PathOptions();
 
   private final List<PointQueryResult> results = new ArrayList<>();
-  private final StringBuilder fetchReport = new StringBuilder();
+  private final Map<String, RowFetchMeasurement.Result> fetchResults = new LinkedHashMap<>();
+  private final List<String> failures = new ArrayList<>();
+  private boolean hasFailed;
 
   private PointQueries() {}
 
@@ -109,8 +143,7 @@ public final class PointQueries implements Callable<Integer> {
     System.exit(new CommandLine(new PointQueries()).execute(arguments));
   }
 
-  @Override
-  public Integer call() throws Exception {
+  private void validateOptions() {
     for (String engine : engineNames) {
       if (!engine.equals("nyala") && !engine.equals("trino")) {
         throw new ParameterException(
@@ -118,7 +151,34 @@ public final class PointQueries implements Callable<Integer> {
             "Unknown engine '" + engine + "' in --peers; use nyala or trino");
       }
     }
+    if (scale <= 0
+        || measurementSeconds < 1
+        || connectionCounts.stream().anyMatch(count -> count < 1)) {
+      throw new ParameterException(
+          new CommandLine(this), "--scale, --seconds and --connections must be greater than 0");
+    }
+    if ((hiveUrl == null) != hiveProcessIds.isEmpty()) {
+      throw new ParameterException(new CommandLine(this), "Use --hive-url and --hive-pid together");
+    }
+    if (hiveUrl != null
+        && !(hiveUrl.startsWith("jdbc:hive2://") && engineNames.contains("nyala"))) {
+      throw new ParameterException(
+          new CommandLine(this),
+          "--hive-url must begin with jdbc:hive2://, and needs nyala in --peers");
+    }
+    for (long id : hiveProcessIds) {
+      if (ProcessHandle.of(id).isEmpty()) {
+        throw new ParameterException(
+            new CommandLine(this), "Process " + id + " in --hive-pid does not run on this machine");
+      }
+    }
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    validateOptions();
     Path source = paths.sourceRoot();
+    String commit = Machine.describeCommit(source);
     BenchmarkSettings settings =
         new BenchmarkSettings(
             source,
@@ -126,77 +186,157 @@ public final class PointQueries implements Callable<Integer> {
             Suite.TPCH,
             scale,
             2,
-            "2g",
+            "4g",
             Map.of(),
             Map.of(),
             BenchmarkSettings.readVersions());
-    StringBuilder text = new StringBuilder("## Point queries\n\n");
-    text.append(
-            "Each query reads a few rows of one partition through JDBC. The warm-up takes at"
-                + " least ")
-        .append(minWarmUpQueryCount)
-        .append(" queries and at least ")
-        .append(measurementSeconds)
-        .append(" s.\n\n");
+    // A whole table takes much longer than a query with a small result.
+    RowFetchMeasurement fetch =
+        new RowFetchMeasurement(measurementSeconds, 5 * settings.queryTimeoutSeconds());
     for (String engine : engineNames) {
       try {
         if (engine.equals("trino")) {
-          measureTrino(settings);
+          measureTrino(settings, fetch);
         } else {
-          measureNyala(settings);
+          measureNyala(settings, fetch);
+          measureHive(fetch);
         }
       } catch (InterruptedException e) {
         throw e;
       } catch (Exception e) { // Continue with the other engine after any failure.
-        text.append("- ")
-            .append(engine)
-            .append(" was skipped: ")
-            .append(e.getMessage())
-            .append('\n');
+        hasFailed |= !(e instanceof UnavailablePeerException);
+        failures.add(
+            engine + " failed: " + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
       }
     }
-    text.append("- ").append(Machine.describe()).append('\n');
-    text.append("- commit ").append(Machine.describeCommit(source)).append("\n\n");
-    text.append(PointQueryResult.formatTargets(results))
-        .append(PointQueryResult.formatTable(results));
-    text.append(
-            "\nAll of `lineitem` with its 16 columns, fetched over one connection with"
-                + " `getObject`:\n\n")
-        .append(RowFetchMeasurement.TABLE_HEADER)
-        .append(fetchReport);
-    GeneratedSection.write(paths.reportFile(), "point queries", text.toString());
-    System.out.println(text);
-    return 0;
+    if (engineNames.contains("nyala")) {
+      storeFigures(commit);
+    }
+    String report = toMarkdown(commit);
+    GeneratedSection.write(
+        paths.reportFile(), GeneratedSection.nameAtScale("point queries", scale), report);
+    System.out.println(report);
+    return hasFailed ? 1 : 0;
   }
 
-  /** Returns how often the whole table is fetched as a warm-up before fetching is measured. */
-  private int warmUpFetchCount() {
-    return Math.min(10, minWarmUpQueryCount / 100);
+  private String toMarkdown(String commit) throws IOException {
+    StringBuilder text =
+        new StringBuilder("## " + GeneratedSection.nameAtScale("Point queries", scale) + "\n\n");
+    text.append("Each query reads a few rows of one partition through JDBC.\n")
+        .append("The warm-up takes at least " + minWarmUpQueryCount + " queries")
+        .append(" and at least " + measurementSeconds + " s.\n\n");
+    failures.forEach(line -> text.append(GeneratedSection.listItem(line)));
+    text.append(GeneratedSection.listItem(Machine.describe()))
+        .append("- commit " + commit + "\n\n")
+        .append(PointQueryResult.formatTable(results))
+        .append("\nThe 16 columns of `lineitem`, fetched over one connection with `getObject`,")
+        .append(" after a warm-up of " + measurementSeconds + " s:\n\n")
+        .append(RowFetchMeasurement.TABLE_HEADER);
+    fetchResults.forEach((label, result) -> text.append(result.toTableRow(label)));
+    return text.toString();
   }
 
-  private void measureNyala(BenchmarkSettings settings) throws Exception {
+  private void storeFigures(String commit) throws IOException {
+    FigureStore store = new FigureStore(paths.workDirectory(), scale);
+    if (connectionCounts.contains(1)) {
+      store.write(
+          PerformanceTarget.POINT_MEDIAN, worstLatency(PointQueryResult::medianMillis), commit);
+      store.write(PerformanceTarget.POINT_P99, worstLatency(PointQueryResult::p99Millis), commit);
+    }
+    store.write(PerformanceTarget.FETCH, TargetFigure.of(fetchRate("nyala")), commit);
+    double rate = fetchRate(NYALA_WITH_HIVE_JDBC);
+    String remark =
+        Double.isNaN(rate)
+            ? ""
+            : String.format(
+                Locale.ROOT,
+                "With hive-jdbc, Nyala delivers %.2f million rows per CPU second.",
+                rate);
+    if (hiveUrl == null) {
+      remark = (remark + " The comparison needs `--hive-url`.").strip();
+    }
+    store.write(
+        PerformanceTarget.FETCH_TO_HIVE,
+        new TargetFigure(rate / fetchRate(HIVE), "", remark),
+        commit);
+  }
+
+  /** Returns millions of rows per CPU second; NaN if the measurement is missing. */
+  private double fetchRate(String label) {
+    RowFetchMeasurement.Result result = fetchResults.get(label);
+    return result == null ? Double.NaN : result.rowsPerCpuSecond() / 1e6;
+  }
+
+  private TargetFigure worstLatency(ToDoubleFunction<PointQueryResult> metric) {
+    DoubleSummaryStatistics series =
+        results.stream()
+            .filter(result -> result.engine().equals("nyala") && result.connectionCount() == 1)
+            .mapToDouble(metric)
+            .summaryStatistics();
+    return TargetFigure.of(
+        series.getCount() < SqlVariation.values().length ? Double.NaN : series.getMax());
+  }
+
+  private void measureNyala(BenchmarkSettings settings, RowFetchMeasurement fetch)
+      throws Exception {
     try (NyalaPeer engine =
         new NyalaPeer(
             settings, NyalaSetup.DEFAULT, (what, took) -> System.err.println("  " + what))) {
       engine.start();
       OrcExport.exportIfMissing(settings, engine);
       KerberosUser user = KerberosUser.login(engine.sandbox(), SandboxPrincipals.ADMINISTRATOR);
-      Connector connector = () -> user.connect("default");
-      fetchReport.append(
-          RowFetchMeasurement.measure(
-              engine, connector, "tpch.lineitem", warmUpFetchCount(), measurementSeconds));
+      Connector connector = () -> user.connect("tpch");
       measure(engine, connector, "travel.flights");
+      long rows = countRows(connector);
+      fetchResults.put("nyala", fetch.measure(engine.processIds(), connector, FETCH_QUERY, rows));
+      HiveJdbcConnections hiveJdbc = new HiveJdbcConnections();
+      String url = engine.sandbox().jdbcUrl("hive2", "tpch");
+      fetchResults.put(
+          NYALA_WITH_HIVE_JDBC,
+          fetch.measure(
+              engine.processIds(), () -> hiveJdbc.connectAs(user, url), FETCH_QUERY, rows));
     }
   }
 
-  private void measureTrino(BenchmarkSettings settings) throws Exception {
+  /** Measures the user's HiveServer2, if there is one. It must return as many rows as Nyala did. */
+  private void measureHive(RowFetchMeasurement fetch) throws ReflectiveOperationException {
+    String url = hiveUrl;
+    if (url == null) {
+      return;
+    }
+    try {
+      HiveJdbcConnections hiveJdbc = new HiveJdbcConnections();
+      long rows = fetchResults.get("nyala").rows();
+      fetchResults.put(
+          HIVE, fetch.measure(hiveProcessIds, () -> hiveJdbc.connect(url), FETCH_QUERY, rows));
+    } catch (SQLException | IOException e) {
+      // The message stays out of the report, because it can contain the URL with a password.
+      System.err.println("hive failed: " + e.getMessage());
+      failures.add("hive failed");
+      hasFailed = true;
+    }
+  }
+
+  private void measureTrino(BenchmarkSettings settings, RowFetchMeasurement fetch)
+      throws Exception {
     try (TrinoPeer engine = new TrinoPeer(settings)) {
       engine.start();
       engine.createFlightsTable();
-      fetchReport.append(
-          RowFetchMeasurement.measure(
-              engine, engine.connector(), "lineitem", warmUpFetchCount(), measurementSeconds));
-      measure(engine, engine.connector(), "flights");
+      Connector connector = engine.connector();
+      measure(engine, connector, "flights");
+      long rows = Math.min(TRINO_FETCH_ROWS, countRows(connector));
+      fetchResults.put(
+          "trino",
+          fetch.measure(engine.processIds(), connector, FETCH_QUERY + " LIMIT " + rows, rows));
+    }
+  }
+
+  private static long countRows(Connector connector) throws SQLException, IOException {
+    try (Connection connection = connector.connect();
+        Statement statement = connection.createStatement();
+        ResultSet result = statement.executeQuery("SELECT count(*) FROM lineitem")) {
+      result.next();
+      return result.getLong(1);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.nyala.benchmarks.points;
 
 import io.nyala.benchmarks.sidebyside.Connector;
-import io.nyala.benchmarks.sidebyside.PeerEngine;
 import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import java.io.IOException;
 import java.sql.Connection;
@@ -18,69 +17,100 @@ import java.util.concurrent.TimeUnit;
  * in this process.
  */
 final class RowFetchMeasurement {
-  private RowFetchMeasurement() {}
-
   /** The header of the Markdown table. */
   static final String TABLE_HEADER =
       "| | rows | rows per CPU second | driver CPU µs per row | engine CPU µs per row |\n"
           + "|---|---:|---:|---:|---:|\n";
 
-  /**
-   * Measures one engine.
-   *
-   * @param table the table to read completely
-   * @param warmUpFetches number of times that the table is read before the measurement
-   * @param seconds minimum duration of the measurement
-   * @return one row of the Markdown table
-   */
-  static String measure(
-      PeerEngine engine, Connector connector, String table, int warmUpFetches, int seconds)
-      throws SQLException, IOException {
-    List<Long> ownProcess = List.of(ProcessHandle.current().pid());
-    try (Connection connection = connector.connect()) {
-      for (int i = 0; i < warmUpFetches; i++) {
-        fetch(connection, table);
-      }
-      long driverStartNanos = ProcessCpu.nanos(ownProcess);
-      long engineStartNanos = ProcessCpu.nanos(engine.processIds());
-      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-      long rows;
-      long fetchedRows = 0;
-      do {
-        rows = fetch(connection, table);
-        fetchedRows += rows;
-      } while (System.nanoTime() < end);
-      double driverNanosPerRow =
-          (double) (ProcessCpu.nanos(ownProcess) - driverStartNanos) / fetchedRows;
-      double engineNanosPerRow =
-          (double) (ProcessCpu.nanos(engine.processIds()) - engineStartNanos) / fetchedRows;
+  /** The cost of fetching a result with {@code rows} rows. */
+  record Result(long rows, double driverNanosPerRow, double engineNanosPerRow) {
+    double rowsPerCpuSecond() {
+      return 1e9 / (driverNanosPerRow + engineNanosPerRow);
+    }
+
+    String toTableRow(String label) {
       return String.format(
           Locale.ROOT,
           "| %s | %d | %.0f | %.2f | %.2f |%n",
-          engine.name(),
+          label,
           rows,
-          1e9 / (driverNanosPerRow + engineNanosPerRow),
+          rowsPerCpuSecond(),
           driverNanosPerRow / 1e3,
           engineNanosPerRow / 1e3);
     }
   }
 
-  private static long fetch(Connection connection, String table) throws SQLException {
+  /** The clock is read once for this many rows. */
+  private static final int ROWS_PER_TIME_CHECK = 4096;
+
+  private final long durationNanos;
+  private final int timeoutSeconds;
+
+  /**
+   * Creates a measurement.
+   *
+   * @param seconds duration of the warm-up, and minimum duration of the measurement
+   * @param timeoutSeconds maximum duration of one fetch
+   */
+  RowFetchMeasurement(int seconds, int timeoutSeconds) {
+    this.durationNanos = TimeUnit.SECONDS.toNanos(seconds);
+    this.timeoutSeconds = timeoutSeconds;
+  }
+
+  /**
+   * Measures one engine and driver. The warm-up may end within a result; the measurement reads only
+   * whole results, and fails unless each has {@code expectedRows} rows.
+   */
+  Result measure(List<Long> engineProcesses, Connector connector, String sql, long expectedRows)
+      throws SQLException, IOException {
+    List<Long> ownProcess = List.of(ProcessHandle.current().pid());
+    try (Connection connection = connector.connect()) {
+      long warmUpEnd = System.nanoTime() + durationNanos;
+      while (System.nanoTime() < warmUpEnd) {
+        fetch(connection, sql, warmUpEnd);
+      }
+      long driverStartNanos = ProcessCpu.nanos(ownProcess);
+      long engineStartNanos = ProcessCpu.nanos(engineProcesses);
+      long end = System.nanoTime() + durationNanos;
+      long fetchedRows = 0;
+      do {
+        long rows =
+            fetch(connection, sql, System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds));
+        if (rows != expectedRows) {
+          throw new SQLException(
+              "%s returned %s rows within %s s, but %s were expected"
+                  .formatted(sql, rows, timeoutSeconds, expectedRows));
+        }
+        fetchedRows += rows;
+      } while (System.nanoTime() < end);
+      return new Result(
+          expectedRows,
+          (double) (ProcessCpu.nanos(ownProcess) - driverStartNanos) / fetchedRows,
+          (double) (ProcessCpu.nanos(engineProcesses) - engineStartNanos) / fetchedRows);
+    }
+  }
+
+  /** Reads rows until the result ends or the deadline passes, and returns their number. */
+  private long fetch(Connection connection, String sql, long deadlineNanos) throws SQLException {
     long rows = 0;
-    int nonNullValues = 0;
-    try (Statement statement = connection.createStatement();
-        ResultSet result = statement.executeQuery("SELECT * FROM " + table)) {
-      int columns = result.getMetaData().getColumnCount();
-      while (result.next()) {
-        rows++;
-        for (int i = 1; i <= columns; i++) {
-          nonNullValues += result.getObject(i) == null ? 0 : 1;
+    long nonNullValues = 0;
+    try (Statement statement = connection.createStatement()) {
+      statement.setQueryTimeout(timeoutSeconds);
+      try (ResultSet result = statement.executeQuery(sql)) {
+        int columns = result.getMetaData().getColumnCount();
+        while (result.next()) {
+          rows++;
+          for (int i = 1; i <= columns; i++) {
+            nonNullValues += result.getObject(i) == null ? 0 : 1;
+          }
+          if (rows % ROWS_PER_TIME_CHECK == 0 && System.nanoTime() >= deadlineNanos) {
+            break;
+          }
         }
       }
     }
     if (rows > 0 && nonNullValues == 0) {
-      throw new SQLException(
-          "Cannot measure fetching: table " + table + " returned only NULL values");
+      throw new SQLException("Cannot measure fetching: " + sql + " returned only NULL values");
     }
     return rows;
   }

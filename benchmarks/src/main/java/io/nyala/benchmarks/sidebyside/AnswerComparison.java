@@ -2,10 +2,9 @@ package io.nyala.benchmarks.sidebyside;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +41,11 @@ public final class AnswerComparison {
   }
 
   private static List<List<@Nullable Object>> sorted(List<List<@Nullable Object>> rows) {
-    List<List<@Nullable Object>> copy = new ArrayList<>(rows);
-    copy.sort(Comparator.comparing(AnswerComparison::sortKey));
-    return copy;
+    return rows.stream()
+        .map(row -> Map.entry(sortKey(row), row))
+        .sorted(Map.Entry.comparingByKey())
+        .map(Map.Entry::getValue)
+        .toList();
   }
 
   /**

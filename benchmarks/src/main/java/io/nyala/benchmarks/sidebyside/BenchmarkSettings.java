@@ -59,6 +59,11 @@ public record BenchmarkSettings(
     return directory.resolve(prefix + "scale-" + scale).resolve(name);
   }
 
+  /** Returns the time after which a statement counts as hanging. It grows with the scale factor. */
+  public int queryTimeoutSeconds() {
+    return (int) (120 * Math.max(1, scale));
+  }
+
   Path logFile(String name) {
     return directory.resolve("logs").resolve(name + ".log");
   }

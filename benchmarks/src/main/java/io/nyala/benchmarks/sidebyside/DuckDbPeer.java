@@ -61,7 +61,7 @@ public final class DuckDbPeer implements PeerEngine {
     command.add(System.getProperty("java.class.path"));
     command.add(JdbcProcess.class.getName());
     command.add("jdbc:duckdb:" + database);
-    PeerProcess started = new PeerProcess(command, settings.directory(), settings.logFile(name()));
+    PeerProcess started = new PeerProcess(command, settings, settings.logFile(name()));
     process = started;
     Path setup = settings.directory().resolve("duckdb-setup.sql");
     // Hive sorts NULL as the greatest value.

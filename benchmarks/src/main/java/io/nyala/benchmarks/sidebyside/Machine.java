@@ -1,8 +1,11 @@
 package io.nyala.benchmarks.sidebyside;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -12,16 +15,22 @@ public final class Machine {
 
   /** Returns one line with the processors, memory, operating system, JDK and load average. */
   public static String describe() throws IOException {
+    return describeHardware()
+        + ", load average at the end "
+        + Files.readString(Path.of("/proc/loadavg")).split(" ")[0];
+  }
+
+  /** Returns one line with the processors, memory, operating system and JDK. */
+  public static String describeHardware() throws IOException {
     return String.format(
         Locale.ROOT,
-        "%d × %s, %s of memory, %s %s, JDK %s, load average at the end %s",
+        "%d × %s, %s of memory, %s %s, JDK %s",
         Runtime.getRuntime().availableProcessors(),
         readField("/proc/cpuinfo", "model name"),
         describeMemory(),
         System.getProperty("os.name"),
         System.getProperty("os.version"),
-        Runtime.version(),
-        Files.readString(Path.of("/proc/loadavg")).split(" ")[0]);
+        Runtime.version());
   }
 
   private static String describeMemory() throws IOException {
@@ -40,24 +49,33 @@ public final class Machine {
   }
 
   /**
-   * Returns the commit of the source tree, followed by a plus sign if there are uncommitted
-   * changes.
+   * Returns the commit of the source tree. If tracked files have uncommitted changes, a plus sign
+   * and a hash of the changes follow. Markdown files do not count, because the benchmarks write
+   * their reports to such a file.
    */
   public static String describeCommit(Path sourceRoot) {
     try {
-      Process git =
-          new ProcessBuilder(
-                  "git", "-C", sourceRoot.toString(), "describe", "--always", "--dirty=+")
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      String commit =
-          new String(git.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-      return git.waitFor() == 0 ? commit.strip() : "unknown";
+      String commit = runGit(sourceRoot, "describe", "--always");
+      String changes = runGit(sourceRoot, "diff", "--no-ext-diff", "HEAD", "--", ".", ":!*.md");
+      return changes.isEmpty() ? commit : commit + "+" + Integer.toHexString(changes.hashCode());
     } catch (IOException e) {
       return "unknown";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return "unknown";
     }
+  }
+
+  private static String runGit(Path sourceRoot, String... arguments)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("git", "-C", sourceRoot.toString()));
+    command.addAll(List.of(arguments));
+    Process git =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    String output = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (git.waitFor() != 0) {
+      throw new IOException(String.join(" ", command) + " failed");
+    }
+    return output.strip();
   }
 }

@@ -117,6 +117,7 @@ public final class NyalaPeer implements PeerEngine {
     long[] rowCount = new long[1];
     String text = setup.sqlForRun(query.text(), queryRunCount++);
     try (Statement statement = requireConnection().createStatement()) {
+      statement.setQueryTimeout(settings.queryTimeoutSeconds());
       if (rows == null) {
         JdbcRows.run(statement, text, row -> rowCount[0]++);
       } else {

@@ -10,6 +10,7 @@ import java.io.OutputStreamWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * The child process must run a {@link io.nyala.benchmarks.peer.QueryLoop}. Not thread-safe.
  */
 final class PeerProcess implements AutoCloseable {
+  /** Extra time in which an engine can report its own timeout, and so stay usable. */
+  private static final int GRACE_SECONDS = 30;
+
+  private final int timeoutSeconds;
   private final Process process;
   private final BufferedWriter requests;
   private final BufferedReader answers;
@@ -27,12 +32,13 @@ final class PeerProcess implements AutoCloseable {
    * Starts the process and waits until it accepts requests. The process's standard error goes to
    * the log file.
    */
-  PeerProcess(List<String> command, Path directory, Path logFile) throws IOException {
+  PeerProcess(List<String> command, BenchmarkSettings settings, Path logFile) throws IOException {
+    this.timeoutSeconds = settings.queryTimeoutSeconds() + GRACE_SECONDS;
     this.logFile = logFile;
     Files.createDirectories(logFile.getParent());
     process =
         new ProcessBuilder(command)
-            .directory(directory.toFile())
+            .directory(settings.directory().toFile())
             .redirectError(logFile.toFile())
             .start();
     requests = new BufferedWriter(new OutputStreamWriter(process.getOutputStream(), UTF_8));
@@ -57,7 +63,7 @@ final class PeerProcess implements AutoCloseable {
         resultFile == null ? statementFile.toString() : statementFile + "\t" + resultFile);
     requests.write('\n');
     requests.flush();
-    String answer = answers.readLine();
+    String answer = readAnswer();
     if (answer == null) {
       throw new IOException("The engine's process ended unexpectedly. See the log " + logFile);
     }
@@ -68,8 +74,29 @@ final class PeerProcess implements AutoCloseable {
     return Long.parseLong(parts[1]);
   }
 
+  /** Reads one line, or returns null if the process has ended. Kills a process that hangs. */
+  private @Nullable String readAnswer() throws IOException {
+    CompletableFuture<Void> watchdog =
+        CompletableFuture.runAsync(
+            () -> process.toHandle().destroyForcibly(),
+            CompletableFuture.delayedExecutor(timeoutSeconds, TimeUnit.SECONDS));
+    long begin = System.nanoTime();
+    try {
+      String answer = answers.readLine();
+      if (answer == null && (System.nanoTime() - begin) / 1e9 > timeoutSeconds - 1) {
+        throw new IOException("No answer within " + timeoutSeconds + " s; the process was killed");
+      }
+      return answer;
+    } finally {
+      watchdog.cancel(false);
+    }
+  }
+
   @Override
   public void close() throws IOException {
+    if (!process.isAlive()) {
+      return;
+    }
     try {
       requests.close();
       if (!process.waitFor(10, TimeUnit.SECONDS)) {

@@ -15,6 +15,7 @@ public final class PeerResult {
   private final Map<String, List<Measurement>> measuredRuns = new LinkedHashMap<>();
   private final Map<String, String> failures = new LinkedHashMap<>();
 
+  private String rounds = "";
   private double firstRunCpuSeconds;
   private double jitCompilerCpuShare;
   private double garbageCollectorCpuShare;
@@ -31,6 +32,19 @@ public final class PeerResult {
 
   String description() {
     return description;
+  }
+
+  boolean isNyala() {
+    return name.startsWith(NyalaSetup.DEFAULT.engineName());
+  }
+
+  /** Returns the numbers of warm-up rounds and measured rounds, such as "9+3". */
+  String rounds() {
+    return rounds;
+  }
+
+  void setRounds(int warmUpCount, int measuredCount) {
+    rounds = warmUpCount + "+" + measuredCount;
   }
 
   public void add(String query, Measurement run) {

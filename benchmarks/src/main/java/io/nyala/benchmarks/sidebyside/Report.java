@@ -36,6 +36,9 @@ final class Report {
   private final List<PeerResult> peers;
   private final Map<String, String> skippedPeers;
 
+  /** The setup of Nyala to which the ratios refer: the first one that ran. */
+  private final String nyalaName;
+
   /** The queries that every peer answered correctly. */
   private final List<String> queriesPassedByAllPeers;
 
@@ -55,25 +58,38 @@ final class Report {
     this.runConditions = runConditions;
     this.queries = queries;
     this.peers = peers;
+    this.nyalaName =
+        peers.stream()
+            .filter(PeerResult::isNyala)
+            .map(PeerResult::name)
+            .findFirst()
+            .orElse("nyala");
     this.skippedPeers = skippedPeers;
     this.queriesPassedByAllPeers = queriesPassedBy(peers);
   }
 
   /** Returns the name in the markers around this report in RESULTS.md. */
-  String sectionName() {
-    return suite.equals(Suite.TPCH) ? "side by side" : suite.name() + " side by side";
+  String sectionName(double scale) {
+    String prefix = suite.equals(Suite.TPCH) ? "" : suite.name() + " ";
+    return GeneratedSection.nameAtScale(prefix + "side by side", scale);
   }
 
-  String toMarkdown() {
-    StringBuilder text = new StringBuilder("## " + suite.title() + " side by side\n\n");
+  String toMarkdown(double scale) {
+    String title = GeneratedSection.nameAtScale(suite.title() + " side by side", scale);
+    StringBuilder text = new StringBuilder("## " + title + "\n\n");
     runConditions.forEach(line -> text.append(GeneratedSection.listItem(line)));
     peers.forEach(
         peer ->
             text.append(
-                GeneratedSection.listItem("**" + peer.name() + "**: " + peer.description())));
+                GeneratedSection.listItem(
+                    "**"
+                        + peer.name()
+                        + "** ("
+                        + peer.rounds()
+                        + " rounds): "
+                        + peer.description())));
     skippedPeers.forEach(
         (peer, reason) -> text.append(GeneratedSection.listItem(peer + " was skipped: " + reason)));
-    appendTargets(text);
     appendSummary(text);
     appendPerQueryTable(text);
     for (PeerResult peer : peers) {
@@ -110,30 +126,6 @@ final class Report {
                             + " ("
                             + reason
                             + ")")));
-  }
-
-  private void appendTargets(StringBuilder text) {
-    StringBuilder rows = new StringBuilder();
-    for (PerformanceTarget target : PerformanceTarget.of(suite)) {
-      OptionalDouble ratio =
-          meanRatio(target.engine(), target.baselineEngine(), target.metric()::nanosOf);
-      if (ratio.isPresent()) {
-        rows.append(
-            String.format(
-                Locale.ROOT,
-                "| %s | %s | %.2f | %.2f | %.2f |%n",
-                target.description(),
-                target.metric().label(),
-                target.maxRatio(),
-                target.longTermGoalRatio(),
-                ratio.getAsDouble()));
-      }
-    }
-    if (!rows.isEmpty()) {
-      text.append("\n| geometric mean | time | at most | goal | measured |\n")
-          .append("|---|---|---:|---:|---:|\n")
-          .append(rows);
-    }
   }
 
   private Optional<PeerResult> findPeer(String name) {
@@ -185,10 +177,10 @@ final class Report {
                 + " column"
                 + " is the ratio of the CPU means,\nover all queries that both engines answer as DuckDB does.\n\n")
         .append("| | CPU mean | CPU total | wall mean | wall total")
-        .append(" | first run | JIT | GC | HDFS | nyala ÷ this engine |\n")
+        .append(" | first run | JIT | GC | HDFS | " + nyalaName + " ÷ this |\n")
         .append("|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n");
     for (PeerResult peer : peers) {
-      OptionalDouble ratio = meanRatio("nyala", peer.name(), Measurement::cpuNanos);
+      OptionalDouble ratio = meanRatio(nyalaName, peer.name(), Measurement::cpuNanos);
       text.append(
           String.format(
               Locale.ROOT,
@@ -226,11 +218,11 @@ final class Report {
       StringBuilder text, List<String> listed, List<PeerResult> columns, boolean withRatio) {
     List<String> header = new ArrayList<>(List.of("CPU seconds"));
     columns.forEach(peer -> header.add(peer.name()));
-    Optional<PeerResult> nyala = findPeer("nyala");
+    Optional<PeerResult> nyala = findPeer(nyalaName);
     Optional<PeerResult> duckdb = findPeer("duckdb");
     boolean showsRatio = withRatio && nyala.isPresent() && duckdb.isPresent();
     if (showsRatio) {
-      header.add("nyala ÷ duckdb");
+      header.add(nyalaName + " ÷ duckdb");
     }
     text.append("\n| ").append(String.join(" | ", header)).append(" |\n|---|");
     text.append("---:|".repeat(header.size() - 1)).append('\n');
@@ -252,7 +244,7 @@ final class Report {
   }
 
   private List<String> listedQueries() {
-    PeerResult nyala = findPeer("nyala").orElse(null);
+    PeerResult nyala = findPeer(nyalaName).orElse(null);
     PeerResult duckdb = findPeer("duckdb").orElse(null);
     if (queries.size() <= MAX_LISTED_QUERIES || nyala == null || duckdb == null) {
       return queries;

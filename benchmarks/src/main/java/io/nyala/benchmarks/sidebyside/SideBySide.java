@@ -1,7 +1,10 @@
 package io.nyala.benchmarks.sidebyside;
 
-import io.nyala.benchmarks.peer.AnswerFile;
-import io.nyala.benchmarks.sidebyside.ProcessCpu.JvmThreadGroup;
+import static io.nyala.benchmarks.sidebyside.QueryRounds.printProgress;
+
+import io.nyala.benchmarks.figures.FigureStore;
+import io.nyala.benchmarks.figures.PerformanceTarget;
+import io.nyala.benchmarks.figures.TargetFigure;
 import io.nyala.benchmarks.suite.QueryDialect;
 import io.nyala.benchmarks.suite.Suite;
 import io.nyala.sandbox.control.StartupProgress;
@@ -9,6 +12,7 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -17,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,9 @@ import picocli.CommandLine.Spec;
       "Generated data and downloaded engines stay in the work directory for later runs."
     })
 public final class SideBySide implements Callable<Integer> {
+  private static final int DEFAULT_THREADS = 2;
+  private static final String DEFAULT_HEAP = "4g";
+
   @Spec private @Nullable CommandSpec spec;
 
   @Option(
@@ -88,6 +94,20 @@ public final class SideBySide implements Callable<Integer> {
   private int warmUpRunCount;
 
   @Option(
+      names = "--warm-up-seconds",
+      paramLabel = "<seconds>",
+      description =
+          "Begin no further warm-up run this long after an engine's first query"
+              + " (default: no limit).")
+  private int warmUpSeconds;
+
+  @Option(
+      names = "--run-seconds",
+      paramLabel = "<seconds>",
+      description = "Begin no further measured run after this time (default: no limit).")
+  private int measuredSeconds;
+
+  @Option(
       names = "--queries",
       split = ",",
       paramLabel = "<name>",
@@ -96,13 +116,13 @@ public final class SideBySide implements Callable<Integer> {
 
   @Option(
       names = "--threads",
-      defaultValue = "2",
+      defaultValue = "" + DEFAULT_THREADS,
       description = "Threads of each engine (default: ${DEFAULT-VALUE}).")
   private int threads;
 
   @Option(
       names = "--heap",
-      defaultValue = "4g",
+      defaultValue = DEFAULT_HEAP,
       description = "Heap of Nyala's executor, of Spark and of Trino (default: ${DEFAULT-VALUE}).")
   private String heapSize = "";
 
@@ -128,6 +148,7 @@ public final class SideBySide implements Callable<Integer> {
 
   private final Map<String, String> skipReasonByEngine = new LinkedHashMap<>();
   private final List<PeerResult> results = new ArrayList<>();
+  private boolean hasEngineFailed;
 
   private SideBySide() {}
 
@@ -138,7 +159,9 @@ public final class SideBySide implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    validateNumbers();
     Path source = paths.sourceRoot();
+    String commit = Machine.describeCommit(source);
     BenchmarkSettings settings =
         new BenchmarkSettings(
             source,
@@ -152,32 +175,98 @@ public final class SideBySide implements Callable<Integer> {
             BenchmarkSettings.readVersions());
     List<String> names =
         loadQueries(settings, QueryDialect.HIVE).stream().map(BenchmarkQuery::name).toList();
+    List<String> selected = engineNames.equals(List.of("all")) ? allEngineNames() : engineNames;
+    List<PeerEngine> engines = selected.stream().map(name -> createEngine(name, settings)).toList();
     Files.createDirectories(settings.dataDirectory("answers"));
+    if (selected.indexOf("duckdb") != 0) {
+      writeMissingAnswers(settings, names);
+    }
     Instant startTime = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Path csvFile = settings.dataDirectory("runs-" + startTime.toString().replace(":", "") + ".csv");
     try (BufferedWriter csvWriter = Files.newBufferedWriter(csvFile)) {
       csvWriter.write("peer,query,run,wall seconds,cpu seconds\n");
-      for (String name : engineNames.equals(List.of("all")) ? allEngineNames() : engineNames) {
-        PeerEngine engine = createEngine(name, settings);
+      for (PeerEngine engine : engines) {
         measure(engine, loadQueries(settings, engine.dialect()), settings, csvWriter);
       }
     }
     Report report =
         new Report(
             settings.suite(),
-            describeConditions(settings, startTime),
+            describeConditions(commit, startTime),
             names,
             results,
             skipReasonByEngine);
+    storeFigures(SuiteFigures.calculate(settings.suite(), names, selected, results), commit);
     Path reportFile = paths.reportFile();
-    GeneratedSection.write(reportFile, report.sectionName(), report.toMarkdown());
-    System.out.println(report.toMarkdown());
+    GeneratedSection.write(reportFile, report.sectionName(scale), report.toMarkdown(scale));
+    System.out.println(report.toMarkdown(scale));
     System.out.println(
         "The report was written to "
             + reportFile
             + ". The times of the individual runs are in "
             + csvFile);
-    return results.stream().allMatch(result -> result.failures().isEmpty()) ? 0 : 1;
+    boolean hasNyalaFailed =
+        results.stream().anyMatch(result -> result.isNyala() && !result.failures().isEmpty());
+    return hasEngineFailed || hasNyalaFailed ? 1 : 0;
+  }
+
+  private void validateNumbers() {
+    if (scale <= 0 || measuredRunCount < 1 || threads < 1) {
+      throw new ParameterException(
+          new CommandLine(this), "--scale, --runs and --threads must be greater than 0");
+    }
+    if (warmUpRunCount < 0 || warmUpSeconds < 0 || measuredSeconds < 0) {
+      throw new ParameterException(
+          new CommandLine(this),
+          "--warm-up, --warm-up-seconds and --run-seconds must not be negative");
+    }
+  }
+
+  /** Returns the limit of the warm-up, which includes the round whose answers are checked. */
+  private RoundLimit warmUpLimit() {
+    return new RoundLimit(warmUpRunCount + 1, warmUpSeconds);
+  }
+
+  private RoundLimit measurementLimit() {
+    return new RoundLimit(measuredRunCount, measuredSeconds);
+  }
+
+  private void storeFigures(Map<PerformanceTarget, TargetFigure> figures, String commit)
+      throws IOException {
+    boolean hasDefaultSettings =
+        threads == DEFAULT_THREADS
+            && heapSize.equals(DEFAULT_HEAP)
+            && executorSettings.isEmpty()
+            && sessionSettings.isEmpty();
+    if (!queryNames.isEmpty() || !hasDefaultSettings) {
+      printProgress("No figures are stored: the targets need all queries and default settings");
+      return;
+    }
+    FigureStore store = new FigureStore(paths.workDirectory(), scale);
+    for (Map.Entry<PerformanceTarget, TargetFigure> figure : figures.entrySet()) {
+      store.write(figure.getKey(), figure.getValue(), commit);
+    }
+  }
+
+  /** Runs the queries once on DuckDB, unless an earlier run has left all their answers. */
+  private void writeMissingAnswers(BenchmarkSettings settings, List<String> names)
+      throws Exception {
+    if (names.stream()
+        .allMatch(name -> Files.exists(QueryRounds.answerFile(settings, name, "duckdb")))) {
+      return;
+    }
+    printProgress("duckdb: calculating the expected answers");
+    try (DuckDbPeer duckDb = new DuckDbPeer(settings, false)) {
+      duckDb.start();
+      for (BenchmarkQuery query : loadQueries(settings, duckDb.dialect())) {
+        Path unfinished = QueryRounds.answerFile(settings, query.name(), "unfinished");
+        duckDb.run(query, unfinished);
+        Files.move(
+            unfinished,
+            QueryRounds.answerFile(settings, query.name(), "duckdb"),
+            StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
   }
 
   private Suite selectedSuite() {
@@ -248,139 +337,19 @@ public final class SideBySide implements Callable<Integer> {
       if (engine instanceof NyalaPeer nyala) {
         OrcExport.exportIfMissing(settings, nyala);
       }
-      PeerResult result = new PeerResult(engine.name(), engine.description());
-      for (int run = 0; run <= warmUpRunCount; run++) {
-        runAllQueries(engine, queries, settings, run, result, csvWriter);
-      }
-      List<Long> processes = engine.processIds();
-      long all = ProcessCpu.nanos(processes);
-      long compilerNanosBefore = ProcessCpu.nanos(processes, JvmThreadGroup.JIT_COMPILER);
-      long collectorNanosBefore = ProcessCpu.nanos(processes, JvmThreadGroup.GARBAGE_COLLECTOR);
-      long storageNanosBefore = ProcessCpu.nanos(engine.storageProcessIds());
-      for (int run = warmUpRunCount + 1; run <= warmUpRunCount + measuredRunCount; run++) {
-        runAllQueries(engine, queries, settings, run, result, csvWriter);
-      }
-      double spentCpuNanos = Math.max(1, ProcessCpu.nanos(processes) - all);
-      result.setCpuShares(
-          (ProcessCpu.nanos(processes, JvmThreadGroup.JIT_COMPILER) - compilerNanosBefore)
-              / spentCpuNanos,
-          (ProcessCpu.nanos(processes, JvmThreadGroup.GARBAGE_COLLECTOR) - collectorNanosBefore)
-              / spentCpuNanos,
-          (ProcessCpu.nanos(engine.storageProcessIds()) - storageNanosBefore) / spentCpuNanos);
-      results.add(result);
+      results.add(
+          new QueryRounds(engine, queries, settings, csvWriter)
+              .run(warmUpLimit(), measurementLimit()));
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception e) { // Continue with the other engines after any failure.
+      hasEngineFailed |= !(e instanceof UnavailablePeerException);
       printProgress(engine.name() + " is skipped: " + e.getMessage());
       skipReasonByEngine.put(
           engine.name(), String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
     } finally {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
-  }
-
-  /**
-   * Runs all queries once. In run number 0 the results are checked. Runs 1 to {@code
-   * warmUpRunCount} are the warm-up, and later runs are measured.
-   */
-  private void runAllQueries(
-      PeerEngine engine,
-      List<BenchmarkQuery> queries,
-      BenchmarkSettings settings,
-      int run,
-      PeerResult result,
-      BufferedWriter csvWriter)
-      throws IOException {
-    double wall = 0;
-    double cpu = 0;
-    for (BenchmarkQuery query : queries) {
-      if (result.failures().containsKey(query.name())) {
-        continue;
-      }
-      Path answerFile =
-          run == 0
-              ? settings.dataDirectory("answers").resolve(query.name() + "." + engine.name())
-              : null;
-      try {
-        Measurement measured = timeQuery(engine, query, answerFile);
-        csvWriter.write(
-            String.format(
-                Locale.ROOT,
-                "%s,%s,%d,%.3f,%.2f%n",
-                engine.name(),
-                query.name(),
-                run,
-                measured.wallNanos() / 1e9,
-                measured.cpuNanos() / 1e9));
-        csvWriter.flush();
-        wall += measured.wallNanos() / 1e9;
-        cpu += measured.cpuNanos() / 1e9;
-        if (run > warmUpRunCount) {
-          result.add(query.name(), measured);
-        }
-        if (answerFile != null) {
-          checkAnswer(answerFile, query, settings, engine, result);
-        }
-      } catch (Exception e) {
-        reportFailure(
-            engine, query, String.valueOf(e.getMessage()).lines().findFirst().orElse(""), result);
-      }
-    }
-    if (run == 0) {
-      result.setFirstRunCpuSeconds(cpu);
-    }
-    String kind = run == 0 ? "result check" : run <= warmUpRunCount ? "warm-up" : "measured";
-    printProgress(
-        String.format(
-            Locale.ROOT,
-            "%s: run %d of %d (%s): wall %.1f s, CPU %.1f s",
-            engine.name(),
-            run,
-            warmUpRunCount + measuredRunCount,
-            kind,
-            wall,
-            cpu));
-  }
-
-  private static Measurement timeQuery(
-      PeerEngine engine, BenchmarkQuery query, @Nullable Path answerFile) throws Exception {
-    List<Long> processes = engine.processIds();
-    long cpu = ProcessCpu.nanos(processes);
-    long begin = System.nanoTime();
-    engine.run(query, answerFile);
-    long wall = System.nanoTime() - begin;
-    return new Measurement(wall, ProcessCpu.nanos(processes) - cpu);
-  }
-
-  private static void checkAnswer(
-      Path answerFile,
-      BenchmarkQuery query,
-      BenchmarkSettings settings,
-      PeerEngine engine,
-      PeerResult result)
-      throws IOException {
-    Path expected = settings.dataDirectory("answers").resolve(query.name() + ".duckdb");
-    if (Files.notExists(expected)) {
-      reportFailure(
-          engine,
-          query,
-          "the result cannot be checked, because DuckDB's result is missing. Run the benchmark"
-              + " once with"
-              + " --peers duckdb",
-          result);
-      return;
-    }
-    Optional<String> difference =
-        AnswerComparison.difference(AnswerFile.read(answerFile), AnswerFile.read(expected));
-    if (difference.isPresent()) {
-      reportFailure(engine, query, Report.WRONG_ANSWER + difference.get(), result);
-    }
-  }
-
-  private static void reportFailure(
-      PeerEngine engine, BenchmarkQuery query, String reason, PeerResult result) {
-    printProgress(engine.name() + ": " + query.name() + ": " + reason);
-    result.recordFailure(query.name(), reason);
   }
 
   private static void closeQuietly(PeerEngine engine) {
@@ -391,21 +360,20 @@ public final class SideBySide implements Callable<Integer> {
     }
   }
 
-  private List<String> describeConditions(BenchmarkSettings settings, Instant startTime)
-      throws IOException {
+  private List<String> describeConditions(String commit, Instant startTime) throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add(
         String.format(
             Locale.ROOT,
-            "scale %s, median of %d runs after %d warm-up runs; only one engine runs at a time",
+            "scale %s, medians; one engine runs at a time. Warm-up: %s. Measurement: %s",
             scale,
-            measuredRunCount,
-            warmUpRunCount + 1));
+            warmUpLimit().describe(),
+            measurementLimit().describe()));
     lines.add(
         "CPU: user and system time of all processes of the engine, JIT compiler and garbage"
             + " collector included");
     lines.add(Machine.describe());
-    lines.add("commit " + Machine.describeCommit(settings.sourceRoot()) + ", " + startTime);
+    lines.add("commit " + commit + ", " + startTime);
     if (spec != null) {
       lines.add(
           "command: `benchmarks/run "
@@ -416,11 +384,6 @@ public final class SideBySide implements Callable<Integer> {
       lines.add(note);
     }
     return lines;
-  }
-
-  private static void printProgress(String line) {
-    System.out.println(
-        Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().substring(11, 19) + " " + line);
   }
 
   /** Returns the command-line arguments without --dir, --output and --note. */

@@ -88,7 +88,7 @@ final class SparkPeer implements PeerEngine {
     command.add(orcDirectory.toString());
     command.add(Integer.toString(settings.threads()));
     command.add(Files.createDirectories(settings.directory().resolve("spark-work")).toString());
-    process = new PeerProcess(command, settings.directory(), settings.logFile(name()));
+    process = new PeerProcess(command, settings, settings.logFile(name()));
   }
 
   /** Returns the directory with Spark's jars. Downloads them on first use. */

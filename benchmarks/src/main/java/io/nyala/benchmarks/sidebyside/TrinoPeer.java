@@ -75,7 +75,7 @@ public final class TrinoPeer implements PeerEngine {
                 server.driverJar() + File.pathSeparator + BenchmarkSettings.benchmarkClassPath(),
                 JdbcProcess.class.getName(),
                 server.url("hive", settings.suite().name())),
-            settings.directory(),
+            settings,
             settings.logFile("trino-client"));
     client = clientProcess;
     createTables(clientProcess);
@@ -149,9 +149,12 @@ public final class TrinoPeer implements PeerEngine {
 
   @Override
   public void close() throws IOException {
-    if (client != null) {
-      client.close();
+    try {
+      if (client != null) {
+        client.close();
+      }
+    } finally {
+      server.close();
     }
-    server.close();
   }
 }

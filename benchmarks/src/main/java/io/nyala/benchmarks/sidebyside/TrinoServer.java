@@ -124,6 +124,7 @@ public final class TrinoServer implements AutoCloseable {
             "discovery.uri=http://localhost:" + port,
             "plugin.dir=" + home.resolve("plugin-used"),
             "catalog.config-dir=" + catalog,
+            "query.max-run-time=" + settings.queryTimeoutSeconds() + "s",
             "task.concurrency=" + Integer.highestOneBit(settings.threads()),
             "task.max-worker-threads=" + settings.threads()));
   }

@@ -1,5 +1,8 @@
 package io.nyala.benchmarks.throughput;
 
+import io.nyala.benchmarks.figures.FigureStore;
+import io.nyala.benchmarks.figures.PerformanceTarget;
+import io.nyala.benchmarks.figures.TargetFigure;
 import io.nyala.benchmarks.sidebyside.BenchmarkQuery;
 import io.nyala.benchmarks.sidebyside.BenchmarkSettings;
 import io.nyala.benchmarks.sidebyside.Connector;
@@ -12,6 +15,7 @@ import io.nyala.benchmarks.sidebyside.OrcExport;
 import io.nyala.benchmarks.sidebyside.PathOptions;
 import io.nyala.benchmarks.sidebyside.PeerEngine;
 import io.nyala.benchmarks.sidebyside.TrinoPeer;
+import io.nyala.benchmarks.sidebyside.UnavailablePeerException;
 import io.nyala.benchmarks.suite.Suite;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.data.KerberosUser;
@@ -39,8 +43,9 @@ import picocli.CommandLine.ParameterException;
 public final class Throughput implements Callable<Integer> {
   private static final int WORKER_THREADS = 2;
   private static final String HEAP_SIZE = "6g";
-  private static final int WARM_UP_ROUNDS = 4;
-  private static final int WARM_UP_WRITES = 1;
+
+  /** The number of sessions to which the performance targets apply. */
+  private static final int TARGET_SESSIONS = 16;
 
   @Option(
       names = "--scale",
@@ -50,16 +55,29 @@ public final class Throughput implements Callable<Integer> {
 
   @Option(
       names = "--sessions",
-      defaultValue = "16",
+      defaultValue = "" + TARGET_SESSIONS,
       description = "Concurrent sessions (default: ${DEFAULT-VALUE}).")
   private int sessionCount;
 
   @Option(
       names = "--runs",
       defaultValue = "3",
-      description =
-          "Measured runs of each write, and rounds of the single session (default: ${DEFAULT-VALUE}).")
+      description = "Measured runs of each write (default: ${DEFAULT-VALUE}).")
   private int runCount;
+
+  @Option(
+      names = "--seconds",
+      defaultValue = "15",
+      description =
+          "Time in which the measured sessions begin new rounds (default: ${DEFAULT-VALUE}).")
+  private int seconds;
+
+  @Option(
+      names = "--warm-up-seconds",
+      paramLabel = "<seconds>",
+      defaultValue = "45",
+      description = "Time in which the warm-up begins new rounds (default: ${DEFAULT-VALUE}).")
+  private int warmUpSeconds;
 
   @Option(names = "--skip-trino", description = "Measure only Nyala and DuckDB.")
   private boolean skipsTrino;
@@ -69,6 +87,7 @@ public final class Throughput implements Callable<Integer> {
   private final List<WriteMeasurement.Result> writeResults = new ArrayList<>();
   private final List<SessionMeasurement.Result> sessionResults = new ArrayList<>();
   private final List<String> conditions = new ArrayList<>();
+  private boolean hasFailed;
 
   private Throughput() {}
 
@@ -83,10 +102,14 @@ public final class Throughput implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (sessionCount < 1 || runCount < 1) {
+    if (scale <= 0 || sessionCount < 1 || runCount < 1 || seconds < 1 || warmUpSeconds < 1) {
       throw new ParameterException(
-          new CommandLine(this), "--sessions and --runs must be at least 1");
+          new CommandLine(this),
+          "--scale, --sessions, --runs, --seconds and --warm-up-seconds must be greater than 0");
     }
+    String commit = Machine.describeCommit(paths.sourceRoot());
+    // Replaces the figures of earlier runs, which must not remain if this run fails.
+    storeFigures(commit);
     BenchmarkSettings settings =
         new BenchmarkSettings(
             paths.sourceRoot(),
@@ -107,10 +130,22 @@ public final class Throughput implements Callable<Integer> {
       for (BenchmarkQuery query : texts) {
         queries.add(CheckedQuery.answeredBy(duckDb, query));
       }
-      writes = new WriteMeasurement(duckDb, directory, WARM_UP_WRITES, runCount);
+      writes = new WriteMeasurement(duckDb, directory, runCount);
       writeResults.addAll(writes.measure(duckDb));
     }
-    SessionMeasurement sessions = new SessionMeasurement(queries);
+    measureServers(
+        settings, new SessionMeasurement(queries, settings.queryTimeoutSeconds()), writes);
+    storeFigures(commit);
+    String report = toMarkdown(commit);
+    GeneratedSection.write(
+        paths.reportFile(), GeneratedSection.nameAtScale("throughput", scale), report);
+    System.out.println(report);
+    return hasFailed ? 1 : 0;
+  }
+
+  private void measureServers(
+      BenchmarkSettings settings, SessionMeasurement sessions, WriteMeasurement writes)
+      throws InterruptedException {
     try (NyalaPeer nyala =
         new NyalaPeer(
             settings, NyalaSetup.DEFAULT, (step, took) -> System.out.println("  " + step))) {
@@ -119,18 +154,79 @@ public final class Throughput implements Callable<Integer> {
       KerberosUser user = KerberosUser.login(nyala.sandbox(), SandboxPrincipals.ADMINISTRATOR);
       measureSessions(sessions, nyala, () -> user.connect("tpch"));
       writeResults.addAll(writes.measure(nyala));
+    } catch (Exception e) {
+      reportFailure("nyala", e);
     }
     if (!skipsTrino) {
       try (TrinoPeer trino = new TrinoPeer(settings)) {
         start(trino);
         measureSessions(sessions, trino, trino.connector());
         writeResults.addAll(writes.measure(trino));
+      } catch (Exception e) {
+        reportFailure("trino", e);
       }
     }
-    String report = toMarkdown();
-    GeneratedSection.write(paths.reportFile(), "throughput", report);
-    System.out.println(report);
-    return 0;
+  }
+
+  /** Adds a failure to the report, so that the other measurements can continue. */
+  private void reportFailure(String subject, Exception failure) throws InterruptedException {
+    if (failure instanceof InterruptedException interruption) {
+      throw interruption;
+    }
+    hasFailed |= !(failure instanceof UnavailablePeerException);
+    System.err.println(subject + " failed: " + failure);
+    conditions.add(
+        subject
+            + " failed: "
+            + String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
+  }
+
+  private void storeFigures(String commit) throws IOException {
+    FigureStore store = new FigureStore(paths.workDirectory(), scale);
+    store.write(PerformanceTarget.WRITE_TO_DUCKDB, worstWriteRatio("duckdb"), commit);
+    if (!skipsTrino) {
+      store.write(PerformanceTarget.WRITE_TO_TRINO, worstWriteRatio("trino"), commit);
+    }
+    if (sessionCount == TARGET_SESSIONS) {
+      store.write(PerformanceTarget.SESSIONS_TO_ONE, sessionRatio("nyala", 1), commit);
+      if (!skipsTrino) {
+        store.write(
+            PerformanceTarget.SESSIONS_TO_TRINO, sessionRatio("trino", sessionCount), commit);
+      }
+    }
+  }
+
+  /**
+   * Compares each of Nyala's writes with the same statement on Trino, or with DuckDB's only one.
+   */
+  private TargetFigure worstWriteRatio(String baseline) {
+    List<Double> ratios = new ArrayList<>();
+    for (WriteMeasurement.Result write : writesOf("nyala")) {
+      for (WriteMeasurement.Result other : writesOf(baseline)) {
+        if (baseline.equals("duckdb") || other.statement().equals(write.statement())) {
+          ratios.add(write.cpu() / other.cpu());
+        }
+      }
+    }
+    return TargetFigure.of(ratios.stream().max(Double::compare).orElse(Double.NaN));
+  }
+
+  private List<WriteMeasurement.Result> writesOf(String engine) {
+    return writeResults.stream().filter(write -> write.engine().equals(engine)).toList();
+  }
+
+  private TargetFigure sessionRatio(String baseline, int baselineSessions) {
+    return TargetFigure.of(
+        queriesPerHour("nyala", sessionCount) / queriesPerHour(baseline, baselineSessions));
+  }
+
+  /** Returns NaN if the measurement is missing. */
+  private double queriesPerHour(String engine, int sessions) {
+    return sessionResults.stream()
+        .filter(result -> result.engine().equals(engine) && result.sessions() == sessions)
+        .mapToDouble(SessionMeasurement.Result::queriesPerHour)
+        .findFirst()
+        .orElse(Double.NaN);
   }
 
   private void start(PeerEngine engine) throws Exception {
@@ -140,26 +236,46 @@ public final class Throughput implements Callable<Integer> {
   }
 
   private void measureSessions(SessionMeasurement sessions, PeerEngine engine, Connector connector)
-      throws Exception {
-    sessions.measure(engine, connector, 1, WARM_UP_ROUNDS);
-    // The single session runs last, so that it has at least as much JIT warm-up as the others.
-    sessionResults.add(sessions.measure(engine, connector, sessionCount, 1));
-    sessionResults.add(sessions.measure(engine, connector, 1, runCount));
+      throws InterruptedException {
+    try {
+      checkAnswers(sessions.measure(engine, connector, 1, warmUpSeconds));
+      // The single session runs last, so that it has at least as much JIT warm-up as the others.
+      for (int count : List.of(sessionCount, 1)) {
+        SessionMeasurement.Result result = sessions.measure(engine, connector, count, seconds);
+        checkAnswers(result);
+        sessionResults.add(result);
+      }
+    } catch (Exception e) {
+      reportFailure("The sessions of " + engine.name(), e);
+    }
   }
 
-  private String toMarkdown() throws IOException {
-    StringBuilder text = new StringBuilder("## Writing, and many sessions\n\n");
+  /** Fails for a wrong answer of Nyala. Differing answers of other engines are only reported. */
+  private void checkAnswers(SessionMeasurement.Result result) throws IOException {
+    if (result.differingQueries().isEmpty()) {
+      return;
+    }
+    String line =
+        result.engine() + " differs from DuckDB in " + String.join(", ", result.differingQueries());
+    if (result.engine().equals("nyala")) {
+      throw new IOException(line);
+    }
+    if (!conditions.contains(line)) {
+      conditions.add(line);
+    }
+  }
+
+  private String toMarkdown(String commit) throws IOException {
+    String title = GeneratedSection.nameAtScale("Writing, and many sessions", scale);
+    StringBuilder text = new StringBuilder("## " + title + "\n\n");
     text.append(
         GeneratedSection.listItem(
-            "`benchmarks/throughput` at scale "
-                + scale
-                + ", commit "
-                + Machine.describeCommit(paths.sourceRoot())));
+            "`benchmarks/throughput` at scale " + scale + ", commit " + commit));
     text.append(GeneratedSection.listItem(Machine.describe()));
     conditions.forEach(line -> text.append(GeneratedSection.listItem(line)));
     text.append("\nSeconds to copy `lineitem` into files with zstd compression, median of ")
         .append(runCount)
-        .append(" runs:\n\n")
+        .append(" after one warm-up per format:\n\n")
         .append("| engine | statement | CPU | of which HDFS | wall | CPU ÷ DuckDB's |\n")
         .append("|---|---|---:|---:|---:|---:|\n");
     double duckDbCpu = writeResults.get(0).cpu();
@@ -175,7 +291,9 @@ public final class Throughput implements Callable<Integer> {
               write.wall(),
               write.cpu() / duckDbCpu));
     }
-    text.append("\nEach session runs the 22 queries of TPC-H in an order of its own:\n\n")
+    text.append("\nThe sessions share whole, shuffled rounds of the 22 queries of TPC-H.\n")
+        .append("New rounds begin for " + warmUpSeconds + " s in the warm-up,")
+        .append(" and for " + seconds + " s in each measurement:\n\n")
         .append("| engine | sessions | queries per hour | CPU seconds per query |\n")
         .append("|---|---:|---:|---:|\n");
     for (SessionMeasurement.Result result : sessionResults) {

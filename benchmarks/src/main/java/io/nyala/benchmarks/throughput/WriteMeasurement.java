@@ -32,18 +32,17 @@ final class WriteMeasurement {
    *
    * @param preparation statements that run before each write and are not measured
    * @param target the written rows, as the FROM clause of a query names them
+   * @param warmUpCount unmeasured runs; 0 if the preceding write has warmed up the same file writer
    */
-  private record Write(String label, List<String> preparation, String sql, String target) {}
+  private record Write(
+      String label, List<String> preparation, String sql, String target, int warmUpCount) {}
 
   private final Path directory;
-  private final int warmUpCount;
   private final int runCount;
   private final CheckedQuery summary;
 
-  WriteMeasurement(PeerEngine duckDb, Path directory, int warmUpCount, int runCount)
-      throws Exception {
+  WriteMeasurement(PeerEngine duckDb, Path directory, int runCount) throws Exception {
     this.directory = directory;
-    this.warmUpCount = warmUpCount;
     this.runCount = runCount;
     this.summary = CheckedQuery.answeredBy(duckDb, query(SUMMARY.formatted("lineitem")));
   }
@@ -53,7 +52,7 @@ final class WriteMeasurement {
     List<Result> medians = new ArrayList<>();
     for (Write write : writesOf(engine.dialect())) {
       List<Result> runs = new ArrayList<>();
-      for (int run = 0; run < warmUpCount + runCount; run++) {
+      for (int run = 0; run < write.warmUpCount() + runCount; run++) {
         Result result = writeOnce(engine, write);
         System.out.printf(
             Locale.ROOT,
@@ -62,7 +61,7 @@ final class WriteMeasurement {
             write.label(),
             result.wall(),
             result.cpu());
-        if (run >= warmUpCount) {
+        if (run >= write.warmUpCount()) {
           runs.add(result);
         }
       }
@@ -98,7 +97,7 @@ final class WriteMeasurement {
     if (dialect == QueryDialect.DUCKDB) {
       String file = SuiteFiles.literal(duckDbFile());
       String copy = "COPY lineitem TO " + file + " (FORMAT parquet, COMPRESSION zstd)";
-      return List.of(new Write("COPY, Parquet", List.of(), copy, file));
+      return List.of(new Write("COPY, Parquet", List.of(), copy, file, 1));
     }
     List<Write> writes = new ArrayList<>();
     for (String format : List.of("ORC", "Parquet")) {
@@ -110,14 +109,15 @@ final class WriteMeasurement {
       }
       String create = "CREATE TABLE written " + storage + " AS SELECT * FROM lineitem";
       writes.add(
-          new Write("CREATE TABLE AS, " + format, List.copyOf(preparation), create, "written"));
+          new Write("CREATE TABLE AS, " + format, List.copyOf(preparation), create, "written", 1));
       preparation.add(create + " WHERE l_orderkey < 0");
       writes.add(
           new Write(
               "INSERT, " + format,
               preparation,
               "INSERT INTO written SELECT * FROM lineitem",
-              "written"));
+              "written",
+              0));
     }
     return writes;
   }

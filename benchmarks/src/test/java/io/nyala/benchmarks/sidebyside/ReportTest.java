@@ -36,13 +36,29 @@ class ReportTest {
                     result("nyala", 8, 1),
                     wrong),
                 Map.of("spark", "Maven cannot fetch it"))
-            .toMarkdown();
+            .toMarkdown(1);
     assertThat(text)
-        .contains("Nyala with the file cache ÷ DuckDB's native tables | CPU | 1.00 | 0.80 | 2.00 |")
+        .contains("0 % | 2.00 |")
         .contains("Excluded for trino: q01 (the answer differs from DuckDB's)")
         .contains("spark was skipped: Maven cannot fetch it")
-        .contains("| q01 | 1.00 | 1.00 | 8.00 | – | 8.0 |")
-        .doesNotContain("two executors");
+        .contains("| q01 | 1.00 | 1.00 | 8.00 | – | 8.0 |");
+  }
+
+  @Test
+  void eachScaleHasItsOwnSection() {
+    Report report = new Report(Suite.TPCH, List.of(), List.of(), List.of(), Map.of());
+    assertThat(report.sectionName(1)).isEqualTo("side by side");
+    assertThat(report.sectionName(10)).isEqualTo("side by side at scale 10");
+  }
+
+  @Test
+  void firstSectionIsInsertedOnceAfterTheTitle(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("results.md");
+    GeneratedSection.write(file, "one", "## One\n");
+    GeneratedSection.writeFirst(file, "top", "old\n");
+    GeneratedSection.writeFirst(file, "top", "new\n");
+    assertThat(Files.readString(file))
+        .startsWith("# Results\n\n<!-- top: begin -->\nnew\n<!-- top: end -->\n\n<!-- one: begin");
   }
 
   @Test

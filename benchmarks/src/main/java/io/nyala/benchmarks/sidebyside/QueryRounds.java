@@ -1,0 +1,156 @@
+package io.nyala.benchmarks.sidebyside;
+
+import io.nyala.benchmarks.peer.AnswerFile;
+import io.nyala.benchmarks.sidebyside.ProcessCpu.JvmThreadGroup;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warms up and measures one started engine. A round runs each query once. The answers of the first
+ * round are checked, and a query that has failed does not run again.
+ */
+final class QueryRounds {
+  private final PeerEngine engine;
+  private final List<BenchmarkQuery> queries;
+  private final BenchmarkSettings settings;
+  private final Writer csvWriter;
+  private final PeerResult result;
+  private int finishedRounds;
+
+  QueryRounds(
+      PeerEngine engine,
+      List<BenchmarkQuery> queries,
+      BenchmarkSettings settings,
+      Writer csvWriter) {
+    this.engine = engine;
+    this.queries = queries;
+    this.settings = settings;
+    this.csvWriter = csvWriter;
+    this.result = new PeerResult(engine.name(), engine.description());
+  }
+
+  static Path answerFile(BenchmarkSettings settings, String query, String engineName) {
+    return settings.dataDirectory("answers").resolve(query + "." + engineName);
+  }
+
+  /** Runs all rounds. Call this method only once. */
+  PeerResult run(RoundLimit warmUp, RoundLimit measurement) throws IOException {
+    int warmUpCount = runPhase(warmUp, false);
+    List<Long> processes = engine.processIds();
+    long allBefore = ProcessCpu.nanos(processes);
+    long compilerBefore = ProcessCpu.nanos(processes, JvmThreadGroup.JIT_COMPILER);
+    long collectorBefore = ProcessCpu.nanos(processes, JvmThreadGroup.GARBAGE_COLLECTOR);
+    long storageBefore = ProcessCpu.nanos(engine.storageProcessIds());
+    result.setRounds(warmUpCount, runPhase(measurement, true));
+    double spent = (double) Math.max(1, ProcessCpu.nanos(processes) - allBefore);
+    result.setCpuShares(
+        (ProcessCpu.nanos(processes, JvmThreadGroup.JIT_COMPILER) - compilerBefore) / spent,
+        (ProcessCpu.nanos(processes, JvmThreadGroup.GARBAGE_COLLECTOR) - collectorBefore) / spent,
+        (ProcessCpu.nanos(engine.storageProcessIds()) - storageBefore) / spent);
+    return result;
+  }
+
+  /** Runs rounds up to the limit, and returns their number. */
+  private int runPhase(RoundLimit limit, boolean isMeasured) throws IOException {
+    long begin = System.nanoTime();
+    int count = 0;
+    while (limit.allowsAnother(count, System.nanoTime() - begin)) {
+      runRound(isMeasured);
+      count++;
+    }
+    return count;
+  }
+
+  private void runRound(boolean isMeasured) throws IOException {
+    boolean isFirst = finishedRounds == 0;
+    double wall = 0;
+    double cpu = 0;
+    for (BenchmarkQuery query : remainingQueries()) {
+      Path answer = isFirst ? answerFile(settings, query.name(), engine.name()) : null;
+      Measurement measured;
+      try {
+        measured = timeQuery(query, answer);
+      } catch (Exception e) {
+        reportFailure(query, String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+        if (answer != null) {
+          Files.deleteIfExists(answer);
+        }
+        continue;
+      }
+      csvWriter.write(
+          String.format(
+              Locale.ROOT,
+              "%s,%s,%d,%.3f,%.2f%n",
+              engine.name(),
+              query.name(),
+              finishedRounds,
+              measured.wallNanos() / 1e9,
+              measured.cpuNanos() / 1e9));
+      csvWriter.flush();
+      wall += measured.wallNanos() / 1e9;
+      cpu += measured.cpuNanos() / 1e9;
+      if (isMeasured) {
+        result.add(query.name(), measured);
+      }
+    }
+    if (isFirst) {
+      result.setFirstRunCpuSeconds(cpu);
+      // Checks between the queries would give the JIT compilers time that is not counted.
+      checkAnswers();
+    }
+    String kind = isFirst ? "result check" : isMeasured ? "measured" : "warm-up";
+    printProgress(
+        String.format(
+            Locale.ROOT,
+            "%s: run %d (%s): wall %.1f s, CPU %.1f s",
+            engine.name(),
+            finishedRounds,
+            kind,
+            wall,
+            cpu));
+    finishedRounds++;
+  }
+
+  private List<BenchmarkQuery> remainingQueries() {
+    return queries.stream().filter(query -> !result.failures().containsKey(query.name())).toList();
+  }
+
+  private Measurement timeQuery(BenchmarkQuery query, @Nullable Path answer) throws Exception {
+    List<Long> processes = engine.processIds();
+    long cpu = ProcessCpu.nanos(processes);
+    long begin = System.nanoTime();
+    engine.run(query, answer);
+    long wall = System.nanoTime() - begin;
+    return new Measurement(wall, ProcessCpu.nanos(processes) - cpu);
+  }
+
+  private void checkAnswers() throws IOException {
+    for (BenchmarkQuery query : remainingQueries()) {
+      Path expected = answerFile(settings, query.name(), "duckdb");
+      if (Files.notExists(expected)) {
+        reportFailure(query, "the result cannot be checked, because the query failed on DuckDB");
+        continue;
+      }
+      Path actual = answerFile(settings, query.name(), engine.name());
+      AnswerComparison.difference(AnswerFile.read(actual), AnswerFile.read(expected))
+          .ifPresent(difference -> reportFailure(query, Report.WRONG_ANSWER + difference));
+    }
+  }
+
+  private void reportFailure(BenchmarkQuery query, String reason) {
+    printProgress(engine.name() + ": " + query.name() + ": " + reason);
+    result.recordFailure(query.name(), reason);
+  }
+
+  static void printProgress(String line) {
+    System.out.println(
+        Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().substring(11, 19) + " " + line);
+  }
+}
