@@ -7,7 +7,10 @@ import io.nyala.engine.column.ColumnStore;
 import io.nyala.engine.column.DecodedColumn;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.PhysicalKind;
+import io.nyala.spi.vector.FlatVector;
+import io.nyala.spi.vector.IntegerView;
 import io.nyala.spi.vector.LongVector;
+import io.nyala.spi.vector.Vector;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -286,19 +289,21 @@ public final class RuntimeFilter {
    *     this array
    * @return the number of rows kept
    */
-  int retainMatching(DecodedColumn column, int[] rows, int count) {
+  int retainMatching(Vector vector, int[] rows, int count) {
     if (isEmpty()) {
       return 0;
     }
+    if (isBitmap) {
+      return IntegerView.of(vector).retainInBitmap(min, max, words, rows, count);
+    }
+    DecodedColumn column = DecodedColumn.of(vector);
     int[] ids = column.ids();
     boolean[] nulls = column.nulls();
     int kept;
     if (isNumeric) {
-      long[] values = ((LongVector) column.base()).values();
-      kept =
-          isBitmap
-              ? retainInBitmap(values, ids, rows, count)
-              : retainInBloomFilter(values, ids, rows, count);
+      kept = retainInBloomFilter(((LongVector) column.base()).values(), ids, rows, count);
+    } else if (ids != null && column.base().size() <= count / 2) {
+      kept = retainByDictionary(column.base(), ids, rows, count);
     } else {
       kept = retainByHash(column, rows, count);
     }
@@ -313,6 +318,23 @@ public final class RuntimeFilter {
       }
     }
     return nonNullCount;
+  }
+
+  /** Tests each entry of a small dictionary once. */
+  private int retainByDictionary(FlatVector entries, int[] ids, int[] rows, int count) {
+    long[] hashes = new long[entries.size()];
+    ColumnHash.hashRows(new DecodedColumn[] {DecodedColumn.of(entries)}, hashes.length, hashes);
+    byte[] oneIfContained = new byte[hashes.length];
+    for (int i = 0; i < hashes.length; i++) {
+      oneIfContained[i] = (byte) (mayContain(hashes[i]) ? 1 : 0);
+    }
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      rows[kept] = row;
+      kept += oneIfContained[ids[row]];
+    }
+    return kept;
   }
 
   private int retainByHash(DecodedColumn column, int[] rows, int count) {
@@ -330,37 +352,6 @@ public final class RuntimeFilter {
     long hash = value * HASH_MULTIPLIER;
     long pattern = bloomBitMask(hash);
     return (words[(int) (hash >>> wordIndexShift)] & pattern) == pattern;
-  }
-
-  private int retainInBitmap(long[] values, int @Nullable [] ids, int[] rows, int count) {
-    int kept = 0;
-    for (int from = 0; from < count; from += Long.SIZE) {
-      long matches = matchesInBitmap(values, ids, rows, from, Math.min(Long.SIZE, count - from));
-      for (; matches != 0; matches &= matches - 1) {
-        rows[kept++] = rows[from + Long.numberOfTrailingZeros(matches)];
-      }
-    }
-    return kept;
-  }
-
-  /**
-   * Returns one bit for each of up to 64 rows. The loop neither branches on values nor stores
-   * anything, so the processor can work on many rows at once.
-   */
-  private long matchesInBitmap(
-      long[] values, int @Nullable [] ids, int[] rows, int from, int count) {
-    long[] bits = words;
-    long minValue = min;
-    long range = max - min;
-    long matches = 0;
-    for (int i = 0; i < count; i++) {
-      int row = rows[from + i];
-      long offset = values[ids == null ? row : ids[row]] - minValue;
-      // Has all bits set, or none. An offset that has overflowed is out of range too.
-      long inRange = ~(offset | (range - offset)) >> 63;
-      matches |= ((bits[(int) ((offset & inRange) >>> 6)] >>> offset) & inRange & 1) << i;
-    }
-    return matches;
   }
 
   private int retainInBloomFilter(long[] values, int @Nullable [] ids, int[] rows, int count) {

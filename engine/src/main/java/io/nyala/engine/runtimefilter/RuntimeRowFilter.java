@@ -1,16 +1,19 @@
 package io.nyala.engine.runtimefilter;
 
-import io.nyala.engine.column.DecodedColumn;
 import io.nyala.engine.operator.Operator;
+import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Removes the rows of a scan that a join would drop, using runtime filters (the sets of the join's
  * build keys). Each parallel instance of the scan has its own RuntimeRowFilter. A runtime filter is
- * disabled if it removes too few rows. Not thread-safe.
+ * disabled if it removes too few rows. The filters that remove the most rows run first. Not
+ * thread-safe.
  */
 public final class RuntimeRowFilter {
   /** Keeps all rows. */
@@ -24,6 +27,8 @@ public final class RuntimeRowFilter {
 
   /** A filter is disabled if more than this fraction of the rows pass it. */
   private static final double MAX_PASS_RATE = 0.85;
+
+  private static final int BATCHES_BETWEEN_SORTS = 8;
 
   /**
    * Connects a column of the scan with the slot in which a join will publish its filter.
@@ -44,6 +49,10 @@ public final class RuntimeRowFilter {
       this.slot = target.slot();
     }
 
+    double passRate() {
+      return (passedRows + 1.0) / (inputRows + 1.0);
+    }
+
     boolean isIneffective() {
       return inputRows >= MIN_ROWS_BEFORE_DISABLING && passedRows > MAX_PASS_RATE * inputRows;
     }
@@ -51,6 +60,7 @@ public final class RuntimeRowFilter {
 
   private final List<FilterWithStatistics> filters = new ArrayList<>();
   private final CompletableFuture<Void> whenFiltersReady;
+  private long batchCount;
 
   public RuntimeRowFilter(List<Target> targets) {
     targets.forEach(target -> filters.add(new FilterWithStatistics(target)));
@@ -90,6 +100,21 @@ public final class RuntimeRowFilter {
    * @return the number of rows kept
    */
   public int retainMatching(VectorBatch batch, int[] rows, int count) {
+    return retainMatching(batch, rows, count, 0);
+  }
+
+  /**
+   * Like {@link #retainMatching(VectorBatch, int[], int)}, but may leave key columns partly
+   * decoded. Rows that are not kept then have arbitrary values in these columns.
+   *
+   * @param maxRowsForPartialDecoding if at most this many rows are left for a filter, its column is
+   *     decoded only for these rows
+   */
+  public int retainMatching(
+      VectorBatch batch, int[] rows, int count, int maxRowsForPartialDecoding) {
+    if (filters.size() > 1 && ++batchCount % BATCHES_BETWEEN_SORTS == 0) {
+      filters.sort(Comparator.comparingDouble(FilterWithStatistics::passRate));
+    }
     int remaining = count;
     for (FilterWithStatistics tracked : filters) {
       RuntimeFilter filter = tracked.slot.filter();
@@ -97,9 +122,13 @@ public final class RuntimeRowFilter {
         break;
       }
       if (filter != null && !tracked.isIneffective()) {
+        if (remaining <= maxRowsForPartialDecoding
+            && batch.column(tracked.column) instanceof LazyVector lazy
+            && lazy.undecodedIntegers() == null) {
+          lazy.loadSelectedRows(Arrays.copyOf(rows, remaining), remaining);
+        }
         tracked.inputRows += remaining;
-        remaining =
-            filter.retainMatching(DecodedColumn.of(batch.column(tracked.column)), rows, remaining);
+        remaining = filter.retainMatching(batch.column(tracked.column), rows, remaining);
         tracked.passedRows += remaining;
       }
     }

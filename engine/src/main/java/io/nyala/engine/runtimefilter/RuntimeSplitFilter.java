@@ -1,6 +1,5 @@
 package io.nyala.engine.runtimefilter;
 
-import io.nyala.engine.column.DecodedColumn;
 import io.nyala.engine.operator.Operator;
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.expression.Expression.Literal;
@@ -153,6 +152,6 @@ public final class RuntimeSplitFilter {
 
   private static boolean mayContainValue(RuntimeFilter filter, Literal value) {
     return value.value() != null
-        && filter.retainMatching(DecodedColumn.of(Literals.toVector(value)), new int[] {0}, 1) == 1;
+        && filter.retainMatching(Literals.toVector(value), new int[] {0}, 1) == 1;
   }
 }

@@ -228,8 +228,7 @@ class JoinKeyExchangeTest {
     int[] rows = new int[asked.length];
     Arrays.setAll(rows, i -> i);
     assertThat(filter).isNotNull();
-    return filter.retainMatching(
-        DecodedColumn.of(new LongVector(asked.length, null, asked)), rows, asked.length);
+    return filter.retainMatching(new LongVector(asked.length, null, asked), rows, asked.length);
   }
 
   @Test

@@ -59,8 +59,7 @@ class RuntimeFilterTest {
     }
     int[] positions = all(asked.length);
     int kept =
-        filter.retainMatching(
-            DecodedColumn.of(new LongVector(asked.length, null, asked)), positions, asked.length);
+        filter.retainMatching(new LongVector(asked.length, null, asked), positions, asked.length);
     Set<Integer> found = new HashSet<>();
     int wrong = 0;
     for (int i = 0; i < kept; i++) {
@@ -85,7 +84,7 @@ class RuntimeFilterTest {
         new LongVector(4, new boolean[] {false, false, true, false}, new long[] {7, 0, 7, 9});
     int[] rows = {0, 1, 2, 3, 4};
     DictionaryVector asked = new DictionaryVector(5, base, new int[] {3, 2, 1, 0, 0});
-    assertThat(filter.retainMatching(DecodedColumn.of(asked), rows, 5)).isEqualTo(3);
+    assertThat(filter.retainMatching(asked, rows, 5)).isEqualTo(3);
     assertThat(rows).startsWith(0, 3, 4);
   }
 
@@ -96,9 +95,7 @@ class RuntimeFilterTest {
           filter(new long[0], null), filter(new long[] {5}, new boolean[] {true})
         }) {
       assertThat(filter.isEmpty()).isTrue();
-      assertThat(
-              filter.retainMatching(
-                  DecodedColumn.of(new LongVector(2, null, new long[] {0, 5})), all(2), 2))
+      assertThat(filter.retainMatching(new LongVector(2, null, new long[] {0, 5}), all(2), 2))
           .isZero();
     }
   }

@@ -7,6 +7,7 @@ import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates a column reference or a literal. If the values of the referenced column are not loaded
@@ -15,22 +16,23 @@ import java.util.Arrays;
 record ColumnOrLiteralEvaluator(Expression expression) implements ExpressionEvaluator {
   @Override
   public Vector project(VectorBatch batch, int[] rows, int count) {
-    return project(batch, Arrays.copyOf(rows, count));
+    return project(batch, count == batch.size() ? null : Arrays.copyOf(rows, count));
   }
 
   /**
-   * Returns one value for each position in {@code rows}. The result may keep a reference to the
-   * array {@code rows}, so the caller must not change that array afterwards.
+   * Returns one value for each position in {@code rows}, or for all rows if it is null. The result
+   * may keep a reference to the array {@code rows}, so the caller must not change that array
+   * afterwards.
    */
-  Vector project(VectorBatch batch, int[] rows) {
+  Vector project(VectorBatch batch, int @Nullable [] rows) {
     if (expression instanceof Expression.Literal literal) {
-      return Literals.toVector(literal, rows.length);
+      return Literals.toVector(literal, rows == null ? batch.size() : rows.length);
     }
     Vector column = batch.column(((Expression.ColumnReference) expression).index());
     if (column instanceof LazyVector lazy) {
       column = lazy.load();
     }
-    return rows.length == batch.size() ? column : LazyRowViews.select(column, rows);
+    return rows == null ? column : LazyRowViews.select(column, rows);
   }
 
   @Override

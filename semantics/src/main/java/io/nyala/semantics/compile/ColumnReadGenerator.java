@@ -10,7 +10,7 @@ import java.util.List;
  * the column's vector in fields. For each row, the generated code loads the row's value from these
  * arrays.
  *
- * @param columnIndex the index of the column in the input batch
+ * @param columnIndex the index of the column among those that the expressions read
  * @param vectorClassName the simple name of the vector class that holds the column's values
  * @param arrayDeclarations the arrays in which the vector stores its values, each written like a
  *     Java declaration, such as {@code long[] values}. The declared name is also the name of the
@@ -58,14 +58,12 @@ record ColumnReadGenerator(
    * Generates the declarations of the fields that hold the column's arrays. Also generates the
    * statements that set these fields for each batch in {@link RowProgram#bind}. {@code bind}
    * receives only the columns that the expressions read.
-   *
-   * @param position the index of this column among the columns that are passed to {@code bind}
    */
-  void generateBinding(int position, StringBuilder fields, StringBuilder code) {
+  void generateBinding(StringBuilder fields, StringBuilder code) {
     String view = "view" + columnIndex;
     String vectorType = "io.nyala.spi.vector." + vectorClassName;
     code.append(vectorType).append(' ').append(view).append(" = (").append(vectorType);
-    code.append(") views[").append(position).append("].flat();\n");
+    code.append(") views[").append(columnIndex).append("].flat();\n");
     for (String declaration : arrayDeclarations) {
       fields
           .append("private ")
@@ -83,7 +81,7 @@ record ColumnReadGenerator(
     fields.append("private boolean[] c").append(columnIndex).append("_nulls;\n");
     fields.append("private int[] c").append(columnIndex).append("_ids;\n");
     code.append('c').append(columnIndex).append("_nulls = ").append(view).append(".nulls();\n");
-    code.append('c').append(columnIndex).append("_ids = views[").append(position);
+    code.append('c').append(columnIndex).append("_ids = views[").append(columnIndex);
     code.append("].ids(size);\n");
     Class<?> javaType = Kernel.javaType(type);
     if (!javaType.isPrimitive()) {

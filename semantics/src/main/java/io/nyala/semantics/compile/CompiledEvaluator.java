@@ -4,6 +4,7 @@ import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.vector.FlatVectorBuilder;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.expression.Expression;
+import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LazyVector;
@@ -39,6 +40,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
 
   private final ExpressionCompiler compiler;
   private final List<Expression> expressions;
+  private final List<DataType> resultTypes;
   private final EvaluationContext context;
   private final List<Integer> inputColumnIndexes;
   private final boolean deterministic;
@@ -77,6 +79,9 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   /** The result of the filter for each entry of {@link #cachedDictionary}. */
   private byte[] filterResultsByEntry = {};
 
+  /** The number of entries of {@link #cachedDictionary} for which the filter has no result yet. */
+  private int unevaluatedEntryCount;
+
   /** The ids of the dictionary entries for which the filter is about to be evaluated. */
   private int[] entryIdsToEvaluate = {};
 
@@ -90,6 +95,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
       ExpressionCompiler compiler, List<Expression> expressions, EvaluationContext context) {
     this.compiler = compiler;
     this.expressions = List.copyOf(expressions);
+    this.resultTypes = expressions.stream().map(Expression::type).toList();
     this.context = context;
     SortedSet<Integer> readColumns = new TreeSet<>();
     expressions.forEach(
@@ -214,8 +220,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   }
 
   private FlatVectorBuilder[] createBuilders(int size) {
-    return FlatVectorBuilder.createWithSharedSizeLimit(
-        expressions.stream().map(Expression::type).toList(), size);
+    return FlatVectorBuilder.createWithSharedSizeLimit(resultTypes, size);
   }
 
   private static FlatVector[] buildAll(FlatVectorBuilder[] builders) {
@@ -294,6 +299,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   private void resetCacheForDictionary(FlatVector entries) {
     cachedDictionary = entries;
     projectionResultsByEntry = null;
+    unevaluatedEntryCount = entries.size();
     if (filterResultsByEntry.length < entries.size()) {
       filterResultsByEntry = new byte[entries.size()];
     } else {
@@ -326,19 +332,8 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     }
     int[] ids = dictionary.ids();
     byte[] entryResults = filterResultsByEntry;
-    int pendingCount = 0;
-    for (int i = 0; i < count; i++) {
-      int id = ids[rows[i]];
-      if (entryResults[id] == NOT_EVALUATED) {
-        entryResults[id] = FILTER_NOT_TRUE;
-        if (entryIdsToEvaluate.length < entries.size()) {
-          entryIdsToEvaluate = new int[entries.size()];
-        }
-        entryIdsToEvaluate[pendingCount++] = id;
-      }
-    }
-    if (pendingCount > 0) {
-      filterPendingEntries(entries, pendingCount);
+    if (unevaluatedEntryCount > 0) {
+      filterNewEntries(entries, ids, rows, count);
     }
     int found = 0;
     for (int i = 0; i < count; i++) {
@@ -348,6 +343,29 @@ final class CompiledEvaluator implements ExpressionEvaluator {
       found += entryResults[ids[row]] & FILTER_TRUE;
     }
     return found;
+  }
+
+  /** Evaluates the filter for the dictionary entries that the rows use for the first time. */
+  private void filterNewEntries(FlatVector entries, int[] ids, int[] rows, int count) {
+    if (entryIdsToEvaluate.length < entries.size()) {
+      entryIdsToEvaluate = new int[entries.size()];
+    }
+    byte[] entryResults = filterResultsByEntry;
+    int pendingCount = 0;
+    for (int i = 0; i < count; i++) {
+      int id = ids[rows[i]];
+      if (entryResults[id] == NOT_EVALUATED) {
+        entryResults[id] = FILTER_NOT_TRUE;
+        entryIdsToEvaluate[pendingCount++] = id;
+      }
+    }
+    if (pendingCount > 0) {
+      // If the evaluation fails, the operator may try fewer rows. The marks must not outlast that.
+      cachedDictionary = null;
+      filterPendingEntries(entries, pendingCount);
+      cachedDictionary = entries;
+      unevaluatedEntryCount -= pendingCount;
+    }
   }
 
   private void filterPendingEntries(FlatVector entries, int pendingCount) {

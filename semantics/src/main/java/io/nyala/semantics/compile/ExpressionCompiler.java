@@ -87,18 +87,37 @@ public final class ExpressionCompiler {
    */
   public BatchProcessor createProcessor(
       Optional<Expression> filter, List<Expression> projections, EvaluationContext context) {
-    List<ExpressionEvaluator> conjuncts = new ArrayList<>();
-    if (filter.isPresent()) {
-      for (Expression conjunct : ExpressionAnalysis.splitIntoConjuncts(filter.get())) {
-        conjuncts.add(createEvaluator(conjunct, context));
-      }
-    }
+    List<Conjunct> conjuncts =
+        filter.isPresent() ? planConjuncts(filter.get(), context) : List.of();
     return ErrorOriginProcessor.wrapIfNeeded(
         new FilterAndProjectProcessor(
             conjuncts, planProjections(projections, context), projections.size()),
         filter,
         projections,
         context);
+  }
+
+  /** Returns the conditions of a filter in their order. Neighbouring ranges of a column merge. */
+  private List<Conjunct> planConjuncts(Expression filter, EvaluationContext context) {
+    List<Conjunct> conjuncts = new ArrayList<>();
+    for (Expression condition : ExpressionAnalysis.splitIntoConjuncts(filter)) {
+      RangeConjunct range = generatesCode ? RangeConjunct.of(condition).orElse(null) : null;
+      if (range != null) {
+        int last = conjuncts.size() - 1;
+        if (last >= 0
+            && conjuncts.get(last) instanceof RangeConjunct previous
+            && previous.column() == range.column()) {
+          conjuncts.set(last, previous.intersect(range));
+        } else {
+          conjuncts.add(range);
+        }
+      }
+      if (range == null || !range.isExact()) {
+        ExpressionEvaluator evaluator = createEvaluator(condition, context);
+        conjuncts.add((batch, rows, count) -> evaluator.filter(batch, rows, count, rows));
+      }
+    }
+    return conjuncts;
   }
 
   /**

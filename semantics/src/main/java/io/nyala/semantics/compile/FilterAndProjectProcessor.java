@@ -1,6 +1,7 @@
 package io.nyala.semantics.compile;
 
 import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.List;
  * all previous conjuncts.
  */
 final class FilterAndProjectProcessor implements BatchProcessor {
-  private final List<ExpressionEvaluator> conjuncts;
+  private final List<Conjunct> conjuncts;
   private final List<ProjectionStep> projectionSteps;
   private final int outputColumnCount;
 
@@ -20,9 +21,7 @@ final class FilterAndProjectProcessor implements BatchProcessor {
    *     columns
    */
   FilterAndProjectProcessor(
-      List<ExpressionEvaluator> conjuncts,
-      List<ProjectionStep> projectionSteps,
-      int outputColumnCount) {
+      List<Conjunct> conjuncts, List<ProjectionStep> projectionSteps, int outputColumnCount) {
     this.conjuncts = List.copyOf(conjuncts);
     this.projectionSteps = List.copyOf(projectionSteps);
     this.outputColumnCount = outputColumnCount;
@@ -31,14 +30,12 @@ final class FilterAndProjectProcessor implements BatchProcessor {
   @Override
   public int filter(VectorBatch batch, int[] selected) {
     int count = batch.size();
-    for (int i = 0; i < count; i++) {
-      selected[i] = i;
-    }
-    for (ExpressionEvaluator conjunct : conjuncts) {
+    Selection.selectAll(selected, count);
+    for (Conjunct conjunct : conjuncts) {
       if (count == 0) {
         break;
       }
-      count = conjunct.filter(batch, selected, count, selected);
+      count = conjunct.retain(batch, selected, count);
     }
     return count;
   }

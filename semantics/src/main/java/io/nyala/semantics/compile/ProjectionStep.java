@@ -26,7 +26,7 @@ sealed interface ProjectionStep {
       implements ProjectionStep {
     @Override
     public long project(VectorBatch batch, int[] rows, int count, Vector[] columns) {
-      int[] selectedRows = Arrays.copyOf(rows, count);
+      int[] selectedRows = count == batch.size() ? null : Arrays.copyOf(rows, count);
       for (int i = 0; i < evaluators.size(); i++) {
         columns[outputIndexes.get(i)] = evaluators.get(i).project(batch, selectedRows);
       }

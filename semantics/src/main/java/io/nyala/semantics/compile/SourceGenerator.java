@@ -18,10 +18,12 @@ import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -65,6 +67,13 @@ final class SourceGenerator {
   private final boolean assumesFlatVectors;
 
   private final Set<Expression> commonSubexpressions;
+
+  /**
+   * The columns that the expressions read, in ascending order. The source numbers columns by their
+   * place in this list, so that the same expression over other columns needs no new class.
+   */
+  private final List<Integer> inputColumnIndexes;
+
   private final StringBuilder fieldDeclarations = new StringBuilder();
   private final StringBuilder constructorBody = new StringBuilder();
   private final StringBuilder helperMethods = new StringBuilder();
@@ -76,6 +85,10 @@ final class SourceGenerator {
 
   private SourceGenerator(List<Expression> expressions, boolean flat) {
     this.assumesFlatVectors = flat;
+    Set<Integer> columns = new TreeSet<>();
+    expressions.forEach(
+        expression -> columns.addAll(ExpressionAnalysis.referencedColumns(expression)));
+    this.inputColumnIndexes = List.copyOf(columns);
     this.commonSubexpressions = CommonSubexpressions.findRepeated(expressions);
   }
 
@@ -109,8 +122,7 @@ final class SourceGenerator {
             + bind
             + main
             + helperMethods;
-    return new GeneratedSource(
-        text, List.copyOf(columnTypesByIndex.keySet()), List.copyOf(literalValues));
+    return new GeneratedSource(text, inputColumnIndexes, List.copyOf(literalValues));
   }
 
   private String generateFilter(Expression expression) {
@@ -181,10 +193,10 @@ final class SourceGenerator {
     StringBuilder code =
         new StringBuilder(
             "protected void bind(io.nyala.semantics.vector.VectorView[] views, int size) {\n");
-    int position = 0;
+
     for (var column : columnTypesByIndex.entrySet()) {
       ColumnReadGenerator.of(column.getKey(), column.getValue())
-          .generateBinding(position++, fieldDeclarations, code);
+          .generateBinding(fieldDeclarations, code);
     }
     return code.append("}\n").toString();
   }
@@ -287,9 +299,10 @@ final class SourceGenerator {
       return generateInOwnMethod(expression, body);
     }
     if (expression instanceof Expression.ColumnReference column) {
-      columnTypesByIndex.put(column.index(), column.type());
-      body.inputColumnIndexes.add(column.index());
-      return ColumnReadGenerator.of(column.index(), column.type()).currentRowValue();
+      int number = Collections.binarySearch(inputColumnIndexes, column.index());
+      columnTypesByIndex.put(number, column.type());
+      body.inputColumnIndexes.add(number);
+      return ColumnReadGenerator.of(number, column.type()).currentRowValue();
     }
     if (expression instanceof Literal literal) {
       return generateLiteral(literal);

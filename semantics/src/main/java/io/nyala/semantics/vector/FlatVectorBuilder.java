@@ -79,9 +79,11 @@ public final class FlatVectorBuilder {
    */
   public static FlatVectorBuilder[] createWithSharedSizeLimit(List<DataType> types, int size) {
     GrowthCounter growthCounter = new GrowthCounter();
-    return types.stream()
-        .map(type -> new FlatVectorBuilder(type, size, growthCounter))
-        .toArray(FlatVectorBuilder[]::new);
+    FlatVectorBuilder[] builders = new FlatVectorBuilder[types.size()];
+    for (int i = 0; i < builders.length; i++) {
+      builders[i] = new FlatVectorBuilder(types.get(i), size, growthCounter);
+    }
+    return builders;
   }
 
   private FlatVectorBuilder(DataType type, int size, GrowthCounter growthCounter) {

@@ -15,6 +15,7 @@ public final class LazyVector implements Vector {
   private final int size;
   private final PhysicalKind kind;
   private final @Nullable RowLoader selectedRowsLoader;
+  private final @Nullable IntegerView undecodedIntegers;
 
   /** Decodes all rows; null once all or some rows have been decoded. */
   private @Nullable Supplier<Vector> allRowsLoader;
@@ -50,6 +51,19 @@ public final class LazyVector implements Vector {
       PhysicalKind kind,
       Supplier<Vector> allRowsLoader,
       @Nullable RowLoader selectedRowsLoader) {
+    this(size, kind, allRowsLoader, selectedRowsLoader, null);
+  }
+
+  /**
+   * @param undecodedIntegers the same rows in a form that filters can test; null if there is none
+   */
+  public LazyVector(
+      int size,
+      PhysicalKind kind,
+      Supplier<Vector> allRowsLoader,
+      @Nullable RowLoader selectedRowsLoader,
+      @Nullable IntegerView undecodedIntegers) {
+    this.undecodedIntegers = undecodedIntegers;
     this.size = size;
     this.kind = requireNonNull(kind);
     this.allRowsLoader = requireNonNull(allRowsLoader);
@@ -123,6 +137,11 @@ public final class LazyVector implements Vector {
   /** Returns whether all or some rows are decoded. */
   public boolean isLoaded() {
     return allRowsLoader == null;
+  }
+
+  /** Returns a view for filters that needs no decoding; null if the column must be loaded. */
+  public @Nullable IntegerView undecodedIntegers() {
+    return undecodedIntegers;
   }
 
   @Override

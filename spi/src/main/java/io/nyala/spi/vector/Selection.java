@@ -1,13 +1,25 @@
 package io.nyala.spi.vector;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * Selects rows of batches without copying values. The resulting columns are dictionary vectors that
  * refer to the original arrays.
  */
 public final class Selection {
+  private static final int[] FIRST_POSITIONS =
+      IntStream.range(0, VectorBatch.DEFAULT_SIZE).toArray();
+
   private Selection() {}
+
+  /** Sets the first {@code count} elements to 0, 1, 2 and so on. */
+  public static void selectAll(int[] positions, int count) {
+    System.arraycopy(FIRST_POSITIONS, 0, positions, 0, Math.min(count, FIRST_POSITIONS.length));
+    for (int i = FIRST_POSITIONS.length; i < count; i++) {
+      positions[i] = i;
+    }
+  }
 
   /** Returns the rows {@code positions[0…count-1]} of the batch. */
   public static VectorBatch rows(VectorBatch batch, int[] positions, int count) {

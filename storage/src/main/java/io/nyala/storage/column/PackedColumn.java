@@ -1,9 +1,11 @@
 package io.nyala.storage.column;
 
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.DoubleVector;
+import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
 import io.nyala.spi.vector.Vector;
@@ -99,6 +101,18 @@ public final class PackedColumn {
    */
   public Vector read(long from, int[] rows, int selectedCount) {
     return pageOf(from).read((int) (from % PAGE_ROWS), rows, selectedCount);
+  }
+
+  /** Like {@link #read(long, int)}, but decodes rows only when they are needed. */
+  public LazyVector readLazily(long from, int count, PhysicalKind kind) {
+    PackedPage page = pageOf(from);
+    int first = (int) (from % PAGE_ROWS);
+    return new LazyVector(
+        count,
+        kind,
+        () -> page.read(first, count),
+        (rows, selectedCount) -> page.read(first, rows, selectedCount),
+        page.integers(first));
   }
 
   private PackedPage pageOf(long row) {

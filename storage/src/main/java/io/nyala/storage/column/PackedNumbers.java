@@ -1,5 +1,9 @@
 package io.nyala.storage.column;
 
+import static java.util.Objects.requireNonNull;
+
+import io.nyala.spi.vector.CompactLongArray;
+import io.nyala.spi.vector.IntegerView;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.VectorSizes;
 import java.util.Arrays;
@@ -11,17 +15,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class PackedNumbers implements PackedPage {
   private final long minimum;
+  private final long maximum;
   private final CompactLongArray differences;
   private final boolean @Nullable [] nulls;
 
-  private PackedNumbers(long minimum, CompactLongArray differences, boolean @Nullable [] nulls) {
+  private PackedNumbers(
+      long minimum, long maximum, CompactLongArray differences, boolean @Nullable [] nulls) {
     this.minimum = minimum;
+    this.maximum = maximum;
     this.differences = differences;
     this.nulls = nulls;
   }
 
   static PackedNumbers of(LongVector numbers) {
-    long[] values = numbers.values();
+    long[] values = numbers.nulls() == null ? numbers.values() : replaceNulls(numbers);
     int size = numbers.size();
     long min = Long.MAX_VALUE;
     long max = Long.MIN_VALUE;
@@ -30,7 +37,28 @@ final class PackedNumbers implements PackedPage {
       max = Math.max(max, values[i]);
     }
     long range = size == 0 ? 0 : max - min;
-    return new PackedNumbers(min, CompactLongArray.of(values, size, min, range), numbers.nulls());
+    return new PackedNumbers(
+        min, max, CompactLongArray.of(values, size, min, range), numbers.nulls());
+  }
+
+  /** Returns the values with a real value in place of each NULL, so that NULLs widen no range. */
+  private static long[] replaceNulls(LongVector numbers) {
+    boolean[] nulls = requireNonNull(numbers.nulls());
+    long[] values = Arrays.copyOf(numbers.values(), numbers.size());
+    int first = 0;
+    while (first < values.length && nulls[first]) {
+      first++;
+    }
+    long replacement = first < values.length ? values[first] : 0;
+    for (int i = 0; i < values.length; i++) {
+      values[i] = nulls[i] ? replacement : values[i];
+    }
+    return values;
+  }
+
+  @Override
+  public IntegerView integers(int from) {
+    return new IntegerView(differences, minimum, minimum, maximum, nulls, from, null);
   }
 
   @Override
@@ -62,6 +90,6 @@ final class PackedNumbers implements PackedPage {
 
   @Override
   public long bytes() {
-    return 40 + differences.heapBytes() + VectorSizes.of(nulls);
+    return 48 + differences.heapBytes() + VectorSizes.of(nulls);
   }
 }

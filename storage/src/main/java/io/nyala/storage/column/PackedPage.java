@@ -1,6 +1,8 @@
 package io.nyala.storage.column;
 
+import io.nyala.spi.vector.IntegerView;
 import io.nyala.spi.vector.Vector;
+import org.jspecify.annotations.Nullable;
 
 /** A run of consecutive rows of a {@link PackedColumn}, in a compact in-memory form. Immutable. */
 public sealed interface PackedPage
@@ -13,6 +15,11 @@ public sealed interface PackedPage
    * rows}.
    */
   Vector read(int from, int[] rows, int selectedCount);
+
+  /** Returns a view for filters that begins at a row; null unless the page holds integers. */
+  default @Nullable IntegerView integers(int from) {
+    return null;
+  }
 
   /** Returns the heap size of the page in bytes. */
   long bytes();

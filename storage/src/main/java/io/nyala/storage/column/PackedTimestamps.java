@@ -1,5 +1,6 @@
 package io.nyala.storage.column;
 
+import io.nyala.spi.vector.IntegerView;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
 import io.nyala.spi.vector.Vector;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * from their minimum (see {@link PackedNumbers}), and the nanoseconds in a separate array.
  */
 final class PackedTimestamps implements PackedPage {
+  private static final int[] ZERO_NANOS = new int[PackedColumn.PAGE_ROWS];
+
   private final PackedNumbers seconds;
 
   /** The nanoseconds of each row; null if all timestamps are whole seconds. */
@@ -31,7 +34,9 @@ final class PackedTimestamps implements PackedPage {
   public Vector read(int from, int count) {
     return combine(
         seconds.read(from, count),
-        nanos == null ? new int[count] : Arrays.copyOfRange(nanos, from, from + count));
+        nanos == null
+            ? (count == ZERO_NANOS.length ? ZERO_NANOS : new int[count])
+            : Arrays.copyOfRange(nanos, from, from + count));
   }
 
   @Override
@@ -41,6 +46,11 @@ final class PackedTimestamps implements PackedPage {
       selectedNanos[i] = nanos[from + rows[i]];
     }
     return combine(seconds.read(from, rows, selectedCount), selectedNanos);
+  }
+
+  @Override
+  public IntegerView integers(int from) {
+    return seconds.integers(from);
   }
 
   private static TimestampVector combine(LongVector seconds, int[] nanos) {

@@ -3,7 +3,6 @@ package io.nyala.storage.format;
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
-import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.column.ColumnRowReader;
@@ -81,15 +80,10 @@ public final class CachedRows implements FileReader {
     nextRow += count;
     Vector[] vectors = new Vector[columns.length];
     for (int i = 0; i < vectors.length; i++) {
-      ColumnRowReader column = columns[i];
       vectors[i] =
-          column == null
-              ? Literals.toVector(new Literal(types.get(i), null), count)
-              : new LazyVector(
-                  count,
-                  types.get(i).physical(),
-                  () -> column.read(from, count),
-                  (rows, selectedCount) -> column.read(from, count, rows, selectedCount));
+          columns[i] instanceof ColumnRowReader.Cached cached
+              ? cached.column().readLazily(from, count, types.get(i).physical())
+              : Literals.toVector(new Literal(types.get(i), null), count);
     }
     return new VectorBatch(count, vectors);
   }

@@ -4,6 +4,7 @@ import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.ConstantVector;
 import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.DoubleVector;
+import io.nyala.spi.vector.IntegerView;
 import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Selection;
@@ -28,6 +29,7 @@ public final class DeletedRowRemover {
   private final int removedCount;
   private final int originalSize;
   private final int remainingCount;
+  private int @Nullable [] remainingPositions;
 
   private DeletedRowRemover(int[] removedPositions, int removedCount, int originalSize) {
     this.removedPositions = removedPositions;
@@ -62,12 +64,12 @@ public final class DeletedRowRemover {
 
   /** Returns the positions of the remaining rows in the original batch. */
   private int[] remainingPositions() {
-    int[] positions = new int[remainingCount];
-    int next = 0;
-    for (int run = 0; run <= removedCount; run++) {
-      for (int end = runEnd(run) - run; next < end; next++) {
-        positions[next] = next + run;
-      }
+    int[] positions = remainingPositions;
+    if (positions == null) {
+      int[] all = new int[originalSize];
+      Selection.selectAll(all, originalSize);
+      positions = copyRuns(all, new int[remainingCount]);
+      remainingPositions = positions;
     }
     return positions;
   }
@@ -82,11 +84,13 @@ public final class DeletedRowRemover {
 
   private Vector withoutRemovedRows(Vector column) {
     if (column instanceof LazyVector lazy) {
+      IntegerView integers = lazy.undecodedIntegers();
       return new LazyVector(
           remainingCount,
           lazy.kind(),
           () -> withoutRemovedRows(lazy.load()),
-          (rows, count) -> decodeOnly(lazy, rows, count));
+          (rows, count) -> decodeOnly(lazy, rows, count),
+          integers == null ? null : integers.select(remainingPositions()));
     }
     if (column instanceof LongVector longs) {
       return new LongVector(

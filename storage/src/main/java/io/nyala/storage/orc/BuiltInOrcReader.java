@@ -297,6 +297,10 @@ final class BuiltInOrcReader implements FileReader {
     for (int i = 0; i < vectors.length; i++) {
       ScanColumn column = columns.get(i);
       ColumnRowReader source = from.columns[i];
+      if (source instanceof ColumnRowReader.Cached cached) {
+        vectors[i] = cached.column().readLazily(row, count, column.type().physical());
+        continue;
+      }
       if (column.equals(OrcLayout.ROW_NUMBER)) {
         vectors[i] = OrcLayout.rowNumbers(from.firstRow + row, count);
         continue;

@@ -227,6 +227,10 @@ final class ParquetReader implements FileReader {
     for (int i = 0; i < columns.size(); i++) {
       FileColumn column = columns.get(i);
       ColumnRowReader decoder = from.decoders[i];
+      if (decoder instanceof ColumnRowReader.Cached cached) {
+        vectors[i] = cached.column().readLazily(row, count, column.column().type().physical());
+        continue;
+      }
       vectors[i] =
           decoder == null
               ? Literals.toVector(new Literal(column.column().type(), null), count)

@@ -1,6 +1,7 @@
 package io.nyala.engine.operator.filter;
 
 import io.nyala.engine.expression.ColumnEvaluator;
+import io.nyala.engine.runtimefilter.RuntimeRowFilter;
 import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.semantics.compile.BatchProcessor;
@@ -10,7 +11,6 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.VectorBatch;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -70,20 +70,40 @@ public final class CompiledExpressions implements ProcessorFactory {
     // batch may evaluate parts of the filter again, which is only safe if the filter is
     // deterministic.
     boolean canDecodeSelectively = filter == null || isDeterministic(filter);
-    return (batch, runtimeRowFilter) -> {
-      int[] selected = new int[batch.size()];
+    return new CompiledFilterProject(processor, canDecodeSelectively);
+  }
+
+  private static final class CompiledFilterProject implements FilterProjectProcessor {
+    private final BatchProcessor processor;
+    private final boolean canDecodeSelectively;
+
+    /** The positions of the rows that pass. All batches use this array. */
+    private int[] selected = {};
+
+    CompiledFilterProject(BatchProcessor processor, boolean canDecodeSelectively) {
+      this.processor = processor;
+      this.canDecodeSelectively = canDecodeSelectively;
+    }
+
+    @Override
+    public VectorBatch process(VectorBatch batch, RuntimeRowFilter runtimeRowFilter) {
+      if (selected.length < batch.size()) {
+        selected = new int[batch.size()];
+      }
+      int fewRows = canDecodeSelectively ? batch.size() / SELECTIVE_FILTER_DIVISOR : 0;
       int count =
-          runtimeRowFilter.retainMatching(batch, selected, processor.filter(batch, selected));
+          runtimeRowFilter.retainMatching(
+              batch, selected, processor.filter(batch, selected), fewRows);
       if (count == 0) {
         return new VectorBatch(0);
       }
-      if (!canDecodeSelectively || count > batch.size() / SELECTIVE_FILTER_DIVISOR) {
+      if (count > fewRows) {
         return Selection.loadAllColumns(processor.project(batch, selected, count));
       }
       VectorBatch selectedRows = Selection.selectRowsWithPartialDecoding(batch, selected, count);
-      Arrays.setAll(selected, i -> i);
+      Selection.selectAll(selected, count);
       return Selection.loadAllColumns(processor.project(selectedRows, selected, count));
-    };
+    }
   }
 
   /** Returns false if the expression calls a function such as {@code rand}. */

@@ -29,6 +29,7 @@ public final class FilterProjectOperator implements Operator {
   private final OperatorContext context;
   private final FilterProjectProcessor processor;
   private final RuntimeRowFilter runtimeFilter;
+  private final SmallBatchCombiner smallBatches;
   private @Nullable VectorBatch output;
 
   /** The input batch that is being processed a few rows at a time; null if there is none. */
@@ -65,11 +66,13 @@ public final class FilterProjectOperator implements Operator {
     this.context = context;
     this.processor = processor;
     this.runtimeFilter = runtimeRowFilter;
+    this.smallBatches = new SmallBatchCombiner(context);
   }
 
   @Override
   public boolean needsInput() {
     return !finishing
+        && !smallBatches.isDue()
         && output == null
         && pendingBatch == null
         && runtimeFilter.whenFiltersReady().isDone();
@@ -84,10 +87,11 @@ public final class FilterProjectOperator implements Operator {
     }
     try {
       VectorBatch result = process(batch);
-      if (result.size() > 0) {
-        context.memory().setReservedBytes(result.retainedBytes());
+      // A batch that was small before the filter comes from a source that is slow or has wide rows.
+      if (result.size() == batch.size() || !smallBatches.tryHold(result)) {
         output = result;
       }
+      reserveHeldRows();
     } catch (NyalaException e) {
       rethrowUnlessSmallerBatchHelps(e, batch.size());
       startProcessingInParts(batch, batch.size() / 2);
@@ -98,7 +102,14 @@ public final class FilterProjectOperator implements Operator {
     pendingBatch = Selection.loadAllColumns(batch);
     nextRow = 0;
     rowsPerPart = rows;
-    context.memory().setReservedBytes(batch.retainedBytes());
+    reserveHeldRows();
+  }
+
+  private void reserveHeldRows() {
+    VectorBatch rows = output == null ? pendingBatch : output;
+    context
+        .memory()
+        .setReservedBytes(smallBatches.heldBytes() + (rows == null ? 0 : rows.retainedBytes()));
   }
 
   private VectorBatch process(VectorBatch batch) {
@@ -124,6 +135,14 @@ public final class FilterProjectOperator implements Operator {
   @Override
   public @Nullable VectorBatch getOutput() {
     VectorBatch fullBatch = pendingBatch;
+    if (!smallBatches.isEmpty()) {
+      if (output == null && fullBatch == null && !finishing && !smallBatches.isDue()) {
+        return null;
+      }
+      VectorBatch combined = smallBatches.take();
+      reserveHeldRows();
+      return combined;
+    }
     if (output == null && fullBatch != null) {
       return processNextPart(fullBatch);
     }
@@ -172,6 +191,7 @@ public final class FilterProjectOperator implements Operator {
   @Override
   public boolean isFinished() {
     return output == null
+        && smallBatches.isEmpty()
         && pendingBatch == null
         && (finishing
             || (runtimeFilter.whenFiltersReady().isDone() && runtimeFilter.rejectsAllRows()));
@@ -180,6 +200,7 @@ public final class FilterProjectOperator implements Operator {
   @Override
   public void close() {
     finishing = true;
+    smallBatches.clear();
     output = null;
     pendingBatch = null;
   }
