@@ -19,7 +19,6 @@ import org.apache.orc.OrcProto.Stream.Kind;
 import org.apache.orc.StripeInformation;
 import org.apache.orc.TypeDescription;
 import org.apache.orc.impl.BufferChunk;
-import org.apache.orc.impl.BufferChunkList;
 import org.apache.orc.impl.InStream;
 import org.apache.orc.impl.RecordReaderUtils;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +110,7 @@ final class StripeReader {
             new OrcProto.RowIndex[needsRowIndex.length],
             new Kind[needsRowIndex.length],
             new OrcProto.BloomFilterIndex[needsRowIndex.length]);
-    BufferChunkList ranges = new BufferChunkList();
+
     List<StreamLocation> neededStreams = new ArrayList<>();
     List<BufferChunk> chunks = new ArrayList<>();
     for (StreamLocation location : streamLocations()) {
@@ -124,10 +123,10 @@ final class StripeReader {
                       && needsBloomFilter[column]);
       if (isNeeded) {
         neededStreams.add(location);
-        chunks.add(addReadRequest(ranges, location.offset(), location.stream().getLength()));
+        chunks.add(chunkToRead(location.offset(), location.stream().getLength()));
       }
     }
-    read(ranges, chunks);
+    read(chunks);
     for (int i = 0; i < neededStreams.size(); i++) {
       OrcProto.Stream stream = neededStreams.get(i).stream();
       int column = stream.getColumn();
@@ -150,27 +149,18 @@ final class StripeReader {
     return index;
   }
 
-  private static BufferChunk addReadRequest(BufferChunkList ranges, long offset, long length)
-      throws IOException {
+  private static BufferChunk chunkToRead(long offset, long length) throws IOException {
     if (length > Integer.MAX_VALUE) {
       throw new IOException(
           "Cannot read " + length + " bytes of an ORC stream at once; the limit is 2 GiB");
     }
-    BufferChunk chunk = new BufferChunk(offset, (int) length);
-    ranges.add(chunk);
-    return chunk;
+    return new BufferChunk(offset, (int) length);
   }
 
-  private void read(BufferChunkList ranges, List<BufferChunk> chunks) throws IOException {
-    if (chunks.isEmpty()) {
-      return;
-    }
-    dataReader.readFileData(ranges, false);
+  private void read(List<BufferChunk> chunks) throws IOException {
+    CoalescedRanges.read(dataReader, chunks);
     for (BufferChunk chunk : chunks) {
       bytesRead += chunk.getLength();
-      if (!chunk.hasData()) {
-        throw new CorruptStreamException("the file ends before the end of a stream");
-      }
     }
   }
 
@@ -189,7 +179,7 @@ final class StripeReader {
    */
   private final class PlannedStreams {
     private final Map<Integer, Map<Kind, RawStream>> streamsByColumn = new java.util.HashMap<>();
-    private final BufferChunkList readRequests = new BufferChunkList();
+
     private final List<StreamRange> streamRanges = new ArrayList<>();
 
     PlannedStreams(boolean @Nullable [] groups, @Nullable StripeIndex index) throws IOException {
@@ -210,9 +200,7 @@ final class StripeReader {
             neededRanges(location, groups, index, types.get(stream.getColumn()), streams)) {
           streamRanges.add(
               new StreamRange(
-                  raw,
-                  range[0],
-                  addReadRequest(readRequests, location.offset() + range[0], range[1] - range[0])));
+                  raw, range[0], chunkToRead(location.offset() + range[0], range[1] - range[0])));
         }
       }
     }
@@ -253,7 +241,7 @@ final class StripeReader {
   List<StripeColumn> readColumns(boolean @Nullable [] groups, @Nullable StripeIndex index)
       throws IOException {
     PlannedStreams streams = new PlannedStreams(groups, index);
-    read(streams.readRequests, streams.streamRanges.stream().map(StreamRange::chunk).toList());
+    read(streams.streamRanges.stream().map(StreamRange::chunk).toList());
     streams.streamRanges.forEach(
         range -> range.targetStream().addPart(range.offset(), range.chunk().getData()));
     TimeZone zone = TimeZone.getTimeZone(footer.getWriterTimezone());

@@ -1,7 +1,5 @@
 package io.nyala.storage.orc.stream;
 
-import java.util.Arrays;
-
 /**
  * Decodes the bits of an ORC stream of run-length encoded bytes, starting with the highest bit of
  * each byte. Not thread-safe.
@@ -9,7 +7,7 @@ import java.util.Arrays;
 final class BitDecoder {
   private final ByteRunDecoder byteDecoder;
   private byte[] decodedBytes = new byte[0];
-  private int currentByte;
+  private byte currentByte;
   private int bitsLeft; // number of unread bits in currentByte
 
   BitDecoder(ByteWindow window) {
@@ -17,54 +15,52 @@ final class BitDecoder {
   }
 
   /**
-   * Reads {@code count} bits into a boolean array.
-   *
-   * @param flagForOne the boolean to store for a 1 bit; a 0 bit is stored as the opposite
-   * @return number of bits that are 1
+   * Reads bits. The first one is the highest bit of the first word. Unused bits of the last word
+   * are 0.
    */
-  int read(boolean[] target, int from, int count, boolean flagForOne) {
-    int at = from;
-    int end = from + count;
+  long[] readWords(int count) {
+    long[] words = new long[(int) ((count + 63L) >>> 6)];
+    int newBytes = (int) ((Math.max(0, count - bitsLeft) + 7L) >>> 3);
+    if (decodedBytes.length <= Long.BYTES * words.length) {
+      decodedBytes = new byte[Long.BYTES * words.length + 1];
+    }
+    byte[] bytes = decodedBytes;
+    bytes[0] = currentByte;
+    byteDecoder.read(bytes, 1, newBytes);
+    for (int i = 0; i < words.length; i++) {
+      int at = Long.BYTES * i;
+      words[i] =
+          (long) ByteWindow.BIG_ENDIAN_LONGS.get(bytes, at) << (Byte.SIZE - bitsLeft)
+              | (bytes[at + Long.BYTES] & 0xffL) >>> bitsLeft;
+    }
+    if (count % Long.SIZE != 0) {
+      words[words.length - 1] &= ~(-1L >>> (count % Long.SIZE));
+    }
+    currentByte = bytes[newBytes];
+    bitsLeft = (bitsLeft - count) & 7;
+    return words;
+  }
+
+  static int countOnes(long[] words) {
     int ones = 0;
-    while (bitsLeft > 0 && at < end) {
-      boolean isOne = (currentByte >> --bitsLeft & 1) != 0;
-      target[at++] = isOne == flagForOne;
-      ones += isOne ? 1 : 0;
-    }
-    int wholeBytes = (end - at) >>> 3;
-    if (wholeBytes > 0) {
-      decodeNextBytes(wholeBytes);
-      for (int i = 0; i < wholeBytes; i++) {
-        int eightBits = decodedBytes[i];
-        ones += Integer.bitCount(eightBits & 0xff);
-        if (eightBits == -1) {
-          Arrays.fill(target, at, at + 8, flagForOne);
-        } else {
-          for (int bit = 0; bit < 8; bit++) {
-            target[at + bit] = (eightBits >> (7 - bit) & 1) != 0 == flagForOne;
-          }
-        }
-        at += 8;
-      }
-    }
-    if (at < end) {
-      decodeNextBytes(1);
-      currentByte = decodedBytes[0];
-      bitsLeft = 8;
-      while (at < end) {
-        boolean isOne = (currentByte >> --bitsLeft & 1) != 0;
-        target[at++] = isOne == flagForOne;
-        ones += isOne ? 1 : 0;
-      }
+    for (long word : words) {
+      ones += Long.bitCount(word);
     }
     return ones;
   }
 
-  private void decodeNextBytes(int count) {
-    if (decodedBytes.length < count) {
-      decodedBytes = new byte[count];
+  /** Returns one flag for each of the first {@code count} bits, which is true for a 0. */
+  static boolean[] flagZeros(long[] words, int count) {
+    boolean[] flags = new boolean[count];
+    for (int i = 0; i < words.length; i++) {
+      for (long zeros = ~words[i]; zeros != 0; zeros &= zeros - 1) {
+        int bit = Long.SIZE * i + 63 - Long.numberOfTrailingZeros(zeros);
+        if (bit < count) {
+          flags[bit] = true;
+        }
+      }
     }
-    byteDecoder.read(decodedBytes, 0, count);
+    return flags;
   }
 
   /** Moves to the start of the row group that a row index entry describes. */
@@ -76,9 +72,7 @@ final class BitDecoder {
       throw new CorruptStreamException("a row index entry has a bit offset greater than 8");
     }
     if (consumed > 0) {
-      decodeNextBytes(1);
-      currentByte = decodedBytes[0];
-      bitsLeft = 8 - consumed;
+      long[] unused = readWords(consumed);
     }
   }
 }

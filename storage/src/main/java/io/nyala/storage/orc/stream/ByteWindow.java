@@ -35,6 +35,11 @@ final class ByteWindow {
   private final int chunkSize;
   private long nextChunkOffset; // position of the next chunk in the raw stream
 
+  // The last chunk that was loaded: its position in the raw stream (-1 if there is no such chunk),
+  // and its decompressed length. Its bytes end at "limit".
+  private long lastChunkOffset = -1;
+  private int lastChunkBytes;
+
   // Decoders access these three fields directly. The unread decompressed bytes are those in the
   // array "data" from "position" (inclusive) to "limit" (exclusive).
   byte[] data = new byte[PADDING_BYTES];
@@ -64,14 +69,18 @@ final class ByteWindow {
    */
   void seek(RowIndexPositions positions) {
     long offset = positions.next();
-    position = 0;
-    limit = 0;
-    nextChunkOffset = offset;
-    if (decompressor != null) {
-      int inChunk = Math.toIntExact(positions.next());
-      if (inChunk > 0) {
-        skip(inChunk);
-      }
+    int inChunk = decompressor == null ? 0 : Math.toIntExact(positions.next());
+    if (offset == lastChunkOffset && offset >= 0) {
+      // A chunk often holds many row groups, and need not be decompressed for each of them.
+      position = limit - lastChunkBytes;
+    } else {
+      position = 0;
+      limit = 0;
+      nextChunkOffset = offset;
+      lastChunkOffset = -1;
+    }
+    if (inChunk > 0) {
+      skip(inChunk);
     }
   }
 
@@ -159,6 +168,8 @@ final class ByteWindow {
               ? loadUncompressed(part, remainingBytes)
               : loadChunkOfCompressedStream(decompressor, part, remainingBytes);
       if (loadedBytes > 0) {
+        lastChunkOffset = previousOffset;
+        lastChunkBytes = loadedBytes;
         return true;
       }
       if (nextChunkOffset == previousOffset) {
@@ -173,6 +184,7 @@ final class ByteWindow {
    * them.
    */
   private void compactAndEnsureCapacity(int remainingBytes, int additionalBytes) {
+    lastChunkOffset = -1;
     int size = remainingBytes + additionalBytes + PADDING_BYTES;
     if (data.length < size) {
       byte[] larger = new byte[Math.max(size, (int) Math.min(maxHeapBytes(chunkSize), 2L * size))];

@@ -1,5 +1,8 @@
 package io.nyala.storage.orc.stream;
 
+import static io.nyala.storage.orc.stream.IntegerRunDecoder.CONTINUATION_BITS;
+import static io.nyala.storage.orc.stream.IntegerRunDecoder.joinSevenBitGroups;
+
 import io.nyala.spi.vector.Decimal128Vector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class DecimalDecoder implements ValueDecoder {
   private static final int MAX_LONG_DIGITS = 18;
   private static final int MAX_VARINT_BYTES = 19;
-  private static final long CONTINUATION_BITS = 0x8080808080808080L;
+
   private static final long[] POWERS_OF_TEN = new long[MAX_LONG_DIGITS + 1];
 
   static {
@@ -105,17 +108,8 @@ final class DecimalDecoder implements ValueDecoder {
       }
       at = readVarints(values, at, Math.min(nonNullCount, at + safeCount));
     }
-    if (hasOtherScales) {
-      for (int i = 0; i < nonNullCount; i++) {
-        int missingDigits = digitsToAppendForTypeScale(i);
-        if (missingDigits < 0) {
-          values[i] = roundOffDigits(BigInteger.valueOf(values[i]), -missingDigits).longValue();
-        } else if (missingDigits > MAX_LONG_DIGITS) {
-          values[i] = requireZero(values[i]);
-        } else {
-          values[i] *= POWERS_OF_TEN[missingDigits];
-        }
-      }
+    for (int i = 0; hasOtherScales && i < nonNullCount; i++) {
+      values[i] = rescale(values[i], digitsToAppendForTypeScale(i));
     }
     NullExpansion.expandLongs(values, count, nonNullCount, nulls);
     return new LongVector(count, nulls, values);
@@ -123,29 +117,40 @@ final class DecimalDecoder implements ValueDecoder {
 
   @Override
   public boolean supportsSelectiveRead(boolean nullable) {
-    return !nullable && precision <= MAX_LONG_DIGITS;
+    return precision <= MAX_LONG_DIGITS;
   }
 
   @Override
-  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
+  public Vector read(ValueSelection selection) {
+    int count = selection.valueCount();
+    int[] indexes = selection.indexes();
+    int selectedCount = selection.selectedValueCount();
     int leadingValuesWithTypeScale = scaleDecoder.skipRunsOfValue(typeScale, count);
-    long[] values = new long[selectedCount];
-    if (leadingValuesWithTypeScale < count
-        && readScalesAndCheckIfAnyDiffers(leadingValuesWithTypeScale, count)) {
-      long[] all = ((LongVector) read64BitDecimals(count, count, null, true)).values();
-      for (int i = 0; i < selectedCount; i++) {
-        values[i] = all[rows[i]];
-      }
-      return new LongVector(selectedCount, null, values);
-    }
+    long[] values = new long[selection.rowCount()];
     int next = 0;
     for (int i = 0; i < selectedCount; i++) {
-      skipVarints(rows[i] - next);
+      skipVarints(indexes[i] - next);
       values[i] = readVarint();
-      next = rows[i] + 1;
+      next = indexes[i] + 1;
     }
     skipVarints(count - next);
-    return new LongVector(selectedCount, null, values);
+    if (leadingValuesWithTypeScale < count
+        && readScalesAndCheckIfAnyDiffers(leadingValuesWithTypeScale, count)) {
+      for (int i = 0; i < selectedCount; i++) {
+        values[i] = rescale(values[i], digitsToAppendForTypeScale(indexes[i]));
+      }
+    }
+    NullExpansion.expandLongs(values, values.length, selectedCount, selection.nulls());
+    return new LongVector(values.length, selection.nulls(), values);
+  }
+
+  private static long rescale(long value, int missingDigits) {
+    if (missingDigits < 0) {
+      return roundOffDigits(BigInteger.valueOf(value), -missingDigits).longValue();
+    }
+    return missingDigits > MAX_LONG_DIGITS
+        ? requireZero(value)
+        : value * POWERS_OF_TEN[missingDigits];
   }
 
   private long readVarint() {
@@ -196,8 +201,7 @@ final class DecimalDecoder implements ValueDecoder {
   /**
    * Decodes varints without bounds checks. The caller guarantees that the varints end inside the
    * buffered bytes. Each iteration loads an eight-byte word, which usually contains several
-   * varints. The end of each varint is computed independently, so that the processor can decode the
-   * varints in parallel.
+   * varints.
    */
   private int readVarints(long[] values, int from, int end) {
     byte[] data = window.data;
@@ -217,17 +221,20 @@ final class DecimalDecoder implements ValueDecoder {
         at += Long.BYTES;
         position += Long.BYTES;
       } else {
-        int start = 0; // Number of bits of this word that are already decoded.
-        do {
-          int next = Long.numberOfTrailingZeros(endBits) + 1;
-          int unusedHighBits = Long.SIZE - next;
+        // Decoding all varints of the word would need a loop whose end is hard to predict.
+        long groups = joinSevenBitGroups(eightBytes);
+        int firstBytes = (Long.numberOfTrailingZeros(endBits) + 1) >>> 3;
+        values[at++] = IntegerRunDecoder.decodeZigzag(groups & ~(-1L << (7 * firstBytes)));
+        endBits &= endBits - 1;
+        if (endBits != 0 && at < end) {
+          int bothBytes = (Long.numberOfTrailingZeros(endBits) + 1) >>> 3;
           values[at++] =
               IntegerRunDecoder.decodeZigzag(
-                  joinSevenBitGroups(eightBytes << unusedHighBits >>> (unusedHighBits + start)));
-          start = next;
-          endBits &= endBits - 1;
-        } while (endBits != 0 && at < end);
-        position += start >>> 3;
+                  (groups & ~(-1L << (7 * bothBytes))) >>> (7 * firstBytes));
+          position += bothBytes;
+        } else {
+          position += firstBytes;
+        }
       }
     }
     window.position = position;
@@ -251,16 +258,6 @@ final class DecimalDecoder implements ValueDecoder {
     }
     window.position = position;
     return IntegerRunDecoder.decodeZigzag(value);
-  }
-
-  /**
-   * Removes the continuation bit from each of eight varint bytes, and joins the remaining 7-bit
-   * groups into one number.
-   */
-  private static long joinSevenBitGroups(long bytes) {
-    long pairs = (bytes & 0x007f007f007f007fL) | (bytes & 0x7f007f007f007f00L) >>> 1;
-    long fours = (pairs & 0x00003fff00003fffL) | (pairs & 0x3fff00003fff0000L) >>> 2;
-    return (fours & 0x0fffffffL) | (fours & 0x0fffffff00000000L) >>> 4;
   }
 
   /**

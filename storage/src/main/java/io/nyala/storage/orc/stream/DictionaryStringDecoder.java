@@ -114,33 +114,22 @@ final class DictionaryStringDecoder implements ValueDecoder {
     return dictionary;
   }
 
-  /**
-   * Returns true for columns without NULLs. A selective read looks up only the requested rows in
-   * the dictionary.
-   */
   @Override
   public boolean supportsSelectiveRead(boolean nullable) {
-    return !nullable;
+    return true;
   }
 
   @Override
-  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
-    DictionaryEntries dictionary = entries();
-    readEntryNumbers(count);
-    int[] ids = new int[selectedCount];
-    for (int i = 0; i < selectedCount; i++) {
-      ids[i] = checkedEntryNumber(entryNumberBuffer[rows[i]], dictionary.size());
-    }
-    return dictionary.isSmallEnoughToShare()
-        ? dictionaryVector(dictionary, ids, null)
-        : copyStrings(dictionary, ids, null);
+  public Vector read(ValueSelection selection) {
+    entryNumbers.read(selection, entryNumberBuffer(selection.selectedValueCount()));
+    return lookUpEntries(selection.rowCount(), selection.selectedValueCount(), selection.nulls());
   }
 
-  private void readEntryNumbers(int nonNullCount) {
-    if (entryNumberBuffer.length < nonNullCount) {
-      entryNumberBuffer = new long[nonNullCount];
+  private long[] entryNumberBuffer(int length) {
+    if (entryNumberBuffer.length < length) {
+      entryNumberBuffer = new long[length];
     }
-    entryNumbers.read(entryNumberBuffer, 0, nonNullCount);
+    return entryNumberBuffer;
   }
 
   private static int checkedEntryNumber(long code, int size) {
@@ -153,8 +142,13 @@ final class DictionaryStringDecoder implements ValueDecoder {
 
   @Override
   public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
+    entryNumbers.read(entryNumberBuffer(nonNullCount), 0, nonNullCount);
+    return lookUpEntries(count, nonNullCount, nulls);
+  }
+
+  /** Returns the strings whose numbers are in {@link #entryNumberBuffer}. */
+  private Vector lookUpEntries(int count, int nonNullCount, boolean @Nullable [] nulls) {
     DictionaryEntries dictionary = entries();
-    readEntryNumbers(nonNullCount);
     int[] ids = new int[count];
     int size = dictionary.size();
     for (int i = 0; i < nonNullCount; i++) {

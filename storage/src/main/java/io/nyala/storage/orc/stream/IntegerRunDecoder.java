@@ -18,7 +18,13 @@ abstract class IntegerRunDecoder {
    */
   private static final int MAX_RUN_BYTES = 4 + 8 + 10 + 8 * MAX_RUN_LENGTH + 8 * 32;
 
+  /** The highest bit of each byte. In a varint, it says that another byte follows. */
+  static final long CONTINUATION_BITS = 0x8080808080808080L;
+
   final ByteWindow window;
+
+  /** The number of values that the current selective read has stored in its target. */
+  int selectedSoFar;
 
   /**
    * The last decoded run. The caller has not yet consumed the values from {@code pendingFrom}
@@ -72,6 +78,17 @@ abstract class IntegerRunDecoder {
    *     no value was decoded
    */
   int decodeSimpleRuns(long[] target, int from, int end) {
+    return from;
+  }
+
+  /**
+   * Like {@link #decodeSimpleRuns}, but decodes only the selected values, and advances {@link
+   * #selectedSoFar}.
+   *
+   * @param from the number of values that the selective read has consumed
+   * @return that number after this call
+   */
+  int selectFromSimpleRuns(ValueSelection selection, int from, long[] target) {
     return from;
   }
 
@@ -142,6 +159,45 @@ abstract class IntegerRunDecoder {
   }
 
   /**
+   * Consumes the values of a selection, and stores the selected ones at the start of the target.
+   */
+  final void read(ValueSelection selection, long[] target) {
+    int[] indexes = selection.indexes();
+    int end = selection.valueCount();
+    selectedSoFar = 0;
+    int at = 0;
+    while (at < end) {
+      if (pendingRepeats == 0 && pendingFrom == pendingTo) {
+        at = selectFromSimpleRuns(selection, at, target);
+        if (at == end) {
+          return;
+        }
+        makeNextRunPending();
+      }
+      boolean repeats = pendingRepeats > 0;
+      int stepCount = Math.min(repeats ? pendingRepeats : pendingTo - pendingFrom, end - at);
+      int next = selectedSoFar;
+      for (; next < selection.selectedValueCount() && indexes[next] < at + stepCount; next++) {
+        target[next] = repeats ? repeatedValue : pendingValues[pendingFrom + indexes[next] - at];
+      }
+      selectedSoFar = next;
+      pendingRepeats -= repeats ? stepCount : 0;
+      pendingFrom += repeats ? 0 : stepCount;
+      at += stepCount;
+    }
+  }
+
+  private void makeNextRunPending() {
+    int length = prepareNextRun();
+    pendingRepeats = readRepeatedRun();
+    if (pendingRepeats == 0) {
+      decodeRun(pendingValues, 0, length);
+      pendingFrom = 0;
+      pendingTo = length;
+    }
+  }
+
+  /**
    * Loads the bytes of the next run into the window, and returns the number of values in that run.
    */
   private int prepareNextRun() {
@@ -153,27 +209,9 @@ abstract class IntegerRunDecoder {
 
   /** Skips the next {@code count} values. */
   final void skip(long count) {
-    long remaining = count;
-    while (remaining > 0) {
-      if (pendingRepeats > 0) {
-        int stepCount = (int) Math.min(pendingRepeats, remaining);
-        pendingRepeats -= stepCount;
-        remaining -= stepCount;
-        continue;
-      }
-      if (pendingFrom == pendingTo) {
-        int length = prepareNextRun();
-        pendingRepeats = readRepeatedRun();
-        if (pendingRepeats > 0) {
-          continue;
-        }
-        decodeRun(pendingValues, 0, length);
-        pendingFrom = 0;
-        pendingTo = length;
-      }
-      int stepCount = (int) Math.min(pendingTo - pendingFrom, remaining);
-      pendingFrom += stepCount;
-      remaining -= stepCount;
+    for (long remaining = count; remaining > 0; remaining -= Integer.MAX_VALUE) {
+      int stepCount = (int) Math.min(remaining, Integer.MAX_VALUE);
+      read(ValueSelection.of(stepCount, new int[0], 0), pendingValues);
     }
   }
 
@@ -204,6 +242,16 @@ abstract class IntegerRunDecoder {
       }
     }
     throw new CorruptStreamException("a variable-length integer is longer than ten bytes");
+  }
+
+  /**
+   * Removes the continuation bit from each of eight varint bytes, and joins the remaining 7-bit
+   * groups into one number.
+   */
+  static long joinSevenBitGroups(long bytes) {
+    long pairs = (bytes & 0x007f007f007f007fL) | (bytes & 0x7f007f007f007f00L) >>> 1;
+    long fours = (pairs & 0x00003fff00003fffL) | (pairs & 0x3fff00003fff0000L) >>> 2;
+    return (fours & 0x0fffffffL) | (fours & 0x0fffffff00000000L) >>> 4;
   }
 
   static long decodeZigzag(long value) {

@@ -28,6 +28,9 @@ final class IntegerRunsV2 extends IntegerRunDecoder {
   /** Largest bit width that can be unpacked with one 8-byte load, at any bit offset. */
   private static final int MAX_SINGLE_LOAD_BIT_WIDTH = 56;
 
+  /** Shorter repeats write this many values too, because a loop of fixed length is quicker. */
+  private static final int FIXED_FILL_LENGTH = 16;
+
   private static final int[] BIT_WIDTHS = {
     1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 26, 28,
     30, 32, 40, 48, 56, 64
@@ -35,6 +38,11 @@ final class IntegerRunsV2 extends IntegerRunDecoder {
 
   private final boolean signed;
   private final long[] patches = new long[32];
+
+  // The run that parseSimpleRun has accepted. The bit width is 0 if the run repeats one value.
+  private int runLength;
+  private int runBitWidth;
+  private long runValue;
 
   IntegerRunsV2(ByteWindow window, boolean signed) {
     super(window);
@@ -67,50 +75,99 @@ final class IntegerRunsV2 extends IntegerRunDecoder {
   @Override
   int decodeSimpleRuns(long[] target, int from, int end) {
     byte[] data = window.data;
-    int limit = window.limit;
     int position = window.position;
     int at = from;
-    while (position < limit) {
-      int headerByte = data[position] & 0xff;
-      int length;
-      int runEnd;
-      if (headerByte >>> 6 == SHORT_REPEAT) {
-        length = (headerByte & 7) + MIN_REPEATED_RUN_LENGTH;
-        int bits = ((headerByte >>> 3 & 7) + 1) * Byte.SIZE;
-        runEnd = position + 1 + bits / Byte.SIZE;
-        if (runEnd > limit || length > end - at) {
-          break;
-        }
-        long value =
-            (long) ByteWindow.BIG_ENDIAN_LONGS.get(data, position + 1) >>> (Long.SIZE - bits);
-        value = signed ? decodeZigzag(value) : value;
+    while (true) {
+      int runEnd = parseSimpleRun(data, position);
+      int length = runLength;
+      if (runEnd > window.limit || length > end - at) {
+        window.position = position;
+        return at;
+      }
+      int width = runBitWidth;
+      if (width > 0) {
+        int bit = (position + 2) << 3;
         for (int i = 0; i < length; i++) {
+          target[at + i] = packedValueAt(data, bit, width);
+          bit += width;
+        }
+      } else if (length <= FIXED_FILL_LENGTH && FIXED_FILL_LENGTH <= end - at) {
+        long value = runValue;
+        for (int i = 0; i < FIXED_FILL_LENGTH; i++) {
           target[at + i] = value;
         }
       } else {
-        int width = BIT_WIDTHS[headerByte >>> 1 & 31];
-        length = ((headerByte & 1) << 8 | data[position + 1] & 0xff) + 1;
-        runEnd = position + 2 + ((length * width + 7) >>> 3);
-        if (headerByte >>> 6 != DIRECT
-            || width > MAX_SINGLE_LOAD_BIT_WIDTH
-            || runEnd > limit
-            || length > end - at) {
-          break;
-        }
-        int unusedBits = Long.SIZE - width;
-        int bit = (position + 2) << 3;
-        for (int i = 0; i < length; i++) {
-          long value =
-              ((long) ByteWindow.BIG_ENDIAN_LONGS.get(data, bit >>> 3) << (bit & 7)) >>> unusedBits;
-          target[at + i] = signed ? decodeZigzag(value) : value;
-          bit += width;
-        }
+        Arrays.fill(target, at, at + length, runValue);
       }
       position = runEnd;
       at += length;
     }
-    window.position = position;
-    return at;
+  }
+
+  @Override
+  int selectFromSimpleRuns(ValueSelection selection, int from, long[] target) {
+    byte[] data = window.data;
+    int[] indexes = selection.indexes();
+    int position = window.position;
+    int next = selectedSoFar;
+    int at = from;
+    while (true) {
+      int runEnd = parseSimpleRun(data, position);
+      if (runEnd > window.limit || runLength > selection.valueCount() - at) {
+        window.position = position;
+        selectedSoFar = next;
+        return at;
+      }
+      int width = runBitWidth;
+      for (; next < selection.selectedValueCount() && indexes[next] < at + runLength; next++) {
+        int bit = ((position + 2) << 3) + (indexes[next] - at) * width;
+        target[next] = width == 0 ? runValue : packedValueAt(data, bit, width);
+      }
+      position = runEnd;
+      at += runLength;
+    }
+  }
+
+  /**
+   * Reads the header of a run that repeats one value or holds bit-packed values.
+   *
+   * @return the position after the run. It lies beyond the window's limit if the run has another
+   *     kind or is not completely buffered
+   */
+  private int parseSimpleRun(byte[] data, int position) {
+    if (window.limit - position < 2) {
+      return Integer.MAX_VALUE;
+    }
+    int header = data[position] & 0xff;
+    if (header >>> 6 == SHORT_REPEAT) {
+      int bytes = (header >>> 3) + 1;
+      runLength = (header & 7) + MIN_REPEATED_RUN_LENGTH;
+      runBitWidth = 0;
+      runValue = packedValueAt(data, (position + 1) << 3, bytes * Byte.SIZE);
+      return position + 1 + bytes;
+    }
+    runLength = ((header & 1) << 8 | data[position + 1] & 0xff) + 1;
+    if (header >>> 6 == DIRECT) {
+      runBitWidth = BIT_WIDTHS[header >>> 1 & 31];
+      return position + 2 + ((runLength * runBitWidth + 7) >>> 3);
+    }
+    // A long repeat is a delta run with the width code 0: a varint with the value, and a zero byte.
+    long word = (long) ByteWindow.LITTLE_ENDIAN_LONGS.get(data, position + 2);
+    int valueBits = Long.numberOfTrailingZeros(~word & CONTINUATION_BITS) + 1;
+    if (header >>> 1 != DELTA << 5 || valueBits >= Long.SIZE || (word >>> valueBits & 0xff) != 0) {
+      return Integer.MAX_VALUE;
+    }
+    long value = joinSevenBitGroups(word & ~(-1L << valueBits));
+    runBitWidth = 0;
+    runValue = signed ? decodeZigzag(value) : value;
+    return position + 3 + (valueBits >>> 3);
+  }
+
+  /** Reads a value of up to 56 bits at any bit, or one of 64 bits at the start of a byte. */
+  private long packedValueAt(byte[] data, int bit, int width) {
+    long word = (long) ByteWindow.BIG_ENDIAN_LONGS.get(data, bit >>> 3);
+    long value = word << (bit & 7) >>> (Long.SIZE - width);
+    return signed ? decodeZigzag(value) : value;
   }
 
   /**

@@ -58,31 +58,25 @@ final class ListAndMapDecoder implements ValueDecoder {
   }
 
   @Override
-  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
-    int nonNullCount = count;
-    for (int row = 0; nulls != null && row < count; row++) {
-      nonNullCount -= nulls[row] ? 1 : 0;
-    }
-    int totalElements = checkedElementCount(readLengthsAndReturnSum(nonNullCount));
+  public Vector read(ValueSelection selection) {
+    int selectedCount = selection.rowCount();
+    int totalElements = checkedElementCount(readLengthsAndReturnSum(selection.valueCount()));
     int[] starts = new int[selectedCount];
     int[] sizes = new int[selectedCount];
-    boolean[] selectedNulls = nulls == null ? null : new boolean[selectedCount];
+    boolean[] selectedNulls = selection.nulls();
     ElementRangesToDecode runs = new ElementRangesToDecode();
     int start = 0;
-    int value = 0;
     int next = 0;
-    for (int row = 0; next < selectedCount; row++) {
-      boolean isNull = nulls != null && nulls[row];
-      int length = isNull ? 0 : (int) lengthBuffer[value++];
-      if (rows[next] == row) {
-        if (selectedNulls != null) {
-          selectedNulls[next] = isNull;
-        }
+    for (int value = 0; next < selection.selectedValueCount(); value++) {
+      int length = (int) lengthBuffer[value];
+      if (selection.indexes()[next] == value) {
         starts[next] = length == 0 ? 0 : runs.add(start, length);
         sizes[next++] = length;
       }
       start += length;
     }
+    NullExpansion.expandInts(starts, selectedCount, next, selectedNulls, 0);
+    NullExpansion.expandInts(sizes, selectedCount, next, selectedNulls, 0);
     return buildVector(selectedNulls, starts, sizes, runs.finish(), totalElements);
   }
 

@@ -17,7 +17,10 @@ public final class NullExpansion {
     }
     int from = nonNullCount;
     for (int row = count - 1; row >= 0; row--) {
-      values[row] = nulls[row] ? 0 : values[--from];
+      // A branch would be mispredicted at each NULL.
+      int allBitsIfPresent = (nulls[row] ? 1 : 0) - 1;
+      from += allBitsIfPresent;
+      values[row] = values[from] & allBitsIfPresent;
     }
   }
 

@@ -47,15 +47,14 @@ final class NullableColumnDecoder {
     if (bits == null) {
       return valueDecoder.read(count, nonNullCount, parentNulls);
     }
-    boolean[] nulls = new boolean[nonNullCount];
-    int presentCount = bits.read(nulls, 0, nonNullCount, false);
-    if (parentNulls == null) {
-      return valueDecoder.read(count, presentCount, presentCount == nonNullCount ? null : nulls);
+    long[] present = bits.readWords(nonNullCount);
+    int presentCount = BitDecoder.countOnes(present);
+    if (presentCount == nonNullCount) {
+      return valueDecoder.read(count, presentCount, parentNulls);
     }
+    boolean[] nulls = BitDecoder.flagZeros(present, nonNullCount);
     return valueDecoder.read(
-        count,
-        presentCount,
-        presentCount == nonNullCount ? parentNulls : mergeNulls(parentNulls, nulls));
+        count, presentCount, parentNulls == null ? nulls : mergeNulls(parentNulls, nulls));
   }
 
   private static boolean[] mergeNulls(boolean[] parentNulls, boolean[] nulls) {
@@ -85,21 +84,18 @@ final class NullableColumnDecoder {
    */
   Vector read(int count, int[] rows, int selectedCount) {
     BitDecoder bits = presentBits;
-    boolean[] nulls = null;
-    if (bits != null) {
-      nulls = new boolean[count];
-      bits.read(nulls, 0, count, false);
-    }
-    return valueDecoder.read(count, nulls, rows, selectedCount);
+    return valueDecoder.read(
+        bits == null
+            ? ValueSelection.of(count, rows, selectedCount)
+            : ValueSelection.of(bits.readWords(count), rows, selectedCount));
   }
 
   void skip(long count) {
     BitDecoder bits = presentBits;
-    boolean[] flags = new boolean[bits == null ? 0 : (int) Math.min(count, SKIP_BATCH_SIZE)];
     long remaining = count;
     while (remaining > 0) {
       int stepCount = (int) Math.min(remaining, SKIP_BATCH_SIZE);
-      valueDecoder.skip(bits == null ? stepCount : bits.read(flags, 0, stepCount, true));
+      valueDecoder.skip(bits == null ? stepCount : BitDecoder.countOnes(bits.readWords(stepCount)));
       remaining -= stepCount;
     }
   }

@@ -24,6 +24,23 @@ final class NumberDecoders {
     public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
       long[] values = new long[count];
       runs.read(values, 0, nonNullCount);
+      return toVector(values, nonNullCount, nulls);
+    }
+
+    @Override
+    public boolean supportsSelectiveRead(boolean nullable) {
+      return true;
+    }
+
+    @Override
+    public Vector read(ValueSelection selection) {
+      long[] values = new long[selection.rowCount()];
+      runs.read(selection, values);
+      return toVector(values, selection.selectedValueCount(), selection.nulls());
+    }
+
+    private Vector toVector(long[] values, int nonNullCount, boolean @Nullable [] nulls) {
+      int count = values.length;
       if (toGregorianDay != null) {
         for (int i = 0; i < nonNullCount; i++) {
           values[i] = toGregorianDay.applyAsLong(values[i]);
@@ -73,11 +90,10 @@ final class NumberDecoders {
   record BooleanDecoder(BitDecoder bits) implements ValueDecoder {
     @Override
     public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
-      boolean[] flags = new boolean[nonNullCount];
-      bits.read(flags, 0, nonNullCount, true);
+      long[] words = bits.readWords(nonNullCount);
       long[] values = new long[count];
       for (int i = 0; i < nonNullCount; i++) {
-        values[i] = flags[i] ? 1 : 0;
+        values[i] = words[i >>> 6] << (i & 63) >>> 63;
       }
       NullExpansion.expandLongs(values, count, nonNullCount, nulls);
       return new LongVector(count, nulls, values);
@@ -85,7 +101,7 @@ final class NumberDecoders {
 
     @Override
     public void skip(int nonNullCount) {
-      bits.read(new boolean[nonNullCount], 0, nonNullCount, true);
+      long[] unused = bits.readWords(nonNullCount);
     }
 
     @Override

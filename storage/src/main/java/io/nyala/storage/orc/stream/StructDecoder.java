@@ -25,7 +25,10 @@ record StructDecoder(List<NullableColumnDecoder> fields) implements ValueDecoder
   }
 
   @Override
-  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
+  public Vector read(ValueSelection selection) {
+    int count = selection.valueCount();
+    int[] rows = selection.indexes();
+    int selectedCount = selection.rowCount();
     return new StructVector(
         selectedCount,
         null,

@@ -17,8 +17,8 @@ interface ValueDecoder {
   Vector read(int count, int nonNullCount, boolean @Nullable [] nulls);
 
   /**
-   * Returns whether this decoder supports selective reads with {@link #read(int, boolean[], int[],
-   * int)}, which are cheaper than reading all rows.
+   * Returns whether this decoder supports selective reads with {@link #read(ValueSelection)}, which
+   * are cheaper than reading all rows.
    *
    * @param nullable whether some of the rows may be null
    */
@@ -26,15 +26,8 @@ interface ValueDecoder {
     return false;
   }
 
-  /**
-   * Decodes some of the next {@code count} rows.
-   *
-   * @param nulls marks the NULL rows; a null reference if no row is NULL
-   * @param rows the positions to decode, in ascending order. Only the first {@code selectedCount}
-   *     array elements are used
-   * @return a vector of {@code selectedCount} positions
-   */
-  default Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
+  /** Decodes some of the next values. Returns a vector with one position per selected row. */
+  default Vector read(ValueSelection selection) {
     throw new UnsupportedOperationException("This decoder does not support selective reads");
   }
 
