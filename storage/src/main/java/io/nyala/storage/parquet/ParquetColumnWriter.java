@@ -5,11 +5,14 @@ import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.RangeVector;
 import io.nyala.storage.format.ColumnView;
+import io.nyala.storage.parquet.encode.ChunkEncoder;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.apache.parquet.column.ColumnDescriptor;
 import org.apache.parquet.column.ColumnWriteStore;
+import org.apache.parquet.column.ParquetProperties;
+import org.apache.parquet.column.page.PageWriteStore;
 import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +63,11 @@ final class ParquetColumnWriter {
               child, parent.asGroupType().getType(children.size()), leaves, childRepetitionLevel));
     }
     this.leafWriter = type.isNested() ? null : new ParquetLeafWriter(type, leaves.next(), optional);
+  }
+
+  /** Returns a faster replacement of this writer for one row group; null if there is none. */
+  @Nullable ChunkEncoder tryCreateEncoder(ParquetProperties properties, PageWriteStore pages) {
+    return leafWriter == null ? null : leafWriter.tryCreateEncoder(properties, pages);
   }
 
   /**

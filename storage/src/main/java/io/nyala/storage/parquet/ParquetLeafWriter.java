@@ -11,6 +11,7 @@ import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
 import io.nyala.storage.format.IcebergField;
+import io.nyala.storage.parquet.encode.ChunkEncoder;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -18,9 +19,12 @@ import org.apache.hadoop.hive.common.type.CalendarUtils;
 import org.apache.parquet.column.ColumnDescriptor;
 import org.apache.parquet.column.ColumnWriteStore;
 import org.apache.parquet.column.ColumnWriter;
+import org.apache.parquet.column.ParquetProperties;
+import org.apache.parquet.column.page.PageWriteStore;
 import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the values of one leaf column to the Parquet library, with one loop for each type. Not
@@ -69,6 +73,12 @@ final class ParquetLeafWriter {
                 ? ParquetSchemas.decimalBytes(decimal.precision())
                 : INT96_BYTES];
     this.valueBufferAsBinary = Binary.fromReusedByteArray(valueBuffer);
+  }
+
+  @Nullable ChunkEncoder tryCreateEncoder(ParquetProperties properties, PageWriteStore pages) {
+    return ChunkEncoder.supports(type, column, properties)
+        ? new ChunkEncoder(column, properties, pages.getPageWriter(column))
+        : null;
   }
 
   void write(ColumnWriteStore store, FlatVector values, NestedEntries entries) {

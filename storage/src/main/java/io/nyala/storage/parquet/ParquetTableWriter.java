@@ -8,27 +8,32 @@ import io.nyala.spi.vector.BytesVector;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
+import io.nyala.storage.parquet.encode.ChunkEncoder;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.parquet.column.ColumnDescriptor;
 import org.apache.parquet.column.ColumnWriteStore;
+import org.apache.parquet.column.ParquetProperties;
 import org.apache.parquet.hadoop.ColumnChunkPageWriteStore;
 import org.apache.parquet.hadoop.ParquetFileWriter;
 import org.apache.parquet.hadoop.util.HadoopStreams;
 import org.apache.parquet.io.OutputFile;
 import org.apache.parquet.io.PositionOutputStream;
 import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one Parquet file of a Hive or Iceberg table. The writer passes the rows column by column
- * to the Parquet library, which encodes the pages and collects statistics and indexes.
+ * Writes one Parquet file of a Hive or Iceberg table. A {@link ChunkEncoder} or the Parquet library
+ * encodes the pages of each column. The library compresses them, and writes indexes and the footer.
  */
 public final class ParquetTableWriter implements FileWriter {
   private static final Logger LOG = LoggerFactory.getLogger(ParquetTableWriter.class);
@@ -170,13 +175,18 @@ public final class ParquetTableWriter implements FileWriter {
     }
   }
 
-  /** The Parquet library's buffers for the row group that is being filled. */
+  /** The buffers for the row group that is being filled. */
   private static final class PendingRowGroup {
     private final ColumnChunkPageWriteStore pages;
     private final ColumnWriteStore store;
+
+    /** The encoder of each top-level column; null where {@link #store} encodes the column. */
+    private final @Nullable ChunkEncoder[] encoders;
+
     private long rowCount;
 
-    PendingRowGroup(ParquetWriteSettings settings, MessageType schema) {
+    PendingRowGroup(
+        ParquetWriteSettings settings, MessageType schema, ParquetColumnWriter[] columns) {
       this.pages =
           new ColumnChunkPageWriteStore(
               new ParquetCodecs().getCompressor(settings.codec()),
@@ -184,12 +194,44 @@ public final class ParquetTableWriter implements FileWriter {
               settings.writerProperties().getAllocator(),
               settings.writerProperties().getColumnIndexTruncateLength(),
               settings.writerProperties().getPageWriteChecksumEnabled());
-      this.store = settings.writerProperties().newColumnWriteStore(schema, pages, pages);
+      ParquetProperties properties = settings.writerProperties();
+      this.encoders = new ChunkEncoder[columns.length];
+      List<Type> libraryFields = new ArrayList<>();
+      for (int i = 0; i < columns.length; i++) {
+        encoders[i] = columns[i].tryCreateEncoder(properties, pages);
+        if (encoders[i] == null) {
+          libraryFields.add(schema.getType(i));
+        }
+      }
+      this.store =
+          properties.newColumnWriteStore(
+              new MessageType(schema.getName(), libraryFields), pages, pages);
+    }
+
+    long fileBytes() {
+      long bytes = store.getBufferedSize();
+      for (ChunkEncoder encoder : encoders) {
+        bytes += encoder == null ? 0 : encoder.fileBytes();
+      }
+      return bytes;
+    }
+
+    long heapBytes() {
+      long bytes = store.getAllocatedSize();
+      for (ChunkEncoder encoder : encoders) {
+        bytes += encoder == null ? 0 : encoder.heapBytes();
+      }
+      return bytes;
     }
 
     void writeTo(ParquetFileWriter file) throws IOException {
       file.startBlock(rowCount);
       store.flush();
+      for (ChunkEncoder encoder : encoders) {
+        if (encoder != null) {
+          encoder.finish();
+        }
+      }
       pages.flushToFileWriter(file);
       file.endBlock();
       close();
@@ -208,17 +250,22 @@ public final class ParquetTableWriter implements FileWriter {
       int size = Math.min(maxRows, count - from);
       PendingRowGroup currentGroup = pendingGroup;
       if (currentGroup == null) {
-        currentGroup = new PendingRowGroup(settings, schema);
+        currentGroup = new PendingRowGroup(settings, schema, columnWriters);
         pendingGroup = currentGroup;
       }
       for (int i = 0; i < columnWriters.length; i++) {
-        columnWriters[i].write(currentGroup.store, input[i], rowNumbers, from, size);
+        ChunkEncoder encoder = currentGroup.encoders[i];
+        if (encoder == null) {
+          columnWriters[i].write(currentGroup.store, input[i], rowNumbers, from, size);
+        } else {
+          encoder.write(input[i], rowNumbers, from, size);
+        }
       }
       for (int i = 0; i < size; i++) {
         currentGroup.store.endRecord();
       }
       currentGroup.rowCount += size;
-      if (currentGroup.store.getBufferedSize()
+      if (currentGroup.fileBytes()
           >= Math.min(settings.rowGroupBytes(), fileWriter.getNextRowGroupSize())) {
         flush();
       }
@@ -246,7 +293,7 @@ public final class ParquetTableWriter implements FileWriter {
   @Override
   public long bufferBytes() {
     PendingRowGroup currentGroup = pendingGroup;
-    return currentGroup == null ? 0 : currentGroup.store.getAllocatedSize();
+    return currentGroup == null ? 0 : currentGroup.heapBytes();
   }
 
   @Override

@@ -33,27 +33,42 @@ final class BytesGatherer extends ColumnGatherer {
   @Override
   void gather(FlatVector vector, int[] positions, int count) {
     BytesVector bytes = (BytesVector) vector;
-    byte[] data = bytes.data();
-    int previous = -1;
+    if (bytes.size() <= count / 2) {
+      // The vector is a dictionary, so each value that occurs is examined once.
+      int[] occurrences = new int[bytes.size()];
+      for (int i = 0; i < count; i++) {
+        occurrences[positions[i]]++;
+      }
+      for (int position = 0; position < occurrences.length; position++) {
+        if (occurrences[position] > 0) {
+          totalLength += (long) occurrences[position] * addValue(bytes, position);
+        }
+      }
+      return;
+    }
     int length = 0;
     for (int i = 0; i < count; i++) {
-      int position = positions[i];
-      if (position != previous) {
-        int start = bytes.starts()[position];
-        int size = bytes.lengths()[position];
-        length = size;
-        if (isText) {
-          if (size > MAX_PACKED_BYTES
-              || addToRecentValuesIfAbsent(packIntoLong(data, start, size))) {
-            distinctSketch.addHash(hash(data, start, size));
-          }
-          length -= countContinuationBytes(data, start, size);
-        }
-        maxLength = Math.max(maxLength, length);
-        previous = position;
+      if (i == 0 || positions[i] != positions[i - 1]) {
+        length = addValue(bytes, positions[i]);
       }
       totalLength += length;
     }
+  }
+
+  /** Adds a value to the distinct values and to the maximum length. Returns its length. */
+  private int addValue(BytesVector bytes, int position) {
+    byte[] data = bytes.data();
+    int start = bytes.starts()[position];
+    int size = bytes.lengths()[position];
+    int length = size;
+    if (isText) {
+      if (size > MAX_PACKED_BYTES || addToRecentValuesIfAbsent(packIntoLong(data, start, size))) {
+        distinctSketch.addHash(hash(data, start, size));
+      }
+      length -= countContinuationBytes(data, start, size);
+    }
+    maxLength = Math.max(maxLength, length);
+    return length;
   }
 
   /** Computes the same hash as Hive's {@code Murmur3.hash64}, but reads eight bytes at a time. */

@@ -105,7 +105,8 @@ abstract class ColumnGatherer {
   }
 
   final void addDistinctLong(long value) {
-    if (addToRecentValuesIfAbsent(value)) {
+    // A dense sketch has seen far more values than the cache holds.
+    if (distinctSketch.isDense() || addToRecentValuesIfAbsent(value)) {
       distinctSketch.addHash(Murmur3.hash64(value));
     }
   }

@@ -1,0 +1,242 @@
+package io.nyala.storage.parquet.encode;
+
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.PhysicalKind;
+import io.nyala.spi.vector.FlatVector;
+import io.nyala.storage.format.ByteOutputBuffer;
+import io.nyala.storage.format.ColumnView;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import org.apache.parquet.bytes.BytesInput;
+import org.apache.parquet.column.ColumnDescriptor;
+import org.apache.parquet.column.Encoding;
+import org.apache.parquet.column.ParquetProperties;
+import org.apache.parquet.column.page.DictionaryPage;
+import org.apache.parquet.column.page.PageWriter;
+import org.apache.parquet.column.statistics.SizeStatistics;
+import org.apache.parquet.column.statistics.Statistics;
+import org.apache.parquet.column.statistics.geospatial.GeospatialStatistics;
+import org.apache.parquet.schema.PrimitiveType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes one optional top-level column of one row group as data pages of version 1. It follows the
+ * rules of the Parquet library ({@code FallbackValuesWriter}): pages refer to a dictionary, unless
+ * the first page shows that this saves nothing, or until the dictionary is full. Not thread-safe.
+ */
+public final class ChunkEncoder {
+  /** The name that files of version 1 use for dictionaries and for the pages that refer to them. */
+  @SuppressWarnings("deprecation")
+  private static final Encoding DICTIONARY = Encoding.PLAIN_DICTIONARY;
+
+  private final PrimitiveType type;
+  private final ValueEncoding encoding;
+  private final ParquetProperties properties;
+  private final PageWriter pageWriter;
+
+  /** Null once values are written without a dictionary. */
+  private @Nullable PlainDictionary dictionary;
+
+  private boolean isDictionaryUsed;
+  private int dictionaryPageBytes;
+
+  // The current page. Its values are either in "entries" or in "plainValues".
+  private final ByteOutputBuffer plainValues = new ByteOutputBuffer();
+  private final BitSet nullRows = new BitSet();
+  private int[] entries = {};
+  private int rowCount;
+  private int valueCount;
+  private long plainBytes;
+  private Statistics<?> statistics;
+
+  /** Creates an encoder for a column that it {@linkplain #supports supports}. */
+  public ChunkEncoder(
+      ColumnDescriptor column, ParquetProperties properties, PageWriter pageWriter) {
+    this.type = column.getPrimitiveType();
+    this.encoding =
+        switch (type.getPrimitiveTypeName()) {
+          case INT32 -> new IntegerEncoding(Integer.BYTES, false);
+          case INT64 -> new IntegerEncoding(Long.BYTES, false);
+          case FIXED_LEN_BYTE_ARRAY -> new IntegerEncoding(type.getTypeLength(), true);
+          default -> new StringEncoding();
+        };
+    this.properties = properties;
+    this.pageWriter = pageWriter;
+    this.statistics = Statistics.createStats(type);
+    // The library's DefaultV1ValuesWriterFactory gives values of a fixed length no dictionary, so
+    // readers of such files may not expect one.
+    boolean isFixedLength =
+        encoding instanceof IntegerEncoding integers && integers.isFixedLength();
+    this.dictionary =
+        properties.isDictionaryEnabled(column) && !isFixedLength ? new PlainDictionary() : null;
+  }
+
+  /** Returns whether this class can encode a top-level column. */
+  public static boolean supports(
+      DataType type, ColumnDescriptor column, ParquetProperties properties) {
+    boolean hasLongs = type.physical() == PhysicalKind.LONG;
+    return column.getMaxDefinitionLevel() == 1
+        && column.getMaxRepetitionLevel() == 0
+        && !properties.isBloomFilterEnabled(column)
+        && properties.getBloomFilterNDV(column).isEmpty()
+        && switch (column.getPrimitiveType().getPrimitiveTypeName()) {
+          case INT32, INT64 -> hasLongs;
+          case FIXED_LEN_BYTE_ARRAY ->
+              hasLongs && column.getPrimitiveType().getTypeLength() <= Long.BYTES;
+          case BINARY -> type.physical() == PhysicalKind.BYTES;
+          default -> false;
+        };
+  }
+
+  /** Adds the rows {@code rows[from]} to {@code rows[from + count - 1]} to one page. */
+  public void write(ColumnView input, int[] rows, int from, int count) throws IOException {
+    if (rowCount + count > properties.getPageRowCountLimit()) {
+      endPage();
+    }
+    FlatVector values = input.values();
+    boolean[] nulls = values.nulls();
+    int[] positions = new int[count];
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      int position = input.position(rows[from + i]);
+      if (nulls != null && nulls[position]) {
+        nullRows.set(rowCount + i);
+      } else {
+        positions[found++] = position;
+      }
+    }
+    rowCount += count;
+    if (found > 0) {
+      addValues(values, positions, found);
+    }
+    if (plainBytes >= properties.getPageSizeThreshold() || isDictionaryFull()) {
+      endPage();
+    }
+  }
+
+  private void addValues(FlatVector values, int[] positions, int count) {
+    encoding.updateStatistics(values, positions, count, statistics);
+    plainBytes += encoding.plainBytes(values, positions, count);
+    if (dictionary == null) {
+      encoding.writePlain(values, positions, count, plainValues);
+    } else {
+      if (entries.length < valueCount + count) {
+        entries = Arrays.copyOf(entries, (valueCount + count) * 5 / 4);
+      }
+      encoding.findEntries(values, positions, count, dictionary, entries, valueCount);
+    }
+    valueCount += count;
+  }
+
+  private boolean isDictionaryFull() {
+    return dictionary != null
+        && dictionary.bytes().size() > properties.getDictionaryPageSizeThreshold();
+  }
+
+  private void endPage() throws IOException {
+    if (rowCount == 0) {
+      return;
+    }
+    ByteOutputBuffer levels = encodeDefinitionLevels();
+    ByteOutputBuffer references = encodeEntries();
+    int nullCount = rowCount - valueCount;
+    statistics.incrementNumNulls(nullCount);
+    long stringBytes =
+        encoding instanceof StringEncoding ? plainBytes - (long) Integer.BYTES * valueCount : 0;
+    pageWriter.writePage(
+        BytesInput.concat(
+            BytesInput.fromInt(levels.size()),
+            bytesOf(levels),
+            bytesOf(references == null ? plainValues : references)),
+        rowCount,
+        rowCount,
+        statistics,
+        // The format allows a file to leave out the histograms of levels up to 1.
+        new SizeStatistics(type, stringBytes, List.of(), List.of()),
+        GeospatialStatistics.noopBuilder().build(),
+        Encoding.RLE,
+        Encoding.RLE,
+        references == null ? Encoding.PLAIN : DICTIONARY);
+    if (isDictionaryFull()) {
+      endDictionary();
+    }
+    plainValues.reset();
+    nullRows.clear();
+    rowCount = 0;
+    valueCount = 0;
+    plainBytes = 0;
+    statistics = Statistics.createStats(type);
+  }
+
+  private ByteOutputBuffer encodeDefinitionLevels() {
+    ByteOutputBuffer out = new ByteOutputBuffer();
+    if (valueCount == rowCount) {
+      HybridRuns.writeRepeated(1, rowCount, 1, out);
+    } else {
+      int[] levels = new int[rowCount];
+      Arrays.fill(levels, 1);
+      for (int row = nullRows.nextSetBit(0); row >= 0; row = nullRows.nextSetBit(row + 1)) {
+        levels[row] = 0;
+      }
+      HybridRuns.write(levels, rowCount, 1, out);
+    }
+    return out;
+  }
+
+  /**
+   * Returns the page's references to the dictionary; null if it has {@link #plainValues} instead.
+   */
+  private @Nullable ByteOutputBuffer encodeEntries() throws IOException {
+    PlainDictionary current = dictionary;
+    if (current == null) {
+      return null;
+    }
+    int bitWidth = Integer.SIZE - Integer.numberOfLeadingZeros(Math.max(1, current.size() - 1));
+    ByteOutputBuffer out = new ByteOutputBuffer();
+    out.write(bitWidth);
+    HybridRuns.write(entries, valueCount, bitWidth, out);
+    isDictionaryUsed |= (long) out.size() + current.bytes().size() < plainBytes;
+    if (isDictionaryUsed) {
+      return out;
+    }
+    current.writePlain(entries, valueCount, plainValues);
+    endDictionary();
+    return null;
+  }
+
+  /** Hands the dictionary to the library, which puts it before all data pages. */
+  private void endDictionary() throws IOException {
+    if (dictionary != null && isDictionaryUsed) {
+      dictionaryPageBytes = dictionary.bytes().size();
+      pageWriter.writeDictionaryPage(
+          new DictionaryPage(bytesOf(dictionary.bytes()), dictionary.size(), DICTIONARY));
+    }
+    dictionary = null;
+    entries = new int[0];
+  }
+
+  private static BytesInput bytesOf(ByteOutputBuffer buffer) {
+    return BytesInput.from(buffer.array(), 0, buffer.size());
+  }
+
+  /** Completes the last page and the dictionary. */
+  public void finish() throws IOException {
+    endPage();
+    endDictionary();
+  }
+
+  /** Estimates the bytes that the chunk takes in the file. */
+  public long fileBytes() {
+    return pageWriter.getMemSize() + plainBytes;
+  }
+
+  public long heapBytes() {
+    return pageWriter.allocatedSize()
+        + plainValues.array().length
+        + 4L * entries.length
+        + nullRows.size() / Byte.SIZE
+        + (dictionary == null ? dictionaryPageBytes : dictionary.heapBytes());
+  }
+}

@@ -1,0 +1,98 @@
+package io.nyala.storage.parquet.encode;
+
+import io.nyala.spi.vector.BytesVector;
+import io.nyala.spi.vector.FlatVector;
+import io.nyala.spi.vector.ShortBytes;
+import io.nyala.storage.format.ByteOutputBuffer;
+import java.util.Arrays;
+import org.apache.parquet.column.statistics.Statistics;
+import org.apache.parquet.io.api.Binary;
+
+/** Encodes strings and binary values as BYTE_ARRAY. */
+final class StringEncoding implements ValueEncoding {
+
+  static void writePlain(byte[] data, int start, int length, ByteOutputBuffer out) {
+    byte[] bytes = out.reserve(length + Long.BYTES);
+    LITTLE_ENDIAN_LONGS.set(bytes, out.size(), (long) length);
+    ShortBytes.append(data, start, bytes, out.size() + Integer.BYTES, length);
+    out.advance(Integer.BYTES + length);
+  }
+
+  @Override
+  public void writePlain(FlatVector values, int[] positions, int count, ByteOutputBuffer out) {
+    BytesVector strings = (BytesVector) values;
+    for (int i = 0; i < count; i++) {
+      writePlain(
+          strings.data(), strings.starts()[positions[i]], strings.lengths()[positions[i]], out);
+    }
+  }
+
+  @Override
+  public long plainBytes(FlatVector values, int[] positions, int count) {
+    int[] lengths = ((BytesVector) values).lengths();
+    long bytes = (long) Integer.BYTES * count;
+    for (int i = 0; i < count; i++) {
+      bytes += lengths[positions[i]];
+    }
+    return bytes;
+  }
+
+  @Override
+  public void updateStatistics(
+      FlatVector values, int[] positions, int count, Statistics<?> statistics) {
+    BytesVector strings = (BytesVector) values;
+    boolean[] isCompared = strings.size() < count ? new boolean[strings.size()] : null;
+    int min = positions[0];
+    int max = min;
+    for (int i = 1; i < count; i++) {
+      int position = positions[i];
+      if (isCompared != null) {
+        if (isCompared[position]) {
+          continue;
+        }
+        isCompared[position] = true;
+      }
+      min = compare(strings, position, min) < 0 ? position : min;
+      max = compare(strings, position, max) > 0 ? position : max;
+    }
+    for (int position : new int[] {min, max}) {
+      statistics.updateStats(
+          Binary.fromReusedByteArray(
+              strings.data(), strings.starts()[position], strings.lengths()[position]));
+    }
+  }
+
+  private static int compare(BytesVector strings, int a, int b) {
+    byte[] data = strings.data();
+    int aStart = strings.starts()[a];
+    int bStart = strings.starts()[b];
+    return Arrays.compareUnsigned(
+        data, aStart, aStart + strings.lengths()[a], data, bStart, bStart + strings.lengths()[b]);
+  }
+
+  @Override
+  public void findEntries(
+      FlatVector values,
+      int[] positions,
+      int count,
+      PlainDictionary dictionary,
+      int[] ids,
+      int at) {
+    BytesVector strings = (BytesVector) values;
+    // If rows share the values of the vector, each value is looked up once.
+    int[] entryPlusOne = strings.size() < count ? new int[strings.size()] : null;
+    for (int i = 0; i < count; i++) {
+      int position = positions[i];
+      int entry = entryPlusOne == null ? -1 : entryPlusOne[position] - 1;
+      if (entry < 0) {
+        entry =
+            dictionary.findOrAdd(
+                strings.data(), strings.starts()[position], strings.lengths()[position]);
+        if (entryPlusOne != null) {
+          entryPlusOne[position] = entry + 1;
+        }
+      }
+      ids[at + i] = entry;
+    }
+  }
+}
