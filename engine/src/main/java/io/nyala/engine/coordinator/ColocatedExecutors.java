@@ -1,19 +1,15 @@
 package io.nyala.engine.coordinator;
 
 import io.nyala.engine.cluster.ExecutorNode;
+import io.nyala.engine.exchange.LocalHosts;
 import io.nyala.engine.task.TaskProtocol;
 import io.nyala.spi.rpc.RpcAddress;
 import io.nyala.spi.rpc.RpcChannel;
 import io.nyala.spi.rpc.RpcClient;
 import io.nyala.spi.wire.WireWriter;
 import io.nyala.spi.workload.PoolShare;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -24,7 +20,7 @@ import java.util.function.Function;
  */
 final class ColocatedExecutors {
   private final Function<RpcAddress, RpcClient> clientForAddress;
-  private final Map<String, CompletableFuture<Boolean>> isLocalByHost = new ConcurrentHashMap<>();
+  private final LocalHosts localHosts = new LocalHosts();
 
   ColocatedExecutors(Function<RpcAddress, RpcClient> clientForAddress) {
     this.clientForAddress = clientForAddress;
@@ -51,16 +47,6 @@ final class ColocatedExecutors {
 
   /** Returns a future that tells whether a host name refers to this machine. */
   CompletableFuture<Boolean> isLocalAsync(String host) {
-    return isLocalByHost.computeIfAbsent(
-        host, name -> CompletableFuture.supplyAsync(() -> isLocal(name)));
-  }
-
-  private static boolean isLocal(String host) {
-    try {
-      InetAddress address = InetAddress.getByName(host);
-      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-    } catch (IOException e) {
-      return false;
-    }
+    return localHosts.isLocalAsync(host);
   }
 }

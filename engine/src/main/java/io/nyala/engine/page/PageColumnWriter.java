@@ -152,11 +152,20 @@ final class PageColumnWriter {
     }
     writePackedLongs(out, lengths, count);
     out.ensureCapacity(total);
+    // Strings that follow each other in their array are copied at once.
+    int start = 0;
+    int end = 0;
     for (int i = 0; i < count; i++) {
       if (lengths[i] > 0) {
-        out.writeRaw(vector.data(), vector.starts()[ids == null ? i : ids[i]], (int) lengths[i]);
+        int next = vector.starts()[ids == null ? i : ids[i]];
+        if (next != end) {
+          out.writeRaw(vector.data(), start, end - start);
+          start = next;
+        }
+        end = next + (int) lengths[i];
       }
     }
+    out.writeRaw(vector.data(), start, end - start);
   }
 
   /**

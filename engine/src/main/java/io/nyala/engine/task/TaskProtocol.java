@@ -2,6 +2,7 @@ package io.nyala.engine.task;
 
 import io.nyala.engine.exchange.ExchangeClient;
 import io.nyala.engine.exchange.FetchedPages;
+import io.nyala.engine.exchange.LocalHosts;
 import io.nyala.engine.exchange.NetworkSpeed;
 import io.nyala.engine.exchange.PageFetcher;
 import io.nyala.engine.operator.scan.SplitQueue;
@@ -167,6 +168,7 @@ public final class TaskProtocol {
   public static PageFetcher createPageFetcher(Function<RpcAddress, RpcClient> clients) {
     // Entries are never removed. There is only one small entry per executor.
     Map<RpcAddress, NetworkSpeed> speeds = new ConcurrentHashMap<>();
+    LocalHosts localHosts = new LocalHosts();
     return new PageFetcher() {
       @Override
       public CompletableFuture<FetchedPages> fetch(
@@ -176,7 +178,10 @@ public final class TaskProtocol {
         out.writeSignedLong(maxBytes);
         NetworkSpeed speed =
             speeds.computeIfAbsent(location.executor(), executor -> new NetworkSpeed());
-        out.writeSignedLong(speed.bytesPerSecond());
+        // Within one machine, pages are slow only if the processors are busy. 0 asks for no
+        // compression.
+        boolean isLocal = localHosts.isLocalAsync(location.executor().host()).getNow(false);
+        out.writeSignedLong(isLocal ? 0 : speed.bytesPerSecond());
         long requestNanos = System.nanoTime();
         return clients
             .apply(location.executor())
