@@ -9,6 +9,7 @@ import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.MapVector;
+import io.nyala.spi.vector.ShortBytes;
 import io.nyala.spi.vector.StructVector;
 import io.nyala.spi.vector.TimestampVector;
 import io.nyala.spi.vector.Vector;
@@ -199,7 +200,9 @@ public final class BatchConcatenation {
       BytesVector source = (BytesVector) part.base();
       for (int i = 0; i < part.size(); i++) {
         int from = source.starts()[part.basePosition(i)];
-        System.arraycopy(source.data(), from, data, starts[at + i], lengths[at + i]);
+        if (lengths[at + i] > 0) {
+          ShortBytes.append(source.data(), from, data, starts[at + i], lengths[at + i]);
+        }
       }
       at += part.size();
     }

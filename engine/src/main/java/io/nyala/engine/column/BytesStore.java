@@ -3,11 +3,9 @@ package io.nyala.engine.column;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.vector.BytesVector;
+import io.nyala.spi.vector.ShortBytes;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorSizes;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -23,9 +21,6 @@ final class BytesStore extends ColumnStore {
    * because it could leave a large part of a shared page unused if it did not fit there.
    */
   private static final int MAX_SHARED_VALUE_BYTES = PAGE_BYTES / 16;
-
-  private static final VarHandle LONG_VIEW =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
   private static final long PAGE_HEADER_BYTES = VectorSizes.of(new byte[0]);
 
@@ -63,7 +58,7 @@ final class BytesStore extends ColumnStore {
       int p = ids == null ? i : ids[i];
       int length = sourceNulls != null && sourceNulls[p] ? 0 : source.lengths()[p];
       long address = allocate(length);
-      copyToEnd(
+      ShortBytes.append(
           source.data(),
           length == 0 ? 0 : source.starts()[p],
           pages[(int) (address >>> 32)],
@@ -71,20 +66,6 @@ final class BytesStore extends ColumnStore {
           length);
       addresses.set(size + i, address);
       lengths.set(size + i, length);
-    }
-  }
-
-  /**
-   * Copies a value behind the last value in {@code target}. A short value is copied as one long,
-   * which is quicker and may overwrite the unused bytes that follow.
-   */
-  private static void copyToEnd(byte[] source, int from, byte[] target, int at, int length) {
-    if (length <= Long.BYTES
-        && from <= source.length - Long.BYTES
-        && at <= target.length - Long.BYTES) {
-      LONG_VIEW.set(target, at, (long) LONG_VIEW.get(source, from));
-    } else {
-      System.arraycopy(source, from, target, at, length);
     }
   }
 
@@ -151,13 +132,7 @@ final class BytesStore extends ColumnStore {
         int offset = (int) address;
         int length = sourceLengths[p];
         matches[i] =
-            Arrays.equals(
-                pages[(int) (address >>> 32)],
-                offset,
-                offset + length,
-                data,
-                starts[p],
-                starts[p] + length);
+            ShortBytes.areEqual(pages[(int) (address >>> 32)], offset, data, starts[p], length);
       }
     }
   }
@@ -195,7 +170,7 @@ final class BytesStore extends ColumnStore {
       int length = resultLengths[i];
       if (length > 0) {
         long address = sourceAddresses[i];
-        copyToEnd(pages[(int) (address >>> 32)], (int) address, data, at, length);
+        ShortBytes.append(pages[(int) (address >>> 32)], (int) address, data, at, length);
         starts[i] = at;
         at += length;
       }

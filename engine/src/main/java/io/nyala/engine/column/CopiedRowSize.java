@@ -32,9 +32,12 @@ public final class CopiedRowSize {
    */
   public static int maxRowsPerCopy(VectorBatch batch, MemoryContext memory) {
     int allRows = Math.max(1, batch.size());
-    return batch.columns().stream().allMatch(CopiedRowSize::hasOnlySmallValues)
-        ? allRows
-        : memory.rowsPerBatch(allRows, estimateBytes(batch), batch.size());
+    for (int i = 0; i < batch.columnCount(); i++) {
+      if (!hasOnlySmallValues(batch.column(i))) {
+        return memory.rowsPerBatch(allRows, estimateBytes(batch), batch.size());
+      }
+    }
+    return allRows;
   }
 
   /**

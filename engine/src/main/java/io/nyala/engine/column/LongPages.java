@@ -2,6 +2,7 @@ package io.nyala.engine.column;
 
 import io.nyala.spi.vector.VectorSizes;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A growing array of longs. It consists of pages of 256 KiB, because the G1 garbage collector
@@ -59,9 +60,25 @@ public final class LongPages {
     return pages[index >>> PAGE_SHIFT];
   }
 
+  /** Returns the array of all elements if they fit into one page, and otherwise null. */
+  public long @Nullable [] onlyPage() {
+    return pages.length == 1 ? pages[0] : null;
+  }
+
   /** Returns the index of an element within its page. */
   public static int offset(int index) {
     return index & OFFSET_MASK;
+  }
+
+  /** Sets the elements from {@code at} on to the first {@code count} values. */
+  public void copyFrom(long[] source, int at, int count) {
+    int done = 0;
+    while (done < count) {
+      int index = at + done;
+      int run = Math.min(count - done, PAGE_LENGTH - (index & OFFSET_MASK));
+      System.arraycopy(source, done, pages[index >>> PAGE_SHIFT], index & OFFSET_MASK, run);
+      done += run;
+    }
   }
 
   /** Copies elements {@code from} to {@code from + count - 1}. */

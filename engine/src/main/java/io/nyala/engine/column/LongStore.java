@@ -12,8 +12,12 @@ final class LongStore extends ColumnStore {
     values.ensureCapacity(size + count);
     long[] source = ((LongVector) column.base()).values();
     int[] ids = column.ids();
+    if (ids == null) {
+      values.copyFrom(source, size, count);
+      return;
+    }
     for (int i = 0; i < count; i++) {
-      values.set(size + i, source[ids == null ? i : ids[i]]);
+      values.set(size + i, source[ids[i]]);
     }
   }
 

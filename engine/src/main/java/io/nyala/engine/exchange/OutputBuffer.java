@@ -367,7 +367,13 @@ public final class OutputBuffer implements TaskOutput {
   @Override
   public boolean isAbandoned() {
     synchronized (lock) {
-      return closed || consumerQueues.stream().allMatch(partition -> partition.needsNoMorePages);
+      // Drivers ask several times for each batch, so this loop is not a stream.
+      for (int i = 0; !closed && i < consumerQueues.size(); i++) {
+        if (!consumerQueues.get(i).needsNoMorePages) {
+          return false;
+        }
+      }
+      return true;
     }
   }
 

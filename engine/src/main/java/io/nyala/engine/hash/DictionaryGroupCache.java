@@ -1,9 +1,10 @@
 package io.nyala.engine.hash;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nyala.engine.column.DecodedColumn;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.VectorSizes;
-import java.util.Arrays;
 
 /**
  * Speeds up grouping when all key columns are dictionary-encoded with small dictionaries. The group
@@ -29,7 +30,7 @@ final class DictionaryGroupCache {
    */
   private int[] groupByCombination = {};
 
-  private int[] combinationByRow = {};
+  private int[] combinationBuffer = {};
 
   /**
    * Returns the number of possible combinations of dictionary entries. Returns 0 if a key has no
@@ -64,7 +65,10 @@ final class DictionaryGroupCache {
       }
       groupByCombination = new int[combinations];
     }
-    computeCombinationByRow(keys, count);
+    int[] combinationByRow = computeCombinationByRow(keys, count);
+    if (findCachedGroups(combinationByRow, count, groups)) {
+      return;
+    }
     int[] firstRows = new int[combinations];
     int lookupCount = 0;
     for (int i = 0; i < count; i++) {
@@ -84,9 +88,19 @@ final class DictionaryGroupCache {
         groupByCombination[combinationByRow[firstRows[i]]] = found[i] + 1;
       }
     }
+    boolean unused = findCachedGroups(combinationByRow, count, groups);
+  }
+
+  /** Returns false if the group of some row is not cached. */
+  private boolean findCachedGroups(int[] combinationByRow, int count, int[] groups) {
+    int[] cached = groupByCombination;
+    int signs = 0;
     for (int i = 0; i < count; i++) {
-      groups[i] = groupByCombination[combinationByRow[i]] - 1;
+      int group = cached[combinationByRow[i]] - 1;
+      groups[i] = group;
+      signs |= group;
     }
+    return signs >= 0;
   }
 
   /** Returns whether the cache was built for the same dictionaries that these key columns use. */
@@ -102,21 +116,24 @@ final class DictionaryGroupCache {
     return true;
   }
 
-  private void computeCombinationByRow(DecodedColumn[] keys, int count) {
-    if (combinationByRow.length < count) {
-      combinationByRow = new int[count];
+  private int[] computeCombinationByRow(DecodedColumn[] keys, int count) {
+    int[] combinations = requireNonNull(keys[0].ids());
+    if (keys.length > 1 && combinationBuffer.length < count) {
+      combinationBuffer = new int[count];
     }
-    Arrays.fill(combinationByRow, 0, count, 0);
-    for (DecodedColumn key : keys) {
-      int[] ids = key.ids();
-      int size = key.base().size();
+    for (int k = 1; k < keys.length; k++) {
+      int[] ids = requireNonNull(keys[k].ids());
+      int size = keys[k].base().size();
+      int[] combined = combinationBuffer;
       for (int i = 0; i < count; i++) {
-        combinationByRow[i] = combinationByRow[i] * size + (ids == null ? i : ids[i]);
+        combined[i] = combinations[i] * size + ids[i];
       }
+      combinations = combined;
     }
+    return combinations;
   }
 
   long heapBytes() {
-    return VectorSizes.of(groupByCombination) + VectorSizes.of(combinationByRow);
+    return VectorSizes.of(groupByCombination) + VectorSizes.of(combinationBuffer);
   }
 }

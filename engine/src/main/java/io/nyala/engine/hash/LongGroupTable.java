@@ -4,13 +4,16 @@ import io.nyala.engine.column.DecodedColumn;
 import io.nyala.engine.column.LongPages;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
-import io.nyala.spi.vector.VectorSizes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A hash table for a single key column whose values are stored as longs. It uses open addressing
  * with linear probing.
+ *
+ * <p>While the keys lie close together, the table is <em>dense</em>: an array with one element for
+ * each possible key takes the place of the slots, in the same amount of memory. Neighbouring keys
+ * then share a cache line, and keys never collide.
  */
 final class LongGroupTable implements GroupTable {
   private static final int INITIAL_SLOTS = 1 << 10;
@@ -24,11 +27,28 @@ final class LongGroupTable implements GroupTable {
   /** Number of slots that fit into the processor's cache. */
   private static final int CACHE_RESIDENT_SLOTS = 1 << 16;
 
-  /** Per slot, the group number plus 1, or 0 if the slot is empty. */
-  private int[] slots = new int[INITIAL_SLOTS];
+  /** The memory of one slot holds this many elements of the dense array. */
+  private static final int DENSE_KEYS_PER_SLOT = 3;
+
+  /** Bounds the work for keys that leave the dense range again and again. */
+  private static final int MAX_DENSE_LAYOUTS_PER_SIZE = 4;
+
+  /** The number of slots for which the table has memory, even while it is dense. */
+  private int slotCount = INITIAL_SLOTS;
+
+  /** Per slot, the group number plus 1, or 0 if the slot is empty. Unused while dense. */
+  private int[] slots = {};
 
   /** Per slot, the key of the group in that slot. */
-  private long[] slotKeys = new long[INITIAL_SLOTS];
+  private long[] slotKeys = {};
+
+  /** Per key from {@link #firstDenseKey} on, the group number plus 1, or 0; null unless dense. */
+  private int @Nullable [] denseGroups = {};
+
+  private long firstDenseKey;
+
+  /** How often the dense array has been created since {@link #slotCount} has changed. */
+  private int denseLayoutCount;
 
   /** Per group number, the key of that group. */
   private final LongPages groupKeys = new LongPages();
@@ -45,8 +65,61 @@ final class LongGroupTable implements GroupTable {
 
   @Override
   public void findOrAddGroups(DecodedColumn[] keys, int count, int[] groups) {
-    ensureSlotCapacity(count);
+    groupKeys.ensureCapacity(size + count);
     DecodedColumn column = keys[0];
+    int neededSlots = slotCountFor((long) size + count);
+    if (neededSlots > slotCount) {
+      slotCount = neededSlots;
+      denseLayoutCount = 0;
+      if (denseGroups == null) {
+        chooseLayout(column, count);
+      }
+    }
+    for (int[] dense = denseGroups; dense != null; dense = denseGroups) {
+      if (findOrAddInDenseArray(dense, column, count, groups)) {
+        return;
+      }
+      chooseLayout(column, count);
+    }
+    findOrAddInSlots(column, count, groups);
+  }
+
+  /** Returns false, after adding the rows before it, if a key is outside of the array. */
+  private boolean findOrAddInDenseArray(
+      int[] dense, DecodedColumn column, int count, int[] groups) {
+    long[] values = ((LongVector) column.base()).values();
+    boolean[] nulls = column.nulls();
+    int[] ids = column.ids();
+    long firstKey = firstDenseKey;
+    for (int i = 0; i < count; i++) {
+      int p = ids == null ? i : ids[i];
+      if (nulls != null && nulls[p]) {
+        groups[i] = findOrAddNullGroup();
+        continue;
+      }
+      long index = values[p] - firstKey;
+      if (index < 0 || index >= dense.length) {
+        return false;
+      }
+      int entry = dense[(int) index];
+      if (entry == 0) {
+        groupKeys.set(size, values[p]);
+        entry = ++size;
+        dense[(int) index] = entry;
+      }
+      groups[i] = entry - 1;
+    }
+    return true;
+  }
+
+  private int findOrAddNullGroup() {
+    if (nullGroup < 0) {
+      nullGroup = size++;
+    }
+    return nullGroup;
+  }
+
+  private void findOrAddInSlots(DecodedColumn column, int count, int[] groups) {
     long[] values = ((LongVector) column.base()).values();
     boolean[] nulls = column.nulls();
     int[] ids = column.ids();
@@ -59,10 +132,7 @@ final class LongGroupTable implements GroupTable {
     for (int i = 0; i < count; i++) {
       int p = ids == null ? i : ids[i];
       if (nulls != null && nulls[p]) {
-        if (nullGroup < 0) {
-          nullGroup = size++;
-        }
-        groups[i] = nullGroup;
+        groups[i] = findOrAddNullGroup();
         continue;
       }
       if (exceedsCache && groups[i] >= 0) {
@@ -107,6 +177,7 @@ final class LongGroupTable implements GroupTable {
 
   @Override
   public void findGroups(DecodedColumn[] keys, int count, int[] groups) {
+    int[] dense = denseGroups;
     DecodedColumn column = keys[0];
     long[] values = ((LongVector) column.base()).values();
     boolean[] nulls = column.nulls();
@@ -120,6 +191,11 @@ final class LongGroupTable implements GroupTable {
         continue;
       }
       long key = values[p];
+      if (dense != null) {
+        long index = key - firstDenseKey;
+        groups[i] = index < 0 || index >= dense.length ? -1 : dense[(int) index] - 1;
+        continue;
+      }
       int slot = (int) ((key * HASH_MULTIPLIER) >>> shift);
       int entry = slots[slot];
       while (entry != 0 && slotKeys[slot] != key) {
@@ -130,30 +206,78 @@ final class LongGroupTable implements GroupTable {
     }
   }
 
-  private void ensureSlotCapacity(int rows) {
-    groupKeys.ensureCapacity(size + rows);
-    int needed = slotCountFor(size + rows);
-    if (needed > slots.length) {
-      int[] grown = new int[needed];
-      long[] grownKeys = new long[needed];
-      int mask = needed - 1;
-      int shift = Integer.numberOfLeadingZeros(mask) + 32;
-      // The top bits of the hash select the slot. Copying in the order of the old slots therefore
-      // fills the new slots nearly in order too, without cache misses.
-      for (int oldSlot = 0; oldSlot < slots.length; oldSlot++) {
-        if (slots[oldSlot] != 0) {
-          long key = slotKeys[oldSlot];
-          int slot = (int) ((key * HASH_MULTIPLIER) >>> shift);
-          while (grown[slot] != 0) {
-            slot = (slot + 1) & mask;
-          }
-          grown[slot] = slots[oldSlot];
-          grownKeys[slot] = key;
-        }
+  /** Rebuilds the table for its present keys and those of the given rows. */
+  private void chooseLayout(DecodedColumn column, int count) {
+    long min = Long.MAX_VALUE;
+    long max = Long.MIN_VALUE;
+    for (int group = 0; group < size; group++) {
+      if (group != nullGroup) {
+        min = Math.min(min, groupKeys.get(group));
+        max = Math.max(max, groupKeys.get(group));
       }
-      slots = grown;
-      slotKeys = grownKeys;
     }
+    long[] values = ((LongVector) column.base()).values();
+    for (int i = 0; i < count; i++) {
+      if (!column.isNull(i)) {
+        min = Math.min(min, values[column.basePosition(i)]);
+        max = Math.max(max, values[column.basePosition(i)]);
+      }
+    }
+    long capacity = Math.min((long) DENSE_KEYS_PER_SLOT * slotCount, 1 << 30);
+    long range = max - min; // negative if it does not fit into a long
+    if (range >= 0 && range < capacity && denseLayoutCount++ < MAX_DENSE_LAYOUTS_PER_SIZE) {
+      // Keys ascend more often than they descend, so most of the spare room lies above them. If the
+      // first key wraps around, the indexes wrap back.
+      moveToDenseArray(min - (capacity - range) / 8, (int) capacity);
+    } else {
+      moveToSlots();
+    }
+  }
+
+  private void moveToDenseArray(long firstKey, int capacity) {
+    // The old arrays become garbage first, because no memory is reserved for both.
+    slots = new int[0];
+    slotKeys = new long[0];
+    denseGroups = null;
+    int[] dense = new int[capacity];
+    for (int group = 0; group < size; group++) {
+      if (group != nullGroup) {
+        dense[(int) (groupKeys.get(group) - firstKey)] = group + 1;
+      }
+    }
+    denseGroups = dense;
+    firstDenseKey = firstKey;
+  }
+
+  private void moveToSlots() {
+    boolean wasDense = denseGroups != null;
+    denseGroups = null;
+    int[] oldSlots = slots;
+    long[] oldKeys = slotKeys;
+    slots = new int[slotCount];
+    slotKeys = new long[slotCount];
+    for (int group = 0; wasDense && group < size; group++) {
+      if (group != nullGroup) {
+        insertNewKey(groupKeys.get(group), group + 1);
+      }
+    }
+    // The top bits of the hash select the slot. Copying in the order of the old slots therefore
+    // fills the new slots nearly in order too, without cache misses.
+    for (int slot = 0; slot < oldSlots.length; slot++) {
+      if (oldSlots[slot] != 0) {
+        insertNewKey(oldKeys[slot], oldSlots[slot]);
+      }
+    }
+  }
+
+  private void insertNewKey(long key, int entry) {
+    int mask = slots.length - 1;
+    int slot = (int) ((key * HASH_MULTIPLIER) >>> (Integer.numberOfLeadingZeros(mask) + 32));
+    while (slots[slot] != 0) {
+      slot = (slot + 1) & mask;
+    }
+    slots[slot] = entry;
+    slotKeys[slot] = key;
   }
 
   /**
@@ -204,11 +328,15 @@ final class LongGroupTable implements GroupTable {
   @Override
   public long growthBytes(int count) {
     int needed = slotCountFor((long) size + count);
-    return groupKeys.growthBytes(size + count) + (needed > slots.length ? 12L * needed + 32 : 0);
+    return groupKeys.growthBytes(size + count) + (needed > slotCount ? bytesOfSlots(needed) : 0);
   }
 
   @Override
   public long heapBytes() {
-    return groupKeys.heapBytes() + VectorSizes.of(slots) + VectorSizes.of(slotKeys);
+    return groupKeys.heapBytes() + bytesOfSlots(slotCount);
+  }
+
+  private static long bytesOfSlots(int count) {
+    return (long) (Integer.BYTES + Long.BYTES) * count + 32;
   }
 }

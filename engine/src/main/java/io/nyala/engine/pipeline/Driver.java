@@ -85,6 +85,8 @@ public final class Driver implements AutoCloseable {
     CompletableFuture<Void> wait = Operator.NOT_BLOCKED;
     try {
       freeMemoryIfShort();
+      cancellation.check();
+      closeFinishedOperators();
       while (!isFinished()) {
         cancellation.check();
         boolean madeProgress = moveBatches(busyNanos);
@@ -143,18 +145,19 @@ public final class Driver implements AutoCloseable {
    * progress: a batch was moved, or an operator was told to finish or was closed.
    */
   private boolean moveBatches(long[] busyNanos) {
-    boolean madeProgress = closeFinishedOperators();
+    boolean madeProgress = false;
+    long before = System.nanoTime();
     for (int i = firstOpenOperator; i + 1 < operators.size(); i++) {
       DriverOperator current = operators.get(i);
       DriverOperator next = operators.get(i + 1);
       if (current.isBlocked() || next.isBlocked()) {
         continue;
       }
-      long before = System.nanoTime();
       if (next.operator().needsInput() && !current.operator().isFinished()) {
         VectorBatch batch = current.getOutput();
         long between = System.nanoTime();
         busyNanos[i] += between - before;
+        before = between;
         if (batch != null && batch.size() > 0) {
           faults.reach(BATCH_FAULT_POINT, cancellation);
           current.statistics().add(Counter.OUTPUT_ROWS, batch.size());
@@ -168,13 +171,15 @@ public final class Driver implements AutoCloseable {
           next.addInput(batch);
           next.freeMemoryIfRequired(revocationPolicy);
           madeProgress = true;
+          before = System.nanoTime();
+          busyNanos[i + 1] += before - between;
         }
-        before = System.nanoTime();
-        busyNanos[i + 1] += before - between;
       }
       if (current.operator().isFinished() && !next.wasToldToFinish()) {
         next.finish();
-        busyNanos[i + 1] += System.nanoTime() - before;
+        long after = System.nanoTime();
+        busyNanos[i + 1] += after - before;
+        before = after;
         madeProgress = true;
       }
     }

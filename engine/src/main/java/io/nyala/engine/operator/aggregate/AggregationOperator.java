@@ -117,7 +117,7 @@ public final class AggregationOperator extends SpillingOperator {
     if (isPassThrough) {
       passThrough(batch, keys);
     } else {
-      int[] groups = new int[count];
+      int[] groups = groupsOfLastBatch.length == count ? groupsOfLastBatch : new int[count];
       if (groupTable == null) {
         groupCount = 1;
       } else {

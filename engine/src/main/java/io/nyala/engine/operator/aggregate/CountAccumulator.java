@@ -26,6 +26,13 @@ final class CountAccumulator implements Accumulator {
       addNonNull(groups, count, arguments);
       return;
     }
+    long[] page = counts.onlyPage();
+    if (page != null) {
+      for (int i = 0; i < count; i++) {
+        page[groups[i]]++;
+      }
+      return;
+    }
     for (int i = 0; i < count; i++) {
       counts.add(groups[i], 1);
     }

@@ -96,12 +96,38 @@ final class DecimalSumAccumulator implements Accumulator {
       addToSingleGroup(count, values, ids, nulls);
       return;
     }
-    for (int i = 0; i < count; i++) {
+    for (int i = addWithoutCarries(groups, count, values, ids, nulls); i < count; i++) {
       int p = ids == null ? i : ids[i];
       if (nulls == null || !nulls[p]) {
         addToGroup(groups[i], 0, values[p], 1);
       }
     }
+  }
+
+  /**
+   * Adds rows as long as all sums fit into a long and into one page. Returns the number of rows
+   * that were processed.
+   */
+  private int addWithoutCarries(
+      int[] groups, int count, long[] values, int @Nullable [] ids, boolean @Nullable [] nulls) {
+    long[] page = lowHalvesAndRowCounts.onlyPage();
+    if (page == null || carryCountsLength > 0) {
+      return 0;
+    }
+    for (int i = 0; i < count; i++) {
+      int p = ids == null ? i : ids[i];
+      if (nulls == null || !nulls[p]) {
+        int at = 2 * groups[i];
+        long before = page[at];
+        long sum = before + values[p];
+        if (((before ^ sum) & (values[p] ^ sum)) < 0) {
+          return i;
+        }
+        page[at] = sum;
+        page[at + 1]++;
+      }
+    }
+    return count;
   }
 
   /** Adds all rows to group 0. */
@@ -134,12 +160,27 @@ final class DecimalSumAccumulator implements Accumulator {
       boolean @Nullable [] nulls) {
     long[] highs = vector.high();
     long[] lows = vector.low();
+    if (carryCountsLength == 0
+        && vector.size() <= 4L * count
+        && fitLongs(highs, lows, vector.size())) {
+      // No sum is near 38 digits, and one batch of such values cannot bring it there.
+      add64BitValues(groups, count, lows, ids, nulls);
+      return;
+    }
     for (int i = 0; i < count; i++) {
       int p = ids == null ? i : ids[i];
       if (nulls == null || !nulls[p]) {
         add128Bit(groups[i], highs[p], lows[p], 1);
       }
     }
+  }
+
+  private static boolean fitLongs(long[] highs, long[] lows, int count) {
+    long otherBits = 0;
+    for (int i = 0; i < count; i++) {
+      otherBits |= highs[i] + (lows[i] >>> 63);
+    }
+    return otherBits == 0;
   }
 
   /**

@@ -6,7 +6,6 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -218,7 +217,13 @@ final class JoinOutput {
     }
     setAdditionalReservedBytes(batch.columnCount() * (4L * count + 16) + rightBytes);
     adjustCandidateLimit(count, rightBytes);
-    VectorBatch left = Selection.rows(batch, probeRows, count);
+    // With unique build keys, no probe row occurs twice, so a full count means all rows in order.
+    boolean hasEachRowOnce =
+        count == batch.size()
+            && properties.probeKeyColumns().length > 0
+            && joinTable.hasUniqueCodes();
+    VectorBatch left =
+        hasEachRowOnce ? Selection.loadAllColumns(batch) : Selection.rows(batch, probeRows, count);
     VectorBatch pairs = concatenateColumns(left, joinTable.rows().gatherColumns(buildRows, count));
     setAdditionalReservedBytes(0); // the caller reserves memory for the returned batch
     pendingPairCount -= count;
@@ -232,8 +237,10 @@ final class JoinOutput {
   }
 
   private static VectorBatch concatenateColumns(VectorBatch left, Vector[] right) {
-    Vector[] columns =
-        Arrays.copyOf(left.columns().toArray(Vector[]::new), left.columnCount() + right.length);
+    Vector[] columns = new Vector[left.columnCount() + right.length];
+    for (int i = 0; i < left.columnCount(); i++) {
+      columns[i] = left.column(i);
+    }
     System.arraycopy(right, 0, columns, left.columnCount(), right.length);
     return new VectorBatch(left.size(), columns);
   }
