@@ -55,6 +55,9 @@ final class Conversions {
   }
 
   static double toDouble(ColumnData data, int row) throws SQLException {
+    if (data instanceof ColumnData.Decimals) {
+      return ((ColumnData.Decimals) data).doubleValue(row);
+    }
     if (data instanceof ColumnData.Doubles) {
       return ((ColumnData.Doubles) data).value(row);
     }
@@ -73,6 +76,9 @@ final class Conversions {
   }
 
   static BigDecimal toDecimal(ColumnData data, int row) throws SQLException {
+    if (data instanceof ColumnData.Decimals) {
+      return ((ColumnData.Decimals) data).value(row);
+    }
     if (data instanceof ColumnData.Longs) {
       return BigDecimal.valueOf(((ColumnData.Longs) data).value(row));
     }
@@ -126,6 +132,9 @@ final class Conversions {
   }
 
   static LocalDate toLocalDate(ColumnData data, int row) throws SQLException {
+    if (data instanceof ColumnData.Dates && ((ColumnData.Dates) data).hasFourDigitYear(row)) {
+      return LocalDate.ofEpochDay(((ColumnData.Dates) data).epochDay(row));
+    }
     try {
       LocalDate date =
           data instanceof ColumnData.Texts ? ((ColumnData.Texts) data).parseDate(row) : null;

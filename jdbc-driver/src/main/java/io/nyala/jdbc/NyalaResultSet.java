@@ -27,12 +27,14 @@ import java.util.Locale;
 import java.util.Map;
 
 /** A forward-only, read-only result set that fetches its rows page by page. Not thread-safe. */
+@SuppressWarnings("PatternMatchingInstanceof") // the driver supports Java 11
 final class NyalaResultSet extends LabelledResultSet {
   private final NyalaStatement statement;
   private final RowSource source;
   private final List<ColumnInfo> columns;
   private final Map<String, Integer> indexByLabel;
   private final long maxRows;
+  private final SqlDateCache dateCache = new SqlDateCache();
   private int fetchSize;
   private FetchedPage page = new FetchedPage(0, List.of());
   private int rowInPage = -1;
@@ -237,6 +239,9 @@ final class NyalaResultSet extends LabelledResultSet {
   @Override
   public Date getDate(int index, Calendar calendar) throws SQLException {
     ColumnData data = columnDataOrNull(index);
+    if (calendar == null && data instanceof ColumnData.Dates) {
+      return dateCache.toDate((ColumnData.Dates) data, rowInPage);
+    }
     return data == null ? null : Conversions.toDate(data, rowInPage, calendar);
   }
 
@@ -284,6 +289,9 @@ final class NyalaResultSet extends LabelledResultSet {
   @Override
   public Object getObject(int index) throws SQLException {
     ColumnData data = columnDataOrNull(index);
+    if (data instanceof ColumnData.Dates) {
+      return dateCache.toDate((ColumnData.Dates) data, rowInPage);
+    }
     return data == null ? null : Conversions.toObject(data, rowInPage, columnType(index));
   }
 

@@ -50,6 +50,68 @@ public abstract class ColumnData {
     }
   }
 
+  /** Decimals of up to 18 digits from a packed column. */
+  public static final class Decimals extends ColumnData {
+    static final int MAX_SCALE = 18;
+
+    private final long[] unscaledValues;
+    private final int scale;
+    private final double tenToTheScale;
+
+    Decimals(byte[] nulls, long[] unscaledValues, int scale) {
+      super(nulls);
+      this.unscaledValues = unscaledValues;
+      this.scale = scale;
+      this.tenToTheScale = Math.pow(10, scale);
+    }
+
+    public BigDecimal value(int row) {
+      return BigDecimal.valueOf(unscaledValues[row], scale);
+    }
+
+    /** Returns the nearest double. A division finds it if both operands are exact doubles. */
+    public double doubleValue(int row) {
+      long unscaled = unscaledValues[row];
+      return Math.abs(unscaled) < 1L << 53
+          ? (double) unscaled / tenToTheScale
+          : Double.parseDouble(text(row));
+    }
+
+    @Override
+    public String text(int row) {
+      return value(row).toPlainString();
+    }
+  }
+
+  /** Dates from a packed column. */
+  public static final class Dates extends ColumnData {
+    private static final long FIRST_DAY = LocalDate.of(0, 1, 1).toEpochDay();
+    private static final long LAST_DAY = LocalDate.of(9999, 12, 31).toEpochDay();
+
+    private final int[] epochDays;
+
+    Dates(byte[] nulls, int[] epochDays) {
+      super(nulls);
+      this.epochDays = epochDays;
+    }
+
+    public int epochDay(int row) {
+      return epochDays[row];
+    }
+
+    /**
+     * Returns whether the year has four digits and no sign. Other dates can be read only as text.
+     */
+    public boolean hasFourDigitYear(int row) {
+      return epochDays[row] >= FIRST_DAY && epochDays[row] <= LAST_DAY;
+    }
+
+    @Override
+    public String text(int row) {
+      return LocalDate.ofEpochDay(epochDays[row]).toString();
+    }
+  }
+
   /** Values of the types FLOAT and DOUBLE. */
   public static final class Doubles extends ColumnData {
     private final long[] doubleBits;
@@ -93,28 +155,57 @@ public abstract class ColumnData {
     private final byte[] bytes;
     private final int[] endOffsets;
 
+    /** The index in {@link #endOffsets} of each row's value; null if each row has its own. */
+    private final int[] entryOfRow;
+
+    /** The entries that have been read as a String; null if rows do not share entries. */
+    private final String[] strings;
+
     /**
      * @param bytes all values in UTF-8, one after the other
      * @param endOffsets end position of each value in {@code bytes}
      */
     public Texts(byte[] nulls, byte[] bytes, int[] endOffsets) {
+      this(nulls, bytes, endOffsets, null);
+    }
+
+    Texts(byte[] nulls, byte[] bytes, int[] endOffsets, int[] entryOfRow) {
       super(nulls);
+      this.entryOfRow = entryOfRow;
+      this.strings = entryOfRow == null ? null : new String[endOffsets.length];
       this.bytes = bytes;
       this.endOffsets = endOffsets;
     }
 
-    final int startOffset(int row) {
-      return row == 0 ? 0 : endOffsets[row - 1];
+    private int startOffset(int row) {
+      int entry = entryOfRow == null ? row : entryOfRow[row];
+      return entry == 0 ? 0 : endOffsets[entry - 1];
+    }
+
+    private int endOffset(int row) {
+      return endOffsets[entryOfRow == null ? row : entryOfRow[row]];
     }
 
     @Override
     public final String text(int row) {
+      if (strings == null) {
+        return decode(row);
+      }
+      String text = strings[entryOfRow[row]];
+      if (text == null) {
+        text = decode(row);
+        strings[entryOfRow[row]] = text;
+      }
+      return text;
+    }
+
+    private String decode(int row) {
       int start = startOffset(row);
-      return new String(bytes, start, endOffsets[row] - start, StandardCharsets.UTF_8);
+      return new String(bytes, start, endOffset(row) - start, StandardCharsets.UTF_8);
     }
 
     final byte[] copyBytes(int row) {
-      return Arrays.copyOfRange(bytes, startOffset(row), endOffsets[row]);
+      return Arrays.copyOfRange(bytes, startOffset(row), endOffset(row));
     }
 
     /**
@@ -123,7 +214,7 @@ public abstract class ColumnData {
      */
     public final BigDecimal parseDecimalUpTo18Digits(int row) {
       int position = startOffset(row);
-      int end = endOffsets[row];
+      int end = endOffset(row);
       boolean negative = position < end && bytes[position] == '-';
       position += negative ? 1 : 0;
       int digits = 0;
@@ -154,7 +245,7 @@ public abstract class ColumnData {
      */
     public final LocalDate parseDate(int row) {
       int start = startOffset(row);
-      if (endOffsets[row] - start < 10 || bytes[start + 4] != '-' || bytes[start + 7] != '-') {
+      if (endOffset(row) - start < 10 || bytes[start + 4] != '-' || bytes[start + 7] != '-') {
         return null;
       }
       int year = parseDigits(start, start + 4);
@@ -171,7 +262,7 @@ public abstract class ColumnData {
      */
     public final LocalDateTime parseDateTime(int row) {
       int start = startOffset(row);
-      int end = endOffsets[row];
+      int end = endOffset(row);
       int fractionDigits = end - start - 20;
       if (fractionDigits < -1
           || fractionDigits == 0

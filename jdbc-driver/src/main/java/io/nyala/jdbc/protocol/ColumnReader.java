@@ -45,6 +45,9 @@ final class ColumnReader {
   /** The field id of the TColumn member that was read. The id determines the type of the values. */
   private int unionFieldId;
 
+  /** The column if the server has sent it in the packed form; otherwise null. */
+  private ColumnData packedColumn;
+
   ColumnReader(BufferedTransport transport) {
     this.transport = transport;
   }
@@ -58,6 +61,12 @@ final class ColumnReader {
    * reading, if the field is not a known member.
    */
   boolean readUnionMember(TProtocol in, TField member) throws TException {
+    if (member.id == PackedColumnReader.FIELD_ID && member.type == TType.STRING) {
+      PackedColumnReader reader = new PackedColumnReader(transport.readBytes(transport.readInt()));
+      packedColumn = reader.read();
+      rowCount = reader.rowCount();
+      return true;
+    }
     if (member.type != TType.STRUCT
         || member.id < BOOLEAN_FIELD_ID
         || member.id > BINARY_FIELD_ID) {
@@ -154,6 +163,9 @@ final class ColumnReader {
   }
 
   ColumnData toColumnData() {
+    if (packedColumn != null) {
+      return packedColumn;
+    }
     if (unionFieldId == BOOLEAN_FIELD_ID) {
       return new ColumnData.Booleans(nullBitmap, numbers);
     }

@@ -18,6 +18,8 @@ final class FetchResultsClient extends TServiceClient {
   private static final String THRIFT_METHOD_NAME = "FetchResults";
   private static final TField REQUEST_FIELD = new TField("req", TType.STRUCT, (short) 1);
   private static final TField POSITION_FIELD = new TField("position", TType.STRING, (short) 30_001);
+  private static final TField PACKED_FIELD =
+      new TField("packed", TType.BOOL, PackedColumnReader.FIELD_ID);
   private static final String POSITION_PREFIX = "nyala.position=";
 
   private final BufferedTransport transport;
@@ -35,11 +37,7 @@ final class FetchResultsClient extends TServiceClient {
    *     the same token, any coordinator returns the same rows again.
    */
   FetchResultsReply fetch(TFetchResultsReq request, String position) throws TException {
-    if (position == null) {
-      send(request);
-    } else {
-      sendBase(THRIFT_METHOD_NAME, new PositionedArguments(request, position));
-    }
+    sendBase(THRIFT_METHOD_NAME, new ExtendedArguments(request, position));
     return receive();
   }
 
@@ -59,15 +57,16 @@ final class FetchResultsClient extends TServiceClient {
   }
 
   /**
-   * The arguments of FetchResults, with an additional field for the position token (see {@link
-   * FetchResultsClient#fetch}).
+   * The arguments of FetchResults, with additional fields for the position token (see {@link
+   * FetchResultsClient#fetch}) and for the request for packed columns. Servers that do not know a
+   * field skip it, as all code that Thrift generates does.
    */
-  private static final class PositionedArguments extends TCLIService.FetchResults_args {
+  private static final class ExtendedArguments extends TCLIService.FetchResults_args {
     private static final long serialVersionUID = 1L;
 
     private final String position;
 
-    PositionedArguments(TFetchResultsReq request, String position) {
+    ExtendedArguments(TFetchResultsReq request, String position) {
       super(request);
       this.position = position;
     }
@@ -78,8 +77,13 @@ final class FetchResultsClient extends TServiceClient {
       out.writeFieldBegin(REQUEST_FIELD);
       getReq().write(out);
       out.writeFieldEnd();
-      out.writeFieldBegin(POSITION_FIELD);
-      out.writeString(position);
+      if (position != null) {
+        out.writeFieldBegin(POSITION_FIELD);
+        out.writeString(position);
+        out.writeFieldEnd();
+      }
+      out.writeFieldBegin(PACKED_FIELD);
+      out.writeBool(true);
       out.writeFieldEnd();
       out.writeFieldStop();
       out.writeStructEnd();
@@ -87,9 +91,7 @@ final class FetchResultsClient extends TServiceClient {
   }
 
   void send(TFetchResultsReq request) throws TException {
-    TCLIService.FetchResults_args arguments = new TCLIService.FetchResults_args();
-    arguments.setReq(request);
-    sendBase(THRIFT_METHOD_NAME, arguments);
+    sendBase(THRIFT_METHOD_NAME, new ExtendedArguments(request, null));
   }
 
   FetchResultsReply receive() throws TException {

@@ -5,11 +5,11 @@ import java.util.List;
 /** The rows that one fetch from the server returns, stored by column. Immutable. */
 public final class FetchedPage {
   private final int rowCount;
-  private final List<ColumnData> columns;
+  private final ColumnData[] columns;
 
   public FetchedPage(int rowCount, List<ColumnData> columns) {
     this.rowCount = rowCount;
-    this.columns = List.copyOf(columns);
+    this.columns = columns.toArray(new ColumnData[0]);
   }
 
   public int rowCount() {
@@ -17,6 +17,6 @@ public final class FetchedPage {
   }
 
   public ColumnData column(int index) {
-    return columns.get(index);
+    return columns[index];
   }
 }

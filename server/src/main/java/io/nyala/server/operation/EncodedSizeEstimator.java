@@ -62,10 +62,11 @@ final class EncodedSizeEstimator {
 
   long estimateRowBytes(int row) {
     long bytes = fixedBytesPerRow;
-    for (Vector vector : variableWidthColumns) {
-      bytes += encodedBytes(vector, row);
+    for (int i = 0; i < variableWidthColumns.size(); i++) {
+      bytes += encodedBytes(variableWidthColumns.get(i), row);
     }
-    for (NestedColumn column : nestedColumns) {
+    for (int i = 0; i < nestedColumns.size(); i++) {
+      NestedColumn column = nestedColumns.get(i);
       bytes += encodedBytes(column.type, column.view, row);
     }
     return bytes;

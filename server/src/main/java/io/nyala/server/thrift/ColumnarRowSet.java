@@ -1,7 +1,7 @@
 package io.nyala.server.thrift;
 
 import io.nyala.server.operation.ResultPage;
-import io.nyala.server.statement.ResultSchema;
+import io.nyala.spi.type.DataType;
 import org.apache.hive.service.rpc.thrift.TRowSet;
 import org.apache.thrift.TException;
 import org.apache.thrift.protocol.TField;
@@ -13,7 +13,8 @@ import org.apache.thrift.protocol.TType;
 /**
  * A TRowSet that writes vectors directly into the reply, in the columnar form of HiveServer2's
  * protocol version V6 and later. It writes the same bytes as Thrift's generated TRowSet, but does
- * not build lists of boxed values.
+ * not build lists of boxed values. Nyala's driver asks for {@linkplain PackedColumnWriter packed
+ * columns} instead.
  */
 final class ColumnarRowSet extends TRowSet {
   private static final long serialVersionUID = 1L;
@@ -48,8 +49,12 @@ final class ColumnarRowSet extends TRowSet {
     int columns = page.schema().columns().size();
     protocol.writeListBegin(new TList(TType.STRUCT, columns));
     for (int column = 0; column < columns; column++) {
-      ResultSchema.ResultColumn resultColumn = page.schema().columns().get(column);
-      new ThriftColumnWriter(resultColumn.type(), page, column, reply).write();
+      DataType type = page.schema().columns().get(column).type();
+      if (reply.acceptsPackedColumns() && PackedColumnWriter.supports(type, page, column)) {
+        new PackedColumnWriter(type, page, column, reply).write();
+      } else {
+        new ThriftColumnWriter(type, page, column, reply).write();
+      }
     }
     protocol.writeListEnd();
     protocol.writeFieldEnd();

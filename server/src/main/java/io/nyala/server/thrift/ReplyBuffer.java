@@ -1,6 +1,10 @@
 package io.nyala.server.thrift;
 
+import io.nyala.spi.vector.ShortBytes;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.apache.thrift.TConfiguration;
 import org.apache.thrift.transport.TTransport;
@@ -12,14 +16,29 @@ import org.apache.thrift.transport.TTransport;
  */
 final class ReplyBuffer extends TTransport {
   private static final int INITIAL_BYTES = 8 * 1024;
+  private static final VarHandle INT_VIEW =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle LONG_VIEW =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private byte[] bytes = new byte[INITIAL_BYTES];
   private int length;
+  private boolean acceptsPackedColumns;
+
+  /** Returns whether the client has asked for {@linkplain PackedColumnWriter packed columns}. */
+  boolean acceptsPackedColumns() {
+    return acceptsPackedColumns;
+  }
+
+  /** Sets the form of the columns in the reply to the current call. */
+  void setAcceptsPackedColumns(boolean accepts) {
+    acceptsPackedColumns = accepts;
+  }
 
   /** Makes room for {@code count} more bytes. */
-  private void ensureCapacity(int count) {
+  void ensureCapacity(int count) {
     if (bytes.length - length < count) {
-      long newCapacity = Math.max((long) length + count, 2L * bytes.length);
+      long newCapacity = Math.max((long) length + count + INITIAL_BYTES, 2L * bytes.length);
       if (newCapacity > Integer.MAX_VALUE - 64) {
         newCapacity = Math.addExact(length, count);
       }
@@ -46,14 +65,26 @@ final class ReplyBuffer extends TTransport {
 
   void putLong(long value) {
     ensureCapacity(8);
-    setInt(length, (int) (value >>> 32));
-    setInt(length + 4, (int) value);
+    LONG_VIEW.set(bytes, length, value);
     length += 8;
+  }
+
+  /** Appends the lowest {@code width} bytes of the difference between each number and a base. */
+  void putDifferences(long[] numbers, long base, int width) {
+    ensureCapacity(Math.toIntExact((long) numbers.length * width + Long.BYTES));
+    byte[] target = bytes;
+    int unusedBits = Long.SIZE - Byte.SIZE * width;
+    int at = length;
+    for (long number : numbers) {
+      LONG_VIEW.set(target, at, (number - base) << unusedBits);
+      at += width;
+    }
+    length = at;
   }
 
   void putBytes(byte[] source, int offset, int count) {
     ensureCapacity(count);
-    System.arraycopy(source, offset, bytes, length, count);
+    ShortBytes.append(source, offset, bytes, length, count);
     length += count;
   }
 
@@ -65,10 +96,7 @@ final class ReplyBuffer extends TTransport {
    * Overwrites four bytes, to fill in a length that is known only after the content was written.
    */
   void setInt(int position, int value) {
-    bytes[position] = (byte) (value >>> 24);
-    bytes[position + 1] = (byte) (value >>> 16);
-    bytes[position + 2] = (byte) (value >>> 8);
-    bytes[position + 3] = (byte) value;
+    INT_VIEW.set(bytes, position, value);
   }
 
   ByteBuffer toByteBuffer() {

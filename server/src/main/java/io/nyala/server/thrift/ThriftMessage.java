@@ -112,8 +112,7 @@ final class ThriftMessage {
             .setMaxMessageSize(Math.max(length, TConfiguration.DEFAULT_MAX_FRAME_SIZE))
             .build();
     TMemoryInputTransport in = new TMemoryInputTransport(limits, bytes, nextCallOffset, length);
-    TBinaryProtocol request =
-        new RequestCheckingProtocol(in, length, onCallBegin, fetchPositionExchange);
+    TBinaryProtocol request = new RequestCheckingProtocol(in, length);
     TBinaryProtocol reply = new TBinaryProtocol(replies);
     do {
       processor.process(request, reply);
@@ -124,22 +123,14 @@ final class ThriftMessage {
 
   /**
    * Rejects a call that lacks its request struct. Thrift would accept such a call and pass null to
-   * {@link ClientCalls}. Also extracts the fetch position, a field in which Nyala's driver says
-   * which rows it has received. Thrift would skip that field.
+   * {@link ClientCalls}. Also extracts the fields in which Nyala's driver says which rows it has
+   * received, and asks for packed columns. Thrift would skip these fields.
    */
-  private static final class RequestCheckingProtocol extends TBinaryProtocol {
-    private final Consumer<TMessage> onCallBegin;
-    private final FetchPositionExchange fetchPositionExchange;
+  private final class RequestCheckingProtocol extends TBinaryProtocol {
     private boolean expectsRequestField;
 
-    RequestCheckingProtocol(
-        TMemoryInputTransport in,
-        int length,
-        Consumer<TMessage> onCallBegin,
-        FetchPositionExchange fetchPositionExchange) {
+    RequestCheckingProtocol(TMemoryInputTransport in, int length) {
       super(in, length, length);
-      this.fetchPositionExchange = fetchPositionExchange;
-      this.onCallBegin = onCallBegin;
     }
 
     @Override
@@ -147,6 +138,7 @@ final class ThriftMessage {
       expectsRequestField = true;
       TMessage message = super.readMessageBegin();
       fetchPositionExchange.beginCall(message);
+      replies.setAcceptsPackedColumns(false);
       onCallBegin.accept(message);
       return message;
     }
@@ -158,11 +150,22 @@ final class ThriftMessage {
         throw new TProtocolException(TProtocolException.INVALID_DATA, "The call has no request");
       }
       expectsRequestField = false;
-      while (field.id == FetchPositionExchange.POSITION_FIELD_ID && field.type == TType.STRING) {
-        fetchPositionExchange.setReceivedPosition(readString());
+      while (tryReadDriverField(field)) {
         field = super.readFieldBegin();
       }
       return field;
+    }
+
+    private boolean tryReadDriverField(TField field) throws TException {
+      if (field.id == FetchPositionExchange.POSITION_FIELD_ID && field.type == TType.STRING) {
+        fetchPositionExchange.setReceivedPosition(readString());
+        return true;
+      }
+      if (field.id == PackedColumnWriter.FIELD_ID && field.type == TType.BOOL) {
+        replies.setAcceptsPackedColumns(readBool());
+        return true;
+      }
+      return false;
     }
   }
 }
