@@ -22,7 +22,7 @@ import java.util.Locale;
  * cold JVM. The second argument is the work directory, which receives the figure for TPC-DS.
  */
 public final class PlanningTimes {
-  private static final int WARM_UP_RUNS = 6;
+  private static final int WARM_UP_RUNS = 20;
   private static final int MEASURED_RUNS = 5;
 
   private PlanningTimes() {}
