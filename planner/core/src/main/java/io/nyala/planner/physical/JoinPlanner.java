@@ -42,6 +42,12 @@ final class JoinPlanner {
    */
   private static final double NEGLIGIBLE_SIZE_RATIO = 100;
 
+  /**
+   * A hash table with more rows exceeds the processor's cache. Building it on every executor costs
+   * more than partitioning both sides and building the much smaller one.
+   */
+  private static final double MAX_CHEAP_BUILD_ROWS = 250_000;
+
   private final RelPlanner planner;
   private final FragmentBuilder fragments;
   private final RexTranslator rexTranslator;
@@ -208,7 +214,10 @@ final class JoinPlanner {
       // A join without keys cannot be partitioned by hash, so it needs a broadcast. A RIGHT join
       // cannot use a broadcast, but swapping its inputs turns it into a LEFT join, which can.
       case RIGHT -> hasNoKeys || !isMuchSmaller(right, left);
-      case LEFT -> !hasNoKeys && isMuchSmaller(left, right) && !fitsBroadcastLimit(right);
+      case LEFT ->
+          !hasNoKeys
+              && isMuchSmaller(left, right)
+              && (!fitsBroadcastLimit(right) || right.estimate().rows() > MAX_CHEAP_BUILD_ROWS);
       case LEFT_SEMI, LEFT_ANTI -> !hasNoKeys && isMuchSmaller(left, right);
       case LEFT_MARK -> false;
       case RIGHT_SEMI, RIGHT_ANTI ->
