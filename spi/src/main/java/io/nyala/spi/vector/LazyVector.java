@@ -17,7 +17,7 @@ public final class LazyVector implements Vector {
   private final @Nullable RowLoader selectedRowsLoader;
   private final @Nullable IntegerView undecodedIntegers;
 
-  /** Decodes all rows; null once all or some rows have been decoded. */
+  /** Decodes all rows; null once all rows are decoded, or skipped rows are lost. */
   private @Nullable Supplier<Vector> allRowsLoader;
 
   private @Nullable Vector loadedVector;
@@ -55,7 +55,8 @@ public final class LazyVector implements Vector {
   }
 
   /**
-   * @param undecodedIntegers the same rows in a form that filters can test; null if there is none
+   * @param undecodedIntegers the same rows in a form that filters can test; null if there is none.
+   *     With such a view, {@code allRowsLoader} must also work after {@code selectedRowsLoader}.
    */
   public LazyVector(
       int size,
@@ -74,11 +75,11 @@ public final class LazyVector implements Vector {
   public Vector load() {
     Vector result = loadedVector;
     if (result == null) {
-      Vector part = partiallyLoaded;
+      Supplier<Vector> loader = allRowsLoader;
       result =
-          part == null
-              ? requireValidLoaderResult(requireNonNull(allRowsLoader).get(), size)
-              : expandToFullSize(part);
+          loader != null
+              ? requireValidLoaderResult(loader.get(), size)
+              : expandToFullSize(requireNonNull(partiallyLoaded));
       loadedVector = result;
       allRowsLoader = null;
     }
@@ -88,7 +89,7 @@ public final class LazyVector implements Vector {
   /**
    * Decodes only the selected rows. Does nothing if the column has already been decoded or has no
    * {@link RowLoader}. After a partial decoding, the rows that were not selected have arbitrary
-   * values.
+   * values, unless the column has {@link #undecodedIntegers}.
    *
    * @param rows row positions in ascending order. The first {@code count} positions are decoded;
    *     there must be at least one. The caller must not change the array afterwards.
@@ -102,7 +103,11 @@ public final class LazyVector implements Vector {
     Vector result = requireValidLoaderResult(selectiveLoader.load(rows, count), count);
     partiallyLoaded = result;
     partiallyLoadedRows = rows;
-    allRowsLoader = null;
+    // A filter may have rejected the other rows without loading this column. If the operator tries
+    // again with smaller batches, the filter needs their true values to reject them again.
+    if (undecodedIntegers == null) {
+      allRowsLoader = null;
+    }
     return result;
   }
 
@@ -136,7 +141,7 @@ public final class LazyVector implements Vector {
 
   /** Returns whether all or some rows are decoded. */
   public boolean isLoaded() {
-    return allRowsLoader == null;
+    return loadedVector != null || partiallyLoaded != null;
   }
 
   /** Returns a view for filters that needs no decoding; null if the column must be loaded. */
