@@ -179,6 +179,7 @@ public final class ParquetTableWriter implements FileWriter {
   private static final class PendingRowGroup {
     private final ColumnChunkPageWriteStore pages;
     private final ColumnWriteStore store;
+    private final boolean hasLibraryColumns;
 
     /** The encoder of each top-level column; null where {@link #store} encodes the column. */
     private final @Nullable ChunkEncoder[] encoders;
@@ -203,9 +204,18 @@ public final class ParquetTableWriter implements FileWriter {
           libraryFields.add(schema.getType(i));
         }
       }
+      this.hasLibraryColumns = !libraryFields.isEmpty();
       this.store =
           properties.newColumnWriteStore(
               new MessageType(schema.getName(), libraryFields), pages, pages);
+    }
+
+    void endRows(int count) {
+      // A store without columns would check its page sizes after every row.
+      for (int i = 0; hasLibraryColumns && i < count; i++) {
+        store.endRecord();
+      }
+      rowCount += count;
     }
 
     long fileBytes() {
@@ -261,10 +271,7 @@ public final class ParquetTableWriter implements FileWriter {
           encoder.write(input[i], rowNumbers, from, size);
         }
       }
-      for (int i = 0; i < size; i++) {
-        currentGroup.store.endRecord();
-      }
-      currentGroup.rowCount += size;
+      currentGroup.endRows(size);
       if (currentGroup.fileBytes()
           >= Math.min(settings.rowGroupBytes(), fileWriter.getNextRowGroupSize())) {
         flush();

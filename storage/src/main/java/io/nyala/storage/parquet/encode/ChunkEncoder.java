@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes one optional top-level column of one row group as data pages of version 1. It follows the
  * rules of the Parquet library ({@code FallbackValuesWriter}): pages refer to a dictionary, unless
- * the first page shows that this saves nothing, or until the dictionary is full. Not thread-safe.
+ * the first page shows that this saves nothing, or until the dictionary is full. Unlike the
+ * library, it keeps the entries that made the dictionary exceed its limit. Not thread-safe.
  */
 public final class ChunkEncoder {
   /** The name that files of version 1 use for dictionaries and for the pages that refer to them. */
@@ -153,7 +154,7 @@ public final class ChunkEncoder {
         rowCount,
         rowCount,
         statistics,
-        // The format allows a file to leave out the histograms of levels up to 1.
+        // Like the library, omit the level histograms. The NULL count has the same information.
         new SizeStatistics(type, stringBytes, List.of(), List.of()),
         GeospatialStatistics.noopBuilder().build(),
         Encoding.RLE,

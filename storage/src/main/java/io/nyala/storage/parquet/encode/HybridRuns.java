@@ -6,7 +6,7 @@ import io.nyala.storage.format.ByteOutputBuffer;
 final class HybridRuns {
   private static final int GROUP = 8;
 
-  /** The longest bit-packed run that the Parquet library writes, and that all readers know. */
+  /** The longest bit-packed run that the Parquet library writes. Its header takes one byte. */
   private static final int MAX_PACKED_VALUES = 63 * GROUP;
 
   /** Shorter repeats save little, and slow readers down. */
