@@ -1,0 +1,185 @@
+package io.nyala.storage.parquet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.type.DataType;
+import io.nyala.storage.StorageFixture;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.apache.parquet.ParquetReadOptions;
+import org.apache.parquet.column.ColumnReader;
+import org.apache.parquet.column.EncodingStats;
+import org.apache.parquet.column.impl.ColumnReadStoreImpl;
+import org.apache.parquet.column.statistics.Statistics;
+import org.apache.parquet.conf.PlainParquetConfiguration;
+import org.apache.parquet.example.DummyRecordConverter;
+import org.apache.parquet.hadoop.ParquetFileReader;
+import org.apache.parquet.hadoop.metadata.ColumnChunkMetaData;
+import org.apache.parquet.internal.column.columnindex.ColumnIndex;
+import org.apache.parquet.internal.column.columnindex.OffsetIndex;
+import org.apache.parquet.io.LocalInputFile;
+import org.apache.parquet.io.api.Binary;
+import org.apache.parquet.schema.MessageType;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Compares the chunks of {@code ChunkEncoder} with chunks that the Parquet library encodes. */
+class ChunkEncoderTest {
+  private static final int ROWS = 21_001;
+  private static final List<Column> COLUMNS =
+      StorageFixture.columns(
+          "runs", DataType.INT,
+          "ids", DataType.BIGINT,
+          "price", new DataType.DecimalType(7, 2),
+          "growing", DataType.STRING,
+          "late", DataType.STRING,
+          "absent", DataType.INT);
+
+  @TempDir Path directory;
+
+  /** A column as the library reads it. */
+  private record Chunk(ColumnChunkMetaData metadata, List<Object> values) {}
+
+  @ParameterizedTest
+  @CsvSource({"UNCOMPRESSED,2000,true,false", "ZSTD,1000000,true,true", "SNAPPY,9000,false,false"})
+  void chunksMeanTheSameAsThoseOfTheLibrary(
+      String codec, String pageBytes, boolean hasDictionaries, boolean isMixed) throws IOException {
+    List<List<Object>> rows = rows(new Random(codec.hashCode()));
+    Map<String, String> properties = new HashMap<>();
+    properties.put("parquet.compression", codec);
+    properties.put("parquet.page.size", pageBytes);
+    properties.put("parquet.enable.dictionary", String.valueOf(hasDictionaries));
+    // The library encodes the columns that have a Bloom filter.
+    properties.put("parquet.bloom.filter.enabled#ids", String.valueOf(isMixed));
+    List<Chunk> actual = writeAndRead("own", rows, properties);
+    properties.remove("parquet.bloom.filter.enabled#ids");
+    properties.put("parquet.bloom.filter.enabled", "true");
+    List<Chunk> expected = writeAndRead("library", rows, properties);
+
+    for (int i = 0; i < COLUMNS.size(); i++) {
+      ColumnChunkMetaData own = actual.get(i).metadata();
+      ColumnChunkMetaData library = expected.get(i).metadata();
+      assertThat(actual.get(i).values()).hasSize(ROWS).isEqualTo(expected.get(i).values());
+      assertThat(own.getStatistics()).isEqualTo(library.getStatistics());
+      assertThat(own.getSizeStatistics().getUnencodedByteArrayDataBytes())
+          .isEqualTo(library.getSizeStatistics().getUnencodedByteArrayDataBytes());
+      assertThat(own.hasDictionaryPage()).isEqualTo(library.hasDictionaryPage());
+    }
+    assertThat(actual.get(1).metadata().getBloomFilterOffset() > 0).isEqualTo(isMixed);
+    // Readers skip a chunk by its dictionary, unless the footer says that it has plain pages too.
+    EncodingStats growing = actual.get(3).metadata().getEncodingStats();
+    assertThat(growing.hasDictionaryEncodedPages()).isEqualTo(hasDictionaries);
+    assertThat(growing.hasNonDictionaryEncodedPages()).isTrue();
+  }
+
+  private static List<List<Object>> rows(Random random) {
+    List<List<Object>> rows = new ArrayList<>();
+    Long run = 7L;
+    for (int row = 0; row < ROWS; row++) {
+      if (random.nextInt(25) == 0) {
+        run = random.nextInt(4) == 0 ? null : Long.valueOf(random.nextInt());
+      }
+      String growing =
+          (row % 3 == 0 ? "é" : "z") + (row < 6_000 ? row % 300 : row) + "x".repeat(150);
+      rows.add(
+          Arrays.asList(
+              row < 15_000 ? run : null,
+              random.nextLong(),
+              random.nextInt(9) == 0
+                  ? null
+                  : BigDecimal.valueOf(random.nextInt(-9_999_999, 10_000_000), 2),
+              growing,
+              row < 20_500 ? null : "aé".repeat(random.nextInt(8)),
+              null));
+    }
+    return rows;
+  }
+
+  private List<Chunk> writeAndRead(
+      String name, List<List<Object>> rows, Map<String, String> properties) throws IOException {
+    Path file = directory.resolve(name);
+    ParquetFixture.write(file, COLUMNS, rows, properties);
+    ParquetReadOptions options =
+        ParquetReadOptions.builder(new PlainParquetConfiguration())
+            .withCodecFactory(new ParquetCodecs())
+            .usePageChecksumVerification()
+            .build();
+    try (ParquetFileReader reader = ParquetFileReader.open(new LocalInputFile(file), options)) {
+      MessageType schema = reader.getFileMetaData().getSchema();
+      ColumnReadStoreImpl store =
+          new ColumnReadStoreImpl(
+              reader.readNextRowGroup(),
+              new DummyRecordConverter(schema).getRootConverter(),
+              schema,
+              reader.getFileMetaData().getCreatedBy());
+      List<Chunk> chunks = new ArrayList<>();
+      for (ColumnChunkMetaData metadata : reader.getRowGroups().get(0).getColumns()) {
+        ColumnReader column = store.getColumnReader(schema.getColumns().get(chunks.size()));
+        Chunk chunk = new Chunk(metadata, readValues(column));
+        assertIndexesDescribePages(
+            chunk, reader.readColumnIndex(metadata), reader.readOffsetIndex(metadata));
+        chunks.add(chunk);
+      }
+      return chunks;
+    }
+  }
+
+  private static List<Object> readValues(ColumnReader column) {
+    List<Object> values = new ArrayList<>();
+    for (int row = 0; row < ROWS; row++) {
+      if (column.getCurrentDefinitionLevel() == 0) {
+        values.add(null);
+      } else {
+        switch (column.getDescriptor().getPrimitiveType().getPrimitiveTypeName()) {
+          case INT32 -> values.add(column.getInteger());
+          case INT64 -> values.add(column.getLong());
+          default -> values.add(Binary.fromConstantByteArray(column.getBinary().getBytes()));
+        }
+      }
+      column.consume();
+    }
+    return values;
+  }
+
+  private static void assertIndexesDescribePages(
+      Chunk chunk, ColumnIndex index, OffsetIndex offsets) {
+    for (int page = 0; page < offsets.getPageCount(); page++) {
+      Statistics<?> expected = Statistics.createStats(chunk.metadata().getPrimitiveType());
+      int end = (int) offsets.getLastRowIndex(page, ROWS) + 1;
+      for (Object value : chunk.values().subList((int) offsets.getFirstRowIndex(page), end)) {
+        if (value instanceof Integer number) {
+          expected.updateStats(number.intValue());
+        } else if (value instanceof Long number) {
+          expected.updateStats(number.longValue());
+        } else if (value instanceof Binary bytes) {
+          expected.updateStats(bytes);
+        } else {
+          expected.incrementNumNulls();
+        }
+      }
+      assertThat(index.getNullCounts().get(page)).isEqualTo(expected.getNumNulls());
+      assertThat(index.getNullPages().get(page)).isEqualTo(!expected.hasNonNullValue());
+      if (expected.hasNonNullValue()) {
+        assertThat(prefix(index.getMinValues().get(page)))
+            .isEqualTo(prefix(ByteBuffer.wrap(expected.getMinBytes())));
+        assertThat(prefix(index.getMaxValues().get(page)))
+            .isEqualTo(prefix(ByteBuffer.wrap(expected.getMaxBytes())));
+      }
+    }
+  }
+
+  /** Returns the first bytes of a bound. A column index shortens long bounds. */
+  private static ByteBuffer prefix(ByteBuffer bound) {
+    return bound.slice(bound.position(), Math.min(32, bound.remaining()));
+  }
+}
