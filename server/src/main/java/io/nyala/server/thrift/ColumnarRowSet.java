@@ -50,9 +50,11 @@ final class ColumnarRowSet extends TRowSet {
     protocol.writeListBegin(new TList(TType.STRUCT, columns));
     for (int column = 0; column < columns; column++) {
       DataType type = page.schema().columns().get(column).type();
-      if (reply.acceptsPackedColumns() && PackedColumnWriter.supports(type, page, column)) {
-        new PackedColumnWriter(type, page, column, reply).write();
-      } else {
+      boolean isPacked =
+          reply.acceptsPackedColumns()
+              && PackedColumnWriter.supports(type, page, column)
+              && new PackedColumnWriter(type, page, column, reply).tryWrite();
+      if (!isPacked) {
         new ThriftColumnWriter(type, page, column, reply).write();
       }
     }

@@ -10,6 +10,7 @@ import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.LongVector;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.thrift.protocol.TType;
 
@@ -83,7 +84,12 @@ final class PackedColumnWriter {
     };
   }
 
-  void write() {
+  /** Writes nothing and returns false if a date needs more than the driver's 32 bits. */
+  boolean tryWrite() {
+    long[] numbers = type.physical() == PhysicalKind.LONG ? collectLongs() : new long[0];
+    if (type.kind() == TypeKind.DATE && !areInts(numbers)) {
+      return false;
+    }
     reply.putByte(TType.STRING);
     reply.putShort(FIELD_ID);
     int lengthPosition = reply.length();
@@ -95,13 +101,22 @@ final class PackedColumnWriter {
       }
     } else if (type instanceof DataType.DecimalType decimal) {
       writeHeader(DECIMALS, decimal.scale());
-      writeLongs();
+      writeNumbers(numbers);
     } else {
       writeHeader(type.kind() == TypeKind.DATE ? DATES : INTEGERS, 0);
-      writeLongs();
+      writeNumbers(numbers);
     }
     reply.setInt(lengthPosition, reply.length() - lengthPosition - Integer.BYTES);
     reply.putByte(TType.STOP);
+    return true;
+  }
+
+  private static boolean areInts(long[] numbers) {
+    long bits = 0;
+    for (long number : numbers) {
+      bits |= number - Integer.MIN_VALUE;
+    }
+    return bits >>> Integer.SIZE == 0;
   }
 
   private void writeHeader(int kind, int scale) {
@@ -125,7 +140,7 @@ final class PackedColumnWriter {
     reply.putBytes(bitmap, 0, usedBytes);
   }
 
-  private void writeLongs() {
+  private long[] collectLongs() {
     long[] numbers = new long[rowCount];
     int firstRow = 0;
     // A NULL repeats the value before it, which keeps the range of the numbers small.
@@ -138,7 +153,7 @@ final class PackedColumnWriter {
       }
       firstRow += run.size();
     }
-    writeNumbers(numbers);
+    return numbers;
   }
 
   /** Writes nothing and returns false if the column has too many distinct texts. */
@@ -157,12 +172,39 @@ final class PackedColumnWriter {
       }
       firstRow += run.size();
     }
+    int[] groupOfEntry = renumberByFirstRow(entryOfRow, entries.size());
     writeHeader(REPEATED_TEXTS, 0);
     reply.putInt(entries.size());
     writeTexts(
-        List.of(DecodedColumn.of(entries.keysOfGroupRange(0, entries.size())[0])), entries.size());
+        List.of(DecodedColumn.of(entries.keysOfGroups(groupOfEntry, entries.size())[0])),
+        entries.size());
     writeNumbers(entryOfRow);
     return true;
+  }
+
+  /**
+   * Numbers the groups in the order of their first rows, and returns the old number for each new
+   * number. GroupTable departs from this order if two texts have the same hash. Its numbers then
+   * reveal where a batch ends.
+   */
+  private static int[] renumberByFirstRow(long[] groupOfRow, int groupCount) {
+    int[] oldNumbers = new int[groupCount];
+    int[] newNumbers = new int[groupCount];
+    Arrays.fill(newNumbers, -1);
+    boolean isOrdered = true;
+    int next = 0;
+    for (int row = 0; next < groupCount; row++) {
+      int group = (int) groupOfRow[row];
+      if (newNumbers[group] < 0) {
+        isOrdered &= group == next;
+        oldNumbers[next] = group;
+        newNumbers[group] = next++;
+      }
+    }
+    if (!isOrdered) {
+      Arrays.setAll(groupOfRow, row -> newNumbers[(int) groupOfRow[row]]);
+    }
+    return oldNumbers;
   }
 
   private void writeTexts(List<DecodedColumn> parts, int count) {
