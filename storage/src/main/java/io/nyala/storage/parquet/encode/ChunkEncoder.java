@@ -93,7 +93,10 @@ public final class ChunkEncoder {
 
   /** Adds the rows {@code rows[from]} to {@code rows[from + count - 1]} to one page. */
   public void write(ColumnView input, int[] rows, int from, int count) throws IOException {
-    if (rowCount + count > properties.getPageRowCountLimit()) {
+    // A full page ends only now, so that fileBytes() has counted its uncompressed size.
+    if (rowCount + count > properties.getPageRowCountLimit()
+        || plainBytes >= properties.getPageSizeThreshold()
+        || isDictionaryFull()) {
       endPage();
     }
     FlatVector values = input.values();
@@ -111,9 +114,6 @@ public final class ChunkEncoder {
     rowCount += count;
     if (found > 0) {
       addValues(values, positions, found);
-    }
-    if (plainBytes >= properties.getPageSizeThreshold() || isDictionaryFull()) {
-      endPage();
     }
   }
 
