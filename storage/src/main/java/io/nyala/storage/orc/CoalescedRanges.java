@@ -3,7 +3,6 @@ package io.nyala.storage.orc;
 import io.nyala.storage.orc.stream.CorruptStreamException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.IdentityHashMap;
 import java.util.List;
 import org.apache.orc.DataReader;
 import org.apache.orc.impl.BufferChunk;
@@ -26,32 +25,22 @@ final class CoalescedRanges {
 
   /** Fills chunks with their bytes. The chunks must be in the order of the file. */
   static void read(DataReader reader, List<BufferChunk> chunks) throws IOException {
-    // Requests without gaps are passed on together, so that object stores can run them in parallel.
-    BufferChunkList requests = new BufferChunkList();
-    IdentityHashMap<BufferChunk, List<BufferChunk>> chunksByRequest = new IdentityHashMap<>();
     for (int from = 0; from < chunks.size(); ) {
       List<BufferChunk> group = chunks.subList(from, endOfGroup(chunks, from));
       long offset = group.get(0).getOffset();
       BufferChunk request =
           new BufferChunk(offset, (int) (group.get(group.size() - 1).getEnd() - offset));
-      if (group.stream().mapToInt(BufferChunk::getLength).sum() == request.getLength()) {
-        requests.add(request);
-        chunksByRequest.put(request, group);
-      } else {
-        BufferChunkList single = new BufferChunkList();
-        single.add(request);
-        reader.readFileData(single, false);
-        for (BufferChunk chunk : group) {
-          chunk.setChunk(ByteBuffer.allocate(chunk.getLength()).put(slice(request, chunk)).flip());
-        }
+      BufferChunkList requests = new BufferChunkList();
+      requests.add(request);
+      reader.readFileData(requests, false);
+      boolean hasGaps = group.stream().mapToInt(BufferChunk::getLength).sum() < request.getLength();
+      for (BufferChunk chunk : group) {
+        ByteBuffer bytes = slice(request, chunk);
+        // A copy does not keep the bytes of the gaps in memory.
+        chunk.setChunk(hasGaps ? ByteBuffer.allocate(chunk.getLength()).put(bytes).flip() : bytes);
       }
       from += group.size();
     }
-    if (!chunksByRequest.isEmpty()) {
-      reader.readFileData(requests, false);
-    }
-    chunksByRequest.forEach(
-        (request, group) -> group.forEach(chunk -> chunk.setChunk(slice(request, chunk))));
   }
 
   /** Returns the index after the last chunk that shares a request with the chunk {@code from}. */
