@@ -205,7 +205,7 @@ class CompiledAgainstInterpretedTest {
     for (long literal = 0; literal < 20; literal++) {
       Expression filter =
           new Expression.Call(
-              "<", DataType.BOOLEAN, List.of(column, new Literal(DataType.BIGINT, literal)));
+              "<>", DataType.BOOLEAN, List.of(column, new Literal(DataType.BIGINT, literal)));
       compiler
           .createProcessor(Optional.of(filter), List.of(), CONTEXT)
           .filter(batch, new int[ROWS]);
