@@ -104,11 +104,11 @@ final class EncodedSizeEstimator {
 
   private static int encodedBytes(Vector vector, int row) {
     if (vector instanceof BytesVector flat) {
-      return flat.lengths()[row];
+      return flat.isNull(row) ? 0 : flat.lengths()[row];
     }
     if (vector instanceof DictionaryVector dictionary) {
-      return ((BytesVector) dictionary.dictionary()).lengths()[dictionary.ids()[row]];
+      return encodedBytes(dictionary.dictionary(), dictionary.ids()[row]);
     }
-    return ((BytesVector) ((ConstantVector) vector).value()).lengths()[0];
+    return encodedBytes(((ConstantVector) vector).value(), 0);
   }
 }
