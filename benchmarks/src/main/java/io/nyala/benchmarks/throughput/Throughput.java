@@ -238,7 +238,7 @@ public final class Throughput implements Callable<Integer> {
   private void measureSessions(SessionMeasurement sessions, PeerEngine engine, Connector connector)
       throws InterruptedException {
     try {
-      checkAnswers(sessions.measure(engine, connector, 1, warmUpSeconds));
+      checkAnswers(sessions.measure(engine, connector, sessionCount, warmUpSeconds));
       // The single session runs last, so that it has at least as much JIT warm-up as the others.
       for (int count : List.of(sessionCount, 1)) {
         SessionMeasurement.Result result = sessions.measure(engine, connector, count, seconds);
