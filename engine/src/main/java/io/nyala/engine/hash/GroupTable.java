@@ -8,8 +8,9 @@ import java.util.List;
 
 /**
  * A hash table that gives each distinct key a group number: 0, 1, 2, … in the order of first
- * appearance. NULL equals NULL. All methods work on a batch at a time. One thread at a time may use
- * a growing table. Many threads may call {@link #findGroups} once the table no longer grows.
+ * appearance. Within a batch, keys with the same hash can deviate from this order. NULL equals
+ * NULL. All methods work on a batch at a time. One thread at a time may use a growing table. Many
+ * threads may call {@link #findGroups} once the table no longer grows.
  */
 public sealed interface GroupTable permits LongGroupTable, PackedGroupTable, ColumnGroupTable {
   /** Creates the implementation that is best for keys of the given types. */
