@@ -190,7 +190,7 @@ public final class PointQueries implements Callable<Integer> {
             Map.of(),
             Map.of(),
             BenchmarkSettings.readVersions());
-    // A whole table takes much longer than a query with a small result.
+    // Fetching a whole table needs a longer timeout than a query with a small result.
     RowFetchMeasurement fetch =
         new RowFetchMeasurement(measurementSeconds, 5 * settings.queryTimeoutSeconds());
     for (String engine : engineNames) {

@@ -57,7 +57,7 @@ final class QueryRounds {
     return result;
   }
 
-  /** Runs rounds up to the limit, and returns their number. */
+  /** Repeats the query suite until the round or time limit. Returns the number of rounds. */
   private int runPhase(RoundLimit limit, boolean isMeasured) throws IOException {
     long begin = System.nanoTime();
     int count = 0;

@@ -91,7 +91,7 @@ final class DictionaryGroupCache {
     boolean unused = findCachedGroups(combinationByRow, count, groups);
   }
 
-  /** Returns false if the group of some row is not cached. */
+  /** Looks up each row's group number in the cache. Returns false if any lookup misses. */
   private boolean findCachedGroups(int[] combinationByRow, int count, int[] groups) {
     int[] cached = groupByCombination;
     int signs = 0;

@@ -11,7 +11,7 @@ import org.apache.thrift.protocol.TProtocolException;
  */
 @SuppressWarnings("StatementSwitchToExpressionSwitch") // the driver supports Java 11
 final class PackedColumnReader {
-  /** The id of a packed column in TColumn, and of the request for it in FetchResults. */
+  /** Thrift field id. It requests the packed format in FetchResults, and holds it in TColumn. */
   static final short FIELD_ID = 30_002;
 
   private static final int INTEGERS = 0;

@@ -33,7 +33,7 @@ import org.apache.thrift.protocol.TType;
  * array elements behind NULLs can come from rows that a policy hides, so none of them is sent.
  */
 final class PackedColumnWriter {
-  /** The id of a packed column in TColumn, and of the request for it in FetchResults. */
+  /** Thrift field id. It requests the packed format in FetchResults, and holds it in TColumn. */
   static final short FIELD_ID = 30_002;
 
   private static final int INTEGERS = 0;

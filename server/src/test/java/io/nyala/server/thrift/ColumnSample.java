@@ -51,7 +51,7 @@ record ColumnSample(DataType type, List<@Nullable Object> values) {
     return new ColumnSample(type, values.subList(from, to));
   }
 
-  /** Returns a vector with random data behind its NULLs and between its texts. */
+  /** Returns the values as a vector, with random bytes in NULL slots and between strings. */
   FlatVector toVector(Random random) {
     int size = values.size();
     boolean[] nulls = new boolean[size];

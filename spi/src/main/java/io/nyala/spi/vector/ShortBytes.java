@@ -14,7 +14,7 @@ public final class ShortBytes {
   private static final VarHandle LONG_VIEW =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /** For each length, the bits of the first word and of the second word that belong to a string. */
+  /** Two 64-bit masks for each string length. They clear the bytes after the string's end. */
   private static final long[] MASKS = new long[2 * (MAX_LENGTH + 1)];
 
   static {

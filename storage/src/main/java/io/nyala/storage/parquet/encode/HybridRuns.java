@@ -54,7 +54,7 @@ final class HybridRuns {
     }
   }
 
-  /** Fills the last group with zeros. Only the last run of a page may need that. */
+  /** Bit-packs values in groups of eight. Zero padding is allowed only at the end of a page. */
   private static void writePacked(
       int[] values, int from, int end, int bitWidth, ByteOutputBuffer out) {
     for (int start = from; start < end; start += MAX_PACKED_VALUES) {

@@ -54,7 +54,7 @@ class SelectiveReadTest {
     @Override
     public void suppress() {}
 
-    /** Returns the stream as a slice of a larger array, as a shared request does. */
+    /** Returns the ORC stream inside a larger array, as if one read had fetched several. */
     RawStream toRawStream() {
       RawStream stream = new RawStream(bytes.size());
       stream.addPart(

@@ -34,7 +34,7 @@ import org.apache.calcite.sql.SqlOperator;
 final class NondeterministicCalls {
   private final RexBuilder builder;
 
-  /** All occurrences of calls. The calls in an argument precede the enclosing call. */
+  /** Each occurrence of a nondeterministic function call, inner calls before outer ones. */
   private final List<RexCall> occurrences = new ArrayList<>();
 
   private final IdentityHashMap<SqlOperator, Boolean> needsColumnByOperator =
