@@ -156,6 +156,7 @@
     <tpcds-templates.version>0.4</tpcds-templates.version>
     <datasketches.version>6.1.1</datasketches.version>
     <duckdb.version>1.4.3.0</duckdb.version>
+    <asm.version>9.11.1</asm.version>
     <jmh.version>1.37</jmh.version>
     <!-- peers of the side-by-side run; never on a class path of ours -->
     <spark.version>4.0.1</spark.version>
@@ -430,6 +431,7 @@
         <groupId>net.hydromatic</groupId><artifactId>sql-logic-test</artifactId><version>0.3</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
+      <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
     </dependencies>
@@ -479,6 +481,8 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
+            <!-- By default, the JVM generates classes when a concatenation first runs, which slows every start down. -->
+            <compilerArgs><arg>-XDstringConcat=inline</arg></compilerArgs>
           </configuration>
         </plugin>
         <plugin>
@@ -604,7 +608,7 @@
               <!-- Loads Error Prone once. As a plugin of javac it would be loaded and warmed up again for each compilation. -->
               <compilerId>javac-with-errorprone</compilerId>
               <failOnWarning>true</failOnWarning>
-              <compilerArgs>
+              <compilerArgs combine.children="append">
                 <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

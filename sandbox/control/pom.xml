@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-spi</artifactId></dependency>
+    <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId></dependency>

@@ -61,7 +61,7 @@ public record SandboxLayout(Path root) {
    * Returns a log file of a process. The extension is {@code log} for the log, or {@code out} for
    * standard output and standard error.
    */
-  Path logFile(String process, String extension) {
+  public Path logFile(String process, String extension) {
     return root.resolve("log").resolve(process + "." + extension);
   }
 

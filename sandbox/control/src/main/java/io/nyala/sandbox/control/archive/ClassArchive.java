@@ -17,8 +17,9 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Arrays;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -43,9 +44,10 @@ import java.util.zip.ZipException;
  *       of the class path, because the JVM ignores an archive if the class path begins otherwise.
  * </ul>
  *
- * <p>Nyala's own jars are never archived. The JVM recognizes a changed jar only by its size and
- * time, and a reproducible build gives all jars the same time. The script {@code bin/nyala} uses
- * the same file names.
+ * <p>The JVM recognizes a changed jar only by its size and modification time, and a reproducible
+ * build gives all of Nyala's jars the same time. An archive is therefore used only if it is newer
+ * than the last status change (ctime) of these jars, which no copy or unpacking preserves. The
+ * script {@code bin/nyala} has the same rule and file names.
  */
 public final class ClassArchive {
   /** The libraries that have a list of classes, the largest first. */
@@ -63,16 +65,35 @@ public final class ClassArchive {
   }
 
   /**
-   * Returns the JVM options that set the class path, and that select the archive if it exists. A
-   * JVM that cannot use the archive, for example after an upgrade, starts without it.
+   * Returns the JVM options that set the class path, and that select the archive if it is current.
+   * A JVM that cannot use the archive, for example after an upgrade, starts without it.
    */
   public List<String> classPathOptions(String classPath) {
-    return Files.exists(file("jsa"))
+    return isNewerThanOwnJars()
         ? List.of(
             "-XX:SharedArchiveFile=" + file("jsa"),
             "-cp",
             file("jar") + File.pathSeparator + classPath)
         : List.of("-cp", classPath);
+  }
+
+  private boolean isNewerThanOwnJars() {
+    try {
+      FileTime archiveTime = Files.getLastModifiedTime(file("jsa"));
+      for (Path jar : jars()) {
+        if (isOwn(jar)
+            && archiveTime.compareTo((FileTime) Files.getAttribute(jar, "unix:ctime")) < 0) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      return false; // usually there is no archive
+    }
+  }
+
+  private static boolean isOwn(Path jar) {
+    return nameOf(jar).startsWith("nyala-");
   }
 
   /**
@@ -97,6 +118,10 @@ public final class ClassArchive {
    */
   public boolean update() throws IOException, InterruptedException {
     if (isUpToDate()) {
+      if (!isNewerThanOwnJars()) {
+        // A build has copied the same jars again.
+        Files.setLastModifiedTime(file("jsa"), FileTime.from(Instant.now()));
+      }
       return false;
     }
     Path directory = home.resolve("archives");
@@ -137,17 +162,16 @@ public final class ClassArchive {
   private String fingerprint() throws IOException {
     Path jdk = Path.of(System.getProperty("java.home"));
     StringBuilder inputs = new StringBuilder();
-    inputs.append(home.toRealPath()).append(Runtime.version()).append(Arrays.hashCode(classList()));
+    inputs.append(home.toRealPath()).append(Runtime.version()).append(classList().hashCode());
     for (Path file :
-        Stream.concat(Stream.of(jdk.resolve("lib/modules")), archivedJars().stream()).toList()) {
+        Stream.concat(Stream.of(jdk.resolve("lib/modules")), jars().stream()).toList()) {
       inputs.append(file.toRealPath()).append(Files.size(file));
       inputs.append(Files.getLastModifiedTime(file));
+      if (isOwn(file)) {
+        inputs.append(UUID.nameUUIDFromBytes(Files.readAllBytes(file)));
+      }
     }
     return UUID.nameUUIDFromBytes(inputs.toString().getBytes(UTF_8)).toString();
-  }
-
-  private List<Path> archivedJars() throws IOException {
-    return jars().stream().filter(jar -> !nameOf(jar).startsWith("nyala-")).toList();
   }
 
   /** Writes the jar whose manifest lists the archived jars. Tests call this method directly. */
@@ -157,8 +181,7 @@ public final class ClassArchive {
     attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
     attributes.put(FINGERPRINT, fingerprint());
     attributes.put(
-        Attributes.Name.CLASS_PATH,
-        archivedJars().stream().map(this::relativeUrlOf).collect(joining(" ")));
+        Attributes.Name.CLASS_PATH, jars().stream().map(this::relativeUrlOf).collect(joining(" ")));
     String preloader = ClassPreloader.class.getName().replace('.', '/') + ".class";
     try (JarOutputStream out =
         new JarOutputStream(Files.newOutputStream(file("unfinished")), manifest)) {
@@ -173,6 +196,16 @@ public final class ClassArchive {
   }
 
   private void writeArchive() throws IOException, InterruptedException {
+    try {
+      runPreloader(PreloadList.of(classList(), jars()));
+    } catch (IOException e) {
+      // Some JDKs fail on certain lambdas. An archive without any lambdas has most of the benefit.
+      runPreloader(PreloadList.of(classList(), List.of()));
+    }
+    publish(file("jsa"));
+  }
+
+  private void runPreloader(String input) throws IOException, InterruptedException {
     ProcessBuilder builder =
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -180,6 +213,14 @@ public final class ClassArchive {
             "-XX:TieredStopAtLevel=1",
             "-XX:MetaspaceSize=512m",
             "-Xmx512m",
+            // The table does not grow while an archive is written, and the default size makes
+            // look-ups slow.
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-XX:+UnlockExperimentalVMOptions",
+            "-XX:SymbolTableSize=1048576",
+            // A crash must not leave a report in the user's directory.
+            "-XX:+SuppressFatalErrorMessage",
+            "-XX:-CreateCoredumpOnCrash",
             // The JVM warns of each class that refers to a missing optional library.
             "-Xlog:disable",
             "-Xlog:all=error",
@@ -187,10 +228,11 @@ public final class ClassArchive {
             "-cp",
             file("jar").toString(),
             ClassPreloader.class.getName());
+
     Process jvm = builder.redirectErrorStream(true).start();
     try {
       try (OutputStream in = jvm.getOutputStream()) {
-        in.write(classList());
+        in.write(input.getBytes(UTF_8));
       } catch (IOException e) {
         // The JVM has exited without reading. Its output tells why.
         jvm.waitFor();
@@ -206,7 +248,6 @@ public final class ClassArchive {
     } finally {
       jvm.destroyForcibly();
     }
-    publish(file("jsa"));
   }
 
   /** Renames the unfinished file once it is on the disk. A damaged archive can crash a JVM. */
@@ -223,8 +264,8 @@ public final class ClassArchive {
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
   }
 
-  private byte[] classList() throws IOException {
-    return readResource(library + ".classes");
+  private String classList() throws IOException {
+    return new String(readResource(library + ".classes"), UTF_8);
   }
 
   private static byte[] readResource(String name) throws IOException {

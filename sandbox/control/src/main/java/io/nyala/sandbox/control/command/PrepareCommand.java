@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     name = "prepare",
     mixinStandardHelpOptions = true,
     description = {
-      "Creates archives of the libraries' classes, with which Nyala's processes start faster.",
+      "Creates archives of classes, with which Nyala's processes start faster.",
       "Run it as the owner of the installation, and again after an upgrade of Nyala or the JDK."
     },
     footer = {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -40,9 +42,6 @@ final class ClassArchiveTest {
     assertThat(Files.getPosixFilePermissions(home.resolve("archives/control.jsa")))
         .isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
 
-    Files.copy(jar, library.resolve("nyala-part.jar"));
-    assertThat(archive.isUpToDate()).as("Nyala's own jars are not archived").isTrue();
-
     Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
     assertThat(archive.isUpToDate()).isFalse();
     assertThat(loadedClasses(archive, jar))
@@ -67,7 +66,47 @@ final class ClassArchiveTest {
     }
   }
 
+  @Test
+  void ownClassesAndTheirLambdasAreArchivedButNeverOutliveTheirJar() throws Exception {
+    Path jar = Files.createDirectories(directory.resolve("lib/control")).resolve("nyala-part.jar");
+    writeOwnJar(jar, "one");
+    ClassArchive archive = new ClassArchive(directory, "control");
+    assertThat(archive.update()).isTrue();
+    String list =
+        PreloadList.of(ClassArchive.class.getPackageName() + " ClassArchive*", List.of(jar));
+    assertThat(loadedClasses(archive, jar, list))
+        .contains("ClassArchive source: shared objects file")
+        .containsPattern("ClassArchive\\$\\$Lambda\\S* source: shared objects file");
+
+    writeOwnJar(jar, "two");
+    assertThat(archive.isUpToDate()).isFalse();
+    assertThat(archive.classPathOptions("x")).containsExactly("-cp", "x");
+
+    writeOwnJar(jar, "one");
+    assertThat(archive.update()).as("the same jar needs no new archive").isFalse();
+    assertThat(loadedClasses(archive, jar, list))
+        .contains("ClassArchive source: shared objects file");
+  }
+
+  /** Writes a jar whose size and time do not depend on the three letters of its version. */
+  private static void writeOwnJar(Path jar, String version) throws IOException {
+    JarEntry entry = new JarEntry(ClassArchive.class.getName().replace('.', '/') + ".class");
+    entry.setTime(0);
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar));
+        InputStream in = ClassArchive.class.getResourceAsStream("ClassArchive.class")) {
+      out.setComment(version);
+      out.putNextEntry(entry);
+      in.transferTo(out);
+    }
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
+  }
+
   private static String loadedClasses(ClassArchive archive, Path jar) throws Exception {
+    return loadedClasses(archive, jar, JsonFactory.class.getName());
+  }
+
+  private static String loadedClasses(ClassArchive archive, Path jar, String list)
+      throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xlog:class+load"));
@@ -75,7 +114,7 @@ final class ClassArchiveTest {
     command.add(ClassPreloader.class.getName());
     Process jvm = new ProcessBuilder(command).redirectErrorStream(true).start();
     try (OutputStream in = jvm.getOutputStream()) {
-      in.write("com.fasterxml.jackson.core JsonFactory".getBytes(UTF_8));
+      in.write(list.getBytes(UTF_8));
     }
     String output = new String(jvm.getInputStream().readAllBytes(), UTF_8);
     assertThat(jvm.waitFor()).isZero();
