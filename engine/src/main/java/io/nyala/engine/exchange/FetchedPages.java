@@ -57,6 +57,6 @@ public record FetchedPages(List<Page> pages, boolean finished) {
 
   public static FetchedPages read(WireReader in) {
     boolean finished = in.readBoolean();
-    return new FetchedPages(in.readList(r -> new Page.Encoded(r.readBytes())), finished);
+    return new FetchedPages(in.readList(r -> new Page.Encoded(r.readBytesAsView())), finished);
   }
 }

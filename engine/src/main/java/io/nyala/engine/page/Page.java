@@ -2,14 +2,12 @@ package io.nyala.engine.page;
 
 import io.nyala.engine.column.BatchConcatenation;
 import io.nyala.spi.vector.VectorBatch;
+import java.nio.ByteBuffer;
 
 /**
  * A batch of rows that is sent to another task. The page holds the batch itself if that task runs
  * in this process, and encoded bytes otherwise.
  */
-@SuppressWarnings(
-    "ArrayRecordComponent") // Safe: equals, which compares arrays by identity, is never called on a
-// page.
 public sealed interface Page {
   /** Returns the heap bytes that the page holds. */
   long bytes();
@@ -18,9 +16,9 @@ public sealed interface Page {
 
   /**
    * Returns the page in its binary form. The format is described in {@link PageCodec} and {@link
-   * PageCompressor}.
+   * PageCompressor}. Callers must not change the buffer or its position.
    */
-  byte[] encoded();
+  ByteBuffer encoded();
 
   /**
    * Creates a page for a task in this process. If the backing arrays of a column are much larger
@@ -34,12 +32,12 @@ public sealed interface Page {
 
   /** Creates an encoded page for a task in another process. */
   static Page encode(VectorBatch batch) {
-    return new Encoded(PageCodec.encode(batch));
+    return new Encoded(ByteBuffer.wrap(PageCodec.encode(batch)));
   }
 
   /** Creates an encoded page and compresses it if that makes it smaller. */
   static Page encodeAndCompress(VectorBatch batch) {
-    return new Encoded(PageCompressor.compress(PageCodec.encode(batch)));
+    return new Encoded(ByteBuffer.wrap(PageCompressor.compress(PageCodec.encode(batch))));
   }
 
   /**
@@ -49,16 +47,16 @@ public sealed interface Page {
    */
   record Unencoded(VectorBatch batch, long bytes) implements Page {
     @Override
-    public byte[] encoded() {
-      return PageCodec.encode(batch);
+    public ByteBuffer encoded() {
+      return ByteBuffer.wrap(PageCodec.encode(batch));
     }
   }
 
-  /** A page that holds the batch in its binary form. */
-  record Encoded(byte[] encoded) implements Page {
+  /** A page that holds the batch in its binary form. The pages of one response share its array. */
+  record Encoded(ByteBuffer encoded) implements Page {
     @Override
     public long bytes() {
-      return encoded.length;
+      return encoded.remaining();
     }
 
     @Override

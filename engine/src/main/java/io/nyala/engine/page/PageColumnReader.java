@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * writes.
  */
 final class PageColumnReader {
+  /** Ints pass through a small array of longs, which stays in the cache of the processor. */
+  private static final int INTS_PER_STEP = 256;
+
   private PageColumnReader() {}
 
   static Vector read(WireReader in, int rows) {
@@ -135,29 +138,44 @@ final class PageColumnReader {
   }
 
   private static int[] readInts(WireReader in, int count, int max) {
-    long[] numbers = readPackedLongs(in, count);
+    int width = readWidth(in, count);
+    long min = in.readLong();
     int[] result = new int[count];
-    for (int i = 0; i < count; i++) {
-      if (numbers[i] < 0 || numbers[i] > max) {
+    long[] numbers = new long[Math.min(count, INTS_PER_STEP)];
+    for (int from = 0; from < count; from += INTS_PER_STEP) {
+      int length = Math.min(INTS_PER_STEP, count - from);
+      in.readFixedWidth(numbers, length, min, width);
+      long signs = 0;
+      for (int i = 0; i < length; i++) {
+        signs |= numbers[i] | (max - numbers[i]);
+        result[from + i] = (int) numbers[i];
+      }
+      if (signs < 0) {
         throw WireReader.malformedMessageError(
-            "a column contains the number "
-                + numbers[i]
-                + " as a length, a dictionary index or the nanoseconds of a timestamp, but the"
-                + " number must be between 0 and "
+            "a length, a dictionary index or the nanoseconds of a timestamp must be between 0 and "
                 + max);
       }
-      result[i] = (int) numbers[i];
     }
     return result;
   }
 
   private static long[] readPackedLongs(WireReader in, int count) {
+    int width = readWidth(in, count);
+    long[] values = new long[count];
+    in.readFixedWidth(values, count, in.readLong(), width);
+    return values;
+  }
+
+  /**
+   * Reads the number of bytes per value, and checks that the page is large enough for {@code count}
+   * values.
+   */
+  private static int readWidth(WireReader in, int count) {
     int width = in.readByte();
     if (width != 0 && width != 1 && width != 2 && width != 4 && width != 8) {
       throw WireReader.malformedMessageError(
           "a column is encoded with " + width + " bytes per value instead of 0, 1, 2, 4 or 8");
     }
-    long min = in.readLong();
     if (width == 0 && count > PageCodec.MAX_ROWS) {
       throw WireReader.malformedMessageError(
           "a column repeats a single value "
@@ -167,8 +185,6 @@ final class PageColumnReader {
               + " values");
     }
     in.requireRemaining((long) width * count);
-    long[] values = new long[count];
-    in.readFixedWidth(values, count, min, width);
-    return values;
+    return width;
   }
 }

@@ -40,25 +40,24 @@ public final class PageCompressor {
   }
 
   /** Decompresses a page. A page that is not compressed is returned unchanged. */
-  static ByteBuffer decompress(byte[] bytes) {
-    if (bytes.length < HEADER_BYTES || bytes[0] != LZ4_MARKER) {
-      return ByteBuffer.wrap(bytes);
+  static ByteBuffer decompress(ByteBuffer encoded) {
+    ByteBuffer bytes = encoded.slice();
+    if (bytes.remaining() < HEADER_BYTES || bytes.get(0) != LZ4_MARKER) {
+      return bytes;
     }
-    int length = ByteBuffer.wrap(bytes).getInt(1);
-    if (length < 0 || length > MAX_COMPRESSION_RATIO * bytes.length) {
+    int length = bytes.getInt(1);
+    if (length < 0 || length > MAX_COMPRESSION_RATIO * bytes.remaining()) {
       throw WireReader.malformedMessageError(
           "a compressed page of "
-              + bytes.length
+              + bytes.remaining()
               + " bytes declares an impossible uncompressed size of "
               + length
               + " bytes");
     }
-    byte[] page = new byte[length];
+    ByteBuffer page = ByteBuffer.allocate(length);
     try {
-      int found =
-          new Lz4Decompressor()
-              .decompress(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, page, 0, page.length);
-      return ByteBuffer.wrap(page, 0, found);
+      new Lz4Decompressor().decompress(bytes.position(HEADER_BYTES), page);
+      return page.flip();
     } catch (MalformedInputException | IndexOutOfBoundsException e) {
       throw WireReader.malformedMessageError("a compressed page is not valid LZ4 data");
     }

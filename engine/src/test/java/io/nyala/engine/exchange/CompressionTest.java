@@ -12,6 +12,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.VectorBatch;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -81,7 +82,7 @@ final class CompressionTest {
         bad[random.nextInt(bad.length)] = (byte) random.nextInt(256);
       }
       try {
-        assertThat(new Page.Encoded(bad).batch().size()).isNotNegative();
+        assertThat(new Page.Encoded(ByteBuffer.wrap(bad)).batch().size()).isNotNegative();
       } catch (NyalaException e) {
         assertThat(e.code()).isEqualTo(ErrorCode.PROTOCOL_ERROR);
       } catch (RuntimeException e) {

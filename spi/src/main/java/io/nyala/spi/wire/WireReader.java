@@ -8,6 +8,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,17 +159,40 @@ public final class WireReader {
    */
   public void readFixedWidth(long[] values, int count, long base, int width) {
     requireRemaining((long) count * width);
-    for (int i = 0; i < count; i++) {
-      values[i] =
-          base
-              + switch (width) {
-                case 1 -> in.get() & 0xffL;
-                case 2 -> in.getShort() & 0xffffL;
-                case 4 -> in.getInt() & 0xffff_ffffL;
-                case 8 -> in.getLong();
-                default -> 0;
-              };
+    ByteBuffer source = in;
+    int offset = source.position();
+    switch (width) {
+      case 1 -> {
+        for (int i = 0; i < count; i++) {
+          values[i] = base + (source.get(offset + i) & 0xffL);
+        }
+      }
+      case 2 -> {
+        for (int i = 0; i < count; i++) {
+          values[i] = base + (source.getShort(offset + 2 * i) & 0xffffL);
+        }
+      }
+      case 4 -> {
+        for (int i = 0; i < count; i++) {
+          values[i] = base + (source.getInt(offset + 4 * i) & 0xffff_ffffL);
+        }
+      }
+      case 8 -> {
+        for (int i = 0; i < count; i++) {
+          values[i] = base + source.getLong(offset + 8 * i);
+        }
+      }
+      default -> Arrays.fill(values, 0, count, base);
     }
+    source.position(offset + count * width);
+  }
+
+  /** Like {@link #readBytes}, but returns a view of the message instead of a copy. */
+  public ByteBuffer readBytesAsView() {
+    int length = readCount();
+    ByteBuffer view = in.slice(in.position(), length);
+    in.position(in.position() + length);
+    return view;
   }
 
   public byte[] readBytes() {

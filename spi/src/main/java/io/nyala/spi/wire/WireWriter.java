@@ -143,6 +143,18 @@ public final class WireWriter {
     writeRaw(value, 0, value.length);
   }
 
+  /**
+   * Writes the remaining bytes of a buffer as {@link #writeBytes(byte[])} does. Leaves the buffer
+   * unchanged.
+   */
+  public void writeBytes(ByteBuffer value) {
+    int length = value.remaining();
+    writeCount(length);
+    ensureCapacity(length);
+    value.get(value.position(), buffer, size, length);
+    size += length;
+  }
+
   /** Writes bytes without their length. */
   public void writeRaw(byte[] value, int start, int length) {
     ensureCapacity(length);

@@ -76,14 +76,15 @@ final class RecordCipher {
     cipher.init(mode, key, new GCMParameterSpec(GCM_TAG_BITS, nonce));
   }
 
-  /** Encrypts a header and a payload as one record. */
-  byte[] encrypt(ByteBuffer header, ByteBuffer payload) throws GeneralSecurityException {
+  /**
+   * Encrypts a header and a payload as one record, which is {@link #GCM_TAG_BYTES} longer than both
+   * together.
+   */
+  void encrypt(ByteBuffer header, ByteBuffer payload, ByteBuffer ciphertext)
+      throws GeneralSecurityException {
     initForNextRecord();
-    ByteBuffer ciphertext =
-        ByteBuffer.allocate(header.remaining() + payload.remaining() + GCM_TAG_BYTES);
     cipher.update(header, ciphertext);
     cipher.doFinal(payload, ciphertext);
-    return ciphertext.array();
   }
 
   /**
@@ -91,8 +92,8 @@ final class RecordCipher {
    *
    * @throws GeneralSecurityException if the record was tampered with or arrived out of order
    */
-  byte[] decrypt(byte[] ciphertext) throws GeneralSecurityException {
+  byte[] decrypt(byte[] ciphertext, int offset, int length) throws GeneralSecurityException {
     initForNextRecord();
-    return cipher.doFinal(ciphertext);
+    return cipher.doFinal(ciphertext, offset, length);
   }
 }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts between RPC messages ({@link RpcFrame}) and records. A record is the length-prefixed
  * form of a message on the wire. Used after the handshake. Encrypts each record, unless the
- * connection is already encrypted by TLS.
+ * connection is already encrypted by TLS. Ciphertext passes through pooled heap buffers, because
+ * the JDK's ciphers are fast only on arrays.
  */
 final class RecordCodec extends ByteToMessageCodec<RpcFrame> {
   private static final int LENGTH_BYTES = 4;
@@ -43,9 +44,15 @@ final class RecordCodec extends ByteToMessageCodec<RpcFrame> {
       out.writeInt(length).writeBytes(header).writeBytes(body);
       return;
     }
-    byte[] ciphertext = ciphers.outgoing().encrypt(header, body);
-    out.ensureWritable(LENGTH_BYTES + ciphertext.length);
-    out.writeInt(ciphertext.length).writeBytes(ciphertext);
+    int length = header.remaining() + body.remaining() + RecordCipher.GCM_TAG_BYTES;
+    ByteBuf ciphertext = context.alloc().heapBuffer(length);
+    try {
+      ciphers.outgoing().encrypt(header, body, ciphertext.nioBuffer(0, length));
+      out.ensureWritable(LENGTH_BYTES + length);
+      out.writeInt(length).writeBytes(ciphertext, 0, length);
+    } finally {
+      ciphertext.release();
+    }
   }
 
   @Override
@@ -67,8 +74,20 @@ final class RecordCodec extends ByteToMessageCodec<RpcFrame> {
       return;
     }
     in.skipBytes(LENGTH_BYTES);
-    byte[] record = new byte[length];
-    in.readBytes(record);
-    out.add(RpcFrame.parse(ciphers == null ? record : ciphers.incoming().decrypt(record)));
+    if (ciphers == null) {
+      byte[] record = new byte[length];
+      in.readBytes(record);
+      out.add(RpcFrame.parse(record));
+      return;
+    }
+    ByteBuf ciphertext = context.alloc().heapBuffer(length);
+    try {
+      in.readBytes(ciphertext, length);
+      out.add(
+          RpcFrame.parse(
+              ciphers.incoming().decrypt(ciphertext.array(), ciphertext.arrayOffset(), length)));
+    } finally {
+      ciphertext.release();
+    }
   }
 }

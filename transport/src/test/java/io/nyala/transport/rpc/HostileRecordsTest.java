@@ -260,10 +260,14 @@ final class HostileRecordsTest {
 
     void send(Optional<RecordCipher.CipherPair> ciphers, byte[] record)
         throws IOException, GeneralSecurityException {
-      byte[] sealed =
-          ciphers.isEmpty()
-              ? record
-              : ciphers.get().outgoing().encrypt(ByteBuffer.wrap(record), ByteBuffer.allocate(0));
+      byte[] sealed = record;
+      if (ciphers.isPresent()) {
+        sealed = new byte[record.length + RecordCipher.GCM_TAG_BYTES];
+        ciphers
+            .get()
+            .outgoing()
+            .encrypt(ByteBuffer.wrap(record), ByteBuffer.allocate(0), ByteBuffer.wrap(sealed));
+      }
       out.writeInt(sealed.length);
       out.write(sealed);
     }
@@ -271,7 +275,9 @@ final class HostileRecordsTest {
     byte[] receive(Optional<RecordCipher.CipherPair> ciphers)
         throws IOException, GeneralSecurityException {
       byte[] record = readBytes();
-      return ciphers.isEmpty() ? record : ciphers.get().incoming().decrypt(record);
+      return ciphers.isEmpty()
+          ? record
+          : ciphers.get().incoming().decrypt(record, 0, record.length);
     }
 
     void expectEnd() throws IOException {
