@@ -40,8 +40,7 @@ public record CoordinatorConfig(
           1L << 40,
           "bytes",
           "Size of the coordinator's buffer for the result rows of one query that have"
-              + " not been read yet. Transfers continue until this buffer is full, even while the"
-              + " query has to leave the processors to other pools.");
+              + " not been read yet.");
   public static final ConfigKey<Long> RESULT_FETCH_BYTES =
       ConfigKey.longInteger(
           "nyala.engine.result.fetch.bytes",

@@ -33,6 +33,9 @@ public final class ExchangeClient implements AutoCloseable {
   private static final Executor RETRY_EXECUTOR =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
+  /** The size of a response while the client does not {@linkplain #setFetchesAhead fetch ahead}. */
+  static final long SMALL_FETCH_BYTES = 128 << 10;
+
   private static final class Producer {
     private final ExchangeLocation location;
     private long nextPageNumber;
@@ -77,6 +80,7 @@ public final class ExchangeClient implements AutoCloseable {
   /** Whether fetching has stopped because the buffer is full. */
   private boolean isBufferFull;
 
+  private volatile boolean fetchesAhead = true;
   private boolean closed;
   private @Nullable NyalaException failure;
   private CompletableFuture<Void> whenReadable = new CompletableFuture<>();
@@ -145,6 +149,15 @@ public final class ExchangeClient implements AutoCloseable {
     }
   }
 
+  /**
+   * Sets whether the client fills its buffer in advance, which is the default. Otherwise it makes
+   * small fetches, and only when {@link #poll} finds no page. A consumer that pauses then causes no
+   * further transfers.
+   */
+  public void setFetchesAhead(boolean fetchesAhead) {
+    this.fetchesAhead = fetchesAhead;
+  }
+
   /** Starts fetching. Later fetches start automatically. */
   public void start() {
     fetchMore();
@@ -172,7 +185,8 @@ public final class ExchangeClient implements AutoCloseable {
   private void fetchFromIdleProducers() {
     List<Producer> toFetch = new ArrayList<>();
     synchronized (lock) {
-      isBufferFull = bufferedBytes >= bufferLimitBytes.getAsLong();
+      isBufferFull =
+          fetchesAhead ? bufferedBytes >= bufferLimitBytes.getAsLong() : !pages.isEmpty();
       if (closed || failure != null || isBufferFull) {
         return;
       }
@@ -194,7 +208,9 @@ public final class ExchangeClient implements AutoCloseable {
    */
   private CompletableFuture<FetchedPages> fetch(Producer producer) {
     try {
-      long maxBytes = waitsForMemory && memory.isNearLimit() ? 1 : maxBytesPerFetch;
+      long wantedBytes =
+          fetchesAhead ? maxBytesPerFetch : Math.min(maxBytesPerFetch, SMALL_FETCH_BYTES);
+      long maxBytes = waitsForMemory && memory.isNearLimit() ? 1 : wantedBytes;
       return fetcher.fetch(producer.location, partition, producer.nextPageNumber, maxBytes);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
@@ -307,14 +323,16 @@ public final class ExchangeClient implements AutoCloseable {
         throw new NyalaException(failure.code(), String.valueOf(failure.getMessage()), failure);
       }
       page = pages.poll();
-      if (page == null) {
-        return null;
-      }
-      bufferedBytes -= page.bytes();
-      shouldResumeFetching = isBufferFull && bufferedBytes < bufferLimitBytes.getAsLong();
+      bufferedBytes -= page == null ? 0 : page.bytes();
+      shouldResumeFetching =
+          isBufferFull
+              && (fetchesAhead ? bufferedBytes < bufferLimitBytes.getAsLong() : page == null);
     }
     if (shouldResumeFetching) {
       fetchMore();
+    }
+    if (page == null) {
+      return null;
     }
     try {
       return page.batch();

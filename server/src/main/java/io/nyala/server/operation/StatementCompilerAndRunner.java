@@ -205,6 +205,11 @@ final class StatementCompilerAndRunner {
       }
 
       @Override
+      public boolean expectsToYield() {
+        return gate.expectsPauses(operation.workload().poolName());
+      }
+
+      @Override
       public void accept(VectorBatch batch) {
         spool.accept(batch);
       }

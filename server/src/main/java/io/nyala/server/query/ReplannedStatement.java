@@ -189,6 +189,11 @@ final class ReplannedStatement implements CompiledStatement {
     }
 
     @Override
+    public boolean expectsToYield() {
+      return consumer.expectsToYield();
+    }
+
+    @Override
     public void accept(VectorBatch batch) {
       hasDeliveredRows = true;
       consumer.accept(batch);

@@ -120,6 +120,10 @@ public final class ProcessorGate {
   }
 
   private final int processors;
+
+  /** Whether one task of a light pool, with its reserved processors, leaves none to heavy pools. */
+  private final boolean hasFewProcessors;
+
   private final LongSupplier clock;
   private final Timer timer;
   private final Object lock = new Object();
@@ -155,6 +159,7 @@ public final class ProcessorGate {
 
   ProcessorGate(int processors, int reservedProcessors, LongSupplier clock, Timer timer) {
     this.processors = processors;
+    this.hasFewProcessors = processors <= reservedProcessors + 1;
     this.clock = clock;
     this.timer = timer;
     this.shares = new ProcessorShares(processors, reservedProcessors, GRACE_PERIOD, clock);
@@ -225,6 +230,19 @@ public final class ProcessorGate {
       }
     }
     return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Returns whether the next statement of a recently active light pool will make this pool
+   * {@linkplain #pause pause}.
+   */
+  public boolean expectsPauses(String pool) {
+    if (!hasFewProcessors) {
+      return false;
+    }
+    synchronized (lock) {
+      return shares.isHeavy(pool) && shares.hasLightPool();
+    }
   }
 
   @GuardedBy("lock")

@@ -161,4 +161,20 @@ final class ProcessorGateTest {
     pass(21);
     assertThat(pause).isDone();
   }
+
+  @Test
+  void onlyAHeavyPoolBesideALightPoolExpectsPauses() {
+    makeHeavy(NOISY);
+    gate.request(NOISY).end();
+    assertThat(gate.expectsPauses(NOISY.pool())).as("alone").isFalse();
+
+    gate.request(VICTIM).end();
+    pass(100);
+    assertThat(gate.expectsPauses(NOISY.pool())).isTrue();
+    assertThat(gate.expectsPauses(VICTIM.pool())).isFalse();
+
+    pass(5000);
+    gate.request(NOISY).end();
+    assertThat(gate.expectsPauses(NOISY.pool())).as("alone again").isFalse();
+  }
 }

@@ -104,11 +104,10 @@ public final class DistributedQueryRunner implements QueryRunner {
       onSubmit.accept(execution);
       listener.onRunStarted(source);
       deliverResults(
-          execution,
           results,
-          batch -> runProfile.deliver(batch, consumer),
-          listener,
-          progressRedaction);
+          consumer,
+          runProfile,
+          () -> listener.progress(progressRedaction.redact(execution.progress(), "RUNNING")));
     } catch (NyalaException e) {
       throw RedactedErrors.redactFileError(options.hiddenNodes(), plan.constants().queryId(), e);
     } finally {
@@ -140,18 +139,19 @@ public final class DistributedQueryRunner implements QueryRunner {
   }
 
   private static void deliverResults(
-      QueryExecution execution,
       ResultStream results,
-      Consumer<VectorBatch> consumer,
-      ExecutionListener listener,
-      ProgressRedaction progressRedaction) {
+      ResultConsumer consumer,
+      RunMeasurementCollector runProfile,
+      Runnable reportProgress) {
     while (!results.isFinished()) {
+      consumer.yieldToOtherPools();
+      results.setFetchesAhead(!consumer.expectsToYield());
       VectorBatch batch = results.poll();
       if (batch != null) {
-        consumer.accept(batch);
+        runProfile.deliver(batch, consumer);
       } else if (!results.isFinished()) {
         awaitRows(results);
-        listener.progress(progressRedaction.redact(execution.progress(), "RUNNING"));
+        reportProgress.run();
       }
     }
   }

@@ -143,6 +143,11 @@ final class QueryLimitChecks {
       }
 
       @Override
+      public boolean expectsToYield() {
+        return client.expectsToYield();
+      }
+
+      @Override
       public void accept(VectorBatch batch) {
         rows += batch.size();
         enforce(ROWS_RETURNED, CANCEL, rows, "it returns more rows", "Add a LIMIT or a filter.");
