@@ -21,6 +21,7 @@
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-transport</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-planner</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-executor</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-policy-admin</artifactId><scope>test</scope></dependency>
     <dependency>
       <!-- for tests that load its classes by themselves -->

@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,12 +98,17 @@ public final class NyalaPeer implements PeerEngine {
     if (setup == NyalaSetup.FIXED_HEAPS) {
       options = options.withFixedHeaps();
     }
+    boolean wasRunning = sandbox.isRunning();
+    SandboxWarmUp.configure(sandbox, Duration.ofSeconds(30));
     sandbox.start(options, progress);
     if (SuiteLoader.loadIfMissing(settings, sandbox, progress)) {
       sandbox.stop();
       // Only the first Nyala setup of a benchmark loads the data, and loading warms up the JIT
       // compiler. Restart the processes, so that this setup has no advantage over later setups.
       sandbox.start(options, progress);
+    }
+    for (int i = 1; !wasRunning && i <= setup.executorCount(); i++) {
+      SandboxWarmUp.await(sandbox, "executor" + i);
     }
     Connection opened =
         KerberosUser.login(sandbox, SandboxPrincipals.ADMINISTRATOR)

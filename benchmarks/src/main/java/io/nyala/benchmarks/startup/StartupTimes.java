@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nyala.benchmarks.peer.JdbcRows;
 import io.nyala.benchmarks.sidebyside.BenchmarkQuery;
 import io.nyala.benchmarks.sidebyside.ProcessCpu;
+import io.nyala.benchmarks.sidebyside.SandboxWarmUp;
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.ManagedProcess;
 import io.nyala.sandbox.control.Sandbox;
@@ -21,7 +22,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -46,6 +46,8 @@ import picocli.CommandLine.Option;
         "Measures the start of the sandbox and of a coordinator, and the first run of TPC-H.")
 public final class StartupTimes implements Callable<Integer> {
   private static final String COORDINATOR = "coordinator";
+  private static final String EXECUTOR = "executor1";
+  private static final int HOT_ROUNDS = 3;
   private static final String FIRST_QUERY =
       "SELECT n_regionkey, count(*) FROM nation GROUP BY n_regionkey";
 
@@ -71,21 +73,21 @@ public final class StartupTimes implements Callable<Integer> {
       names = "--rounds",
       defaultValue = "6",
       description =
-          "Rounds of TPC-H. The last one counts as hot; 0 leaves TPC-H out (default:"
+          "Rounds of TPC-H. The last three count as hot; 0 leaves TPC-H out (default:"
               + " ${DEFAULT-VALUE}).")
   private int rounds;
 
   @Option(
       names = "--warm-up",
       defaultValue = "30",
-      description = "nyala.coordinator.warmup.time in seconds (default: ${DEFAULT-VALUE}).")
+      description =
+          "nyala.coordinator.warmup.time in seconds; 0 turns all warm-ups off (default: ${DEFAULT-VALUE}).")
   private int warmUpSeconds;
 
   @Option(
-      names = "--pause",
-      defaultValue = "15",
-      description = "Seconds between the first query and TPC-H (default: ${DEFAULT-VALUE}).")
-  private int pauseSeconds;
+      names = "--no-file-cache",
+      description = "Let the hot rounds read from HDFS too, as the first round must.")
+  private boolean disablesFileCache;
 
   @Option(
       names = "--dir",
@@ -156,23 +158,39 @@ public final class StartupTimes implements Callable<Integer> {
       boolean unusedLoaded = new SampleData(sandbox).load(scale, StartupProgress.SILENT);
       List<String> unused = sandbox.stop();
     }
-    Files.writeString(
-        sandbox.layout().root().resolve("site.properties"),
-        "nyala.coordinator.warmup.time=" + 1000L * warmUpSeconds);
-    start(
-        sandbox,
-        "--services",
-        "hdfs,metastore,policy-admin,coordinator,executor1",
-        "--executor-heap",
-        "4g");
-    // The goal is to measure a new coordinator in a running cluster. The query therefore runs once
-    // before the restart, to warm up the client and the other processes.
+    SandboxWarmUp.configure(sandbox, Duration.ofSeconds(warmUpSeconds));
+    SandboxOptions options =
+        SandboxOptions.of("metastore", "policy-admin", COORDINATOR, EXECUTOR)
+            .withExecutorSettings(
+                "4g", disablesFileCache ? Map.of("nyala.storage.cache.bytes", "1") : Map.of());
+    sandbox.start(options, StartupProgress.SILENT);
+    awaitWarmUp(sandbox);
+    // The goal is to measure new processes of Nyala in a running cluster. The queries therefore run
+    // before the restart, to warm up the client, HDFS and the metastore.
     KerberosUser user = KerberosUser.login(sandbox, SandboxPrincipals.ADMINISTRATOR);
     try (Connection connection = user.connect("tpch")) {
       run(connection, FIRST_QUERY);
+      for (BenchmarkQuery query : loadQueries()) {
+        run(connection, query.text());
+      }
     }
     sandbox.process(COORDINATOR).stop(Duration.ofSeconds(15));
+    measureFirstAnswer(sandbox, user);
+    if (rounds > 0) {
+      restartAndWarmUp(sandbox, options);
+      try (Connection connection = user.connect("tpch")) {
+        measureQueries(sandbox, connection);
+      }
+    }
+  }
 
+  private List<BenchmarkQuery> loadQueries() throws IOException {
+    return rounds == 0
+        ? List.of()
+        : BenchmarkQuery.loadTpchQueries(directory.resolve("queries"), List.of());
+  }
+
+  private static void measureFirstAnswer(Sandbox sandbox, KerberosUser user) throws Exception {
     long begin = System.nanoTime();
     startCoordinator(sandbox);
     double ready = secondsSince(begin);
@@ -185,15 +203,27 @@ public final class StartupTimes implements Callable<Integer> {
               ready,
               secondsSince(begin),
               cpuSeconds(sandbox, Stream.of(COORDINATOR))));
-      if (rounds > 0) {
-        TimeUnit.SECONDS.sleep(pauseSeconds);
-        System.out.println(
-            String.format(
-                Locale.ROOT,
-                "coordinator: %.1f CPU seconds before TPC-H",
-                cpuSeconds(sandbox, Stream.of(COORDINATOR))));
-        measureQueries(sandbox, connection);
-      }
+    }
+  }
+
+  private void restartAndWarmUp(Sandbox sandbox, SandboxOptions options)
+      throws IOException, InterruptedException {
+    sandbox.process(COORDINATOR).stop(Duration.ofSeconds(15));
+    sandbox.process(EXECUTOR).stop(Duration.ofSeconds(15));
+    long begin = System.nanoTime();
+    sandbox.start(options, StartupProgress.SILENT);
+    awaitWarmUp(sandbox);
+    System.out.printf(
+        Locale.ROOT,
+        "start and warm-up: %.1f s; CPU seconds: coordinator %.1f, executor %.1f%n",
+        secondsSince(begin),
+        cpuSeconds(sandbox, Stream.of(COORDINATOR)),
+        cpuSeconds(sandbox, Stream.of(EXECUTOR)));
+  }
+
+  private void awaitWarmUp(Sandbox sandbox) throws IOException, InterruptedException {
+    if (warmUpSeconds > 0) {
+      SandboxWarmUp.await(sandbox, EXECUTOR);
     }
   }
 
@@ -221,8 +251,7 @@ public final class StartupTimes implements Callable<Integer> {
 
   private void measureQueries(Sandbox sandbox, Connection connection)
       throws IOException, SQLException {
-    List<BenchmarkQuery> queries =
-        BenchmarkQuery.loadTpchQueries(directory.resolve("queries"), List.of());
+    List<BenchmarkQuery> queries = loadQueries();
     double[][] cpu = new double[rounds][queries.size()];
     for (int round = 0; round < rounds; round++) {
       double coordinatorBefore = cpuSeconds(sandbox, Stream.of(COORDINATOR));
@@ -239,15 +268,29 @@ public final class StartupTimes implements Callable<Integer> {
               Arrays.stream(cpu[round]).sum(),
               cpuSeconds(sandbox, Stream.of(COORDINATOR)) - coordinatorBefore));
     }
+    double hotTotal = 0;
     for (int i = 0; i < queries.size(); i++) {
-      System.out.println(
-          String.format(
-              Locale.ROOT,
-              "%s: first %.2f, hot %.2f CPU seconds",
-              queries.get(i).name(),
-              cpu[0][i],
-              cpu[rounds - 1][i]));
+      int query = i;
+      double hot =
+          Stream.of(cpu)
+              .skip(Math.max(0, rounds - HOT_ROUNDS))
+              .mapToDouble(round -> round[query])
+              .average()
+              .orElseThrow();
+      printRatio(queries.get(i).name(), cpu[0][i], hot);
+      hotTotal += hot;
     }
+    printRatio("all", Arrays.stream(cpu[0]).sum(), hotTotal);
+  }
+
+  private static void printRatio(String name, double first, double hot) {
+    System.out.printf(
+        Locale.ROOT,
+        "%s: first %.2f, hot %.2f CPU seconds, ratio %.1f%n",
+        name,
+        first,
+        hot,
+        first / hot);
   }
 
   private static void run(Connection connection, String sql) throws SQLException, IOException {
@@ -256,17 +299,14 @@ public final class StartupTimes implements Callable<Integer> {
     }
   }
 
-  private static void start(Sandbox sandbox, String... options)
-      throws IOException, InterruptedException {
+  private static void start(Sandbox sandbox) throws IOException, InterruptedException {
     List<String> command =
-        new ArrayList<>(
-            List.of(
-                sandbox.launcherScript().toString(),
-                "sandbox",
-                "start",
-                "--data-dir",
-                sandbox.layout().root().toString()));
-    command.addAll(List.of(options));
+        List.of(
+            sandbox.launcherScript().toString(),
+            "sandbox",
+            "start",
+            "--data-dir",
+            sandbox.layout().root().toString());
     Process launcher = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(launcher.getInputStream().readAllBytes(), UTF_8);
     if (launcher.waitFor() != 0) {

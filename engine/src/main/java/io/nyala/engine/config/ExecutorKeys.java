@@ -3,7 +3,7 @@ package io.nyala.engine.config;
 import io.nyala.spi.config.ConfigKey;
 import java.util.List;
 
-/** Configuration keys for the network addresses and the location of an executor. */
+/** Configuration keys for the network addresses, the location and the start of an executor. */
 public final class ExecutorKeys {
   public static final ConfigKey<Integer> INTERNAL_PORT =
       ConfigKey.integer(
@@ -33,11 +33,22 @@ public final class ExecutorKeys {
           "/default-rack",
           "Network location (rack) of this executor's host (nyala.executor.host).");
 
+  public static final ConfigKey<Long> WARM_UP_TIME =
+      ConfigKey.longInteger(
+          "nyala.executor.warmup.time",
+          120_000,
+          0,
+          600_000,
+          "ms",
+          "Longest duration of the warm-up, in which a new executor runs built-in queries on made-up data, so that"
+              + " the first real queries run faster. The warm-up pauses while real queries run. 0 disables it.");
+
   /**
    * All configuration keys of this class. The list is used to detect unknown keys in the site file
    * and to generate the configuration reference.
    */
-  public static final List<ConfigKey<?>> KEYS = List.of(INTERNAL_PORT, ADVERTISED_HOST, HOST, RACK);
+  public static final List<ConfigKey<?>> KEYS =
+      List.of(INTERNAL_PORT, ADVERTISED_HOST, HOST, RACK, WARM_UP_TIME);
 
   private ExecutorKeys() {}
 }

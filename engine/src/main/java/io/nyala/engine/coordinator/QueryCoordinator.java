@@ -8,6 +8,7 @@ import io.nyala.engine.cost.CostReport;
 import io.nyala.engine.exchange.PageFetcher;
 import io.nyala.engine.profile.ExecutorUsage;
 import io.nyala.engine.task.TaskProtocol;
+import io.nyala.engine.warmup.WarmUpPlan;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.plan.DistributedPlan;
 import io.nyala.spi.rpc.RpcAddress;
@@ -104,6 +105,14 @@ public final class QueryCoordinator {
    */
   public void announceStatement(PoolShare pool) {
     colocatedExecutors.announce(executors(), pool);
+  }
+
+  /**
+   * Offers warm-up plans to all present and future executors. Call this method at most once. Does
+   * not block.
+   */
+  public void offerWarmUp(List<WarmUpPlan> plans) {
+    new WarmUpOffers(reachableExecutors, clients, plans).start();
   }
 
   /** Returns the number of running queries. */

@@ -72,6 +72,12 @@ public final class TaskProtocol {
   public static final String ANNOUNCE = "executor.announce";
 
   /**
+   * Offers plans with which a new executor warms up its code. Request: a list of {@code
+   * WarmUpPlan}s. The answer is empty, and does not wait for the warm-up.
+   */
+  public static final String WARM_UP = "executor.warmup";
+
+  /**
    * Collects the executor's resource costs that have not been reported in the status of any query,
    * such as the cost of garbage collection. The request is empty; the answer is a {@code
    * CostReport}.

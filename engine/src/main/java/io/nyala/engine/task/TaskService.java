@@ -36,6 +36,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +76,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
   private final AtomicInteger queriesInCreation = new AtomicInteger();
 
   private volatile boolean isDraining;
+  private volatile Consumer<ByteBuffer> warmUpHandler = plans -> {};
 
   /**
    * Creates the service and starts its watchdog for orphaned queries.
@@ -111,6 +113,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
         case TaskProtocol.PING -> CostMeter.NONE.call(this::ping);
         case TaskProtocol.USAGE -> answerAsOverhead(() -> currentResourceUsage().encode());
         case TaskProtocol.ANNOUNCE -> handleQueryAnnouncement(new WireReader(request));
+        case TaskProtocol.WARM_UP -> offerWarmUp(request);
         case TaskProtocol.TAKE_COSTS -> answerAsOverhead(() -> executorCosts.takeReport().encode());
         case TaskProtocol.START -> start(QueryTasks.QueryAttemptId.read(new WireReader(request)));
         case TaskProtocol.STATUS -> status(new WireReader(request));
@@ -176,6 +179,17 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     services
         .workers()
         .announceQuery(PoolShare.withoutLimits(in.readString(), in.readNonNegativeInt()));
+    return TaskProtocol.emptyAnswer();
+  }
+
+  /** Sets the receiver of {@link TaskProtocol#WARM_UP} requests, which must not block. */
+  public void onWarmUpOffer(Consumer<ByteBuffer> handler) {
+    warmUpHandler = handler;
+  }
+
+  private CompletableFuture<ByteBuffer> offerWarmUp(ByteBuffer plans) {
+    requireNotDraining();
+    warmUpHandler.accept(plans);
     return TaskProtocol.emptyAnswer();
   }
 

@@ -454,8 +454,8 @@ public final class Coordinator implements AutoCloseable {
     publishPorts(execution.zooKeeper(), discovery, cluster, startupTimeout);
     cluster.acceptDrainRequests();
     warmUp.continueUnlessBusy(
-        () ->
-            operations.unclosedOperations().stream().anyMatch(each -> !each.state().isTerminal()));
+        () -> operations.unclosedOperations().stream().anyMatch(each -> !each.state().isTerminal()),
+        execution.coordinator()::offerWarmUp);
   }
 
   /** Lists the kinds of work outside client sessions that a drain must stop and wait for. */

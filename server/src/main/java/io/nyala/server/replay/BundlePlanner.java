@@ -31,7 +31,7 @@ import java.util.function.Function;
  * Plans a statement against the table definitions in a replay bundle. A replay bundle is a file
  * with one query and the definitions and statistics of its tables. The planner sees nothing but
  * these definitions and statistics, so the plan cannot reveal table data or access policies. The
- * plan is only printed, and never runs.
+ * plan never runs on real data.
  */
 final class BundlePlanner {
   private static final UserIdentity USER = new UserIdentity("replay", "replay", Set.of(), "");
@@ -102,7 +102,8 @@ final class BundlePlanner {
 
   /**
    * An access control that permits everything. This is safe, because a bundle holds only what the
-   * user who created it may see. Access decisions are not signed, because the plan never runs.
+   * user who created it may see. Access decisions are not signed, because the plan never reads real
+   * data.
    */
   private static final class AllowAllAccessControl implements AccessControl {
     @Override

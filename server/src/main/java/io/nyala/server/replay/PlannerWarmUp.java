@@ -3,6 +3,9 @@ package io.nyala.server.replay;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.nyala.engine.warmup.WarmUpColumn;
+import io.nyala.engine.warmup.WarmUpPlan;
+import io.nyala.engine.warmup.WarmUpTable;
 import io.nyala.planner.Planner;
 import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.spi.catalog.TableName;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,19 +29,26 @@ import org.slf4j.LoggerFactory;
  * Plans built-in queries on a background thread while a coordinator starts. This loads the classes
  * of parser and optimizer and lets the JVM compile them before the first real query needs them.
  *
- * <p>The tables are made up and have no rows, and the plans never run. The warm-up uses no service
- * of the coordinator, so it leaves nothing in the audit, the history, the metrics or the plan
- * cache.
+ * <p>The queries read the made-up {@link WarmUpTable}s. Their plans go to the executors, which warm
+ * up with them. The warm-up leaves nothing in the audit, the history or the plan cache.
  */
 public final class PlannerWarmUp implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PlannerWarmUp.class);
-  private static final int ROUNDS = 3;
-  private static final int EXECUTORS = 2;
+  private static final int ROUNDS = 8;
+
+  /**
+   * The planner assumes this many times the real number of rows, so that it makes the plans of
+   * large tables.
+   */
+  private static final long ASSUMED_SCALE = 20;
+
+  private static final long ASSUMED_ROW_BYTES = 40;
   private static final long PAUSE_MILLIS = 200;
 
   private final Duration timeLimit;
   private final Thread thread = DaemonThreads.create(this::runAndLog, "nyala-warm-up");
   private volatile BooleanSupplier isBusy = () -> true;
+  private volatile Consumer<List<WarmUpPlan>> planReceiver = plans -> {};
 
   PlannerWarmUp(Duration timeLimit) {
     this.timeLimit = timeLimit;
@@ -62,8 +73,10 @@ public final class PlannerWarmUp implements AutoCloseable {
    *
    * @param condition tells whether the coordinator is busy. The warm-up waits before each query
    *     while this condition holds
+   * @param receiver gets the plans for the executors, if all of them are made within the time limit
    */
-  public void continueUnlessBusy(BooleanSupplier condition) {
+  public void continueUnlessBusy(BooleanSupplier condition, Consumer<List<WarmUpPlan>> receiver) {
+    planReceiver = receiver;
     isBusy = condition;
   }
 
@@ -91,19 +104,25 @@ public final class PlannerWarmUp implements AutoCloseable {
   int run(int rounds) throws InterruptedException {
     long deadline = System.nanoTime() + timeLimit.toNanos();
     BundlePlanner planner = new BundlePlanner(new Planner(), PlannerWarmUp::table);
-    BundlePlanner.Origin origin = new BundlePlanner.Origin("warm_up", "warm-up", Instant.EPOCH);
     List<String> queries = queries();
-    int count = 0;
-    while (count < rounds * queries.size() && System.nanoTime() - deadline < 0) {
-      if (count > 0 && isBusy.getAsBoolean()) {
+    List<WarmUpPlan> plans = new ArrayList<>();
+    while (plans.size() < rounds * queries.size() && System.nanoTime() - deadline < 0) {
+      if (!plans.isEmpty() && isBusy.getAsBoolean()) {
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-      } else {
-        PlannedQuery unused =
-            planner.plan(origin, queries.get(count % queries.size()), Map.of(), EXECUTORS);
-        count++;
+        continue;
+      }
+      int number = plans.size();
+      int executors = 1 + number / queries.size() % WarmUpPlan.MAX_EXECUTORS;
+      BundlePlanner.Origin origin =
+          new BundlePlanner.Origin(WarmUpTable.DATABASE, "warm-up-" + number, Instant.EPOCH);
+      PlannedQuery query =
+          planner.plan(origin, queries.get(number % queries.size()), Map.of(), executors);
+      plans.add(new WarmUpPlan(query.plan(), executors));
+      if (plans.size() == WarmUpPlan.MAX_EXECUTORS * queries.size()) {
+        planReceiver.accept(List.copyOf(plans));
       }
     }
-    return count;
+    return plans.size();
   }
 
   static List<String> queries() {
@@ -115,49 +134,39 @@ public final class PlannerWarmUp implements AutoCloseable {
   }
 
   private static Optional<BundledTable> table(TableName name) {
-    return switch (name.table()) {
-      case "sales" ->
-          table(
-              name,
-              50_000_000,
-              "id bigint",
-              "buyer int",
-              "item int",
-              "store int",
-              "sold date",
-              "paid date",
-              "amount decimal(12,2)",
-              "rebate decimal(12,2)",
-              "channel string");
-      case "buyers" ->
-          table(name, 1_000_000, "id int", "name string", "city string", "credit decimal(12,2)");
-      case "items" ->
-          table(name, 200_000, "id int", "name string", "brand string", "weight double");
-      case "stores" -> table(name, 50, "id int", "name string", "city string");
-      default -> Optional.empty();
-    };
+    return WarmUpTable.find(name.toString()).map(PlannerWarmUp::describe);
   }
 
-  private static Optional<BundledTable> table(TableName name, long rows, String... columns) {
+  private static BundledTable describe(WarmUpTable table) {
+    long rows = scaleIfLarge(table.rows());
     List<BundledTable.Field> fields = new ArrayList<>();
-    for (String column : columns) {
-      String[] nameAndType = column.split(" ");
-      long distinctValues = nameAndType[0].equals("id") ? rows : rows / 50;
+    for (WarmUpColumn each : table.columns()) {
+      long distinctValues = Math.min(rows, scaleIfLarge(each.distinctValues()));
       fields.add(
-          new BundledTable.Field(nameAndType[0], nameAndType[1], false, distinctValues, 0L, 8.0));
+          new BundledTable.Field(
+              each.column().name(),
+              each.column().type().hiveName(),
+              false,
+              distinctValues,
+              0L,
+              8.0));
     }
-    return Optional.of(
-        new BundledTable(
-            name.database(),
-            name.table(),
-            "orc",
-            "none",
-            null,
-            fields,
-            null,
-            null,
-            rows,
-            40 * rows));
+    return new BundledTable(
+        WarmUpTable.DATABASE,
+        table.tableName().table(),
+        table.format().name(),
+        "none",
+        null,
+        fields,
+        null,
+        null,
+        rows,
+        ASSUMED_ROW_BYTES * rows);
+  }
+
+  /** Small counts, such as the number of stores or days, do not grow with the data. */
+  private static long scaleIfLarge(long count) {
+    return count < 10_000 ? count : ASSUMED_SCALE * count;
   }
 
   /** Ends the warm-up without waiting for it. */

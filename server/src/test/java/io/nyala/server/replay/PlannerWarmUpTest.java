@@ -9,7 +9,7 @@ class PlannerWarmUpTest {
   @Test
   void plansEveryBuiltInQuery() throws InterruptedException {
     try (PlannerWarmUp warmUp = new PlannerWarmUp(Duration.ofHours(1))) {
-      warmUp.continueUnlessBusy(() -> false);
+      warmUp.continueUnlessBusy(() -> false, plans -> {});
       assertThat(warmUp.run(1)).isEqualTo(PlannerWarmUp.queries().size()).isPositive();
     }
   }
@@ -17,7 +17,7 @@ class PlannerWarmUpTest {
   @Test
   void plansNoFurtherQueryWhileStatementsRunAndEndsAtItsTimeLimit() throws InterruptedException {
     try (PlannerWarmUp warmUp = new PlannerWarmUp(Duration.ofMillis(300))) {
-      warmUp.continueUnlessBusy(() -> true);
+      warmUp.continueUnlessBusy(() -> true, plans -> {});
       assertThat(warmUp.run(1)).isLessThanOrEqualTo(1);
     }
   }

@@ -117,12 +117,13 @@ public record ExecutorConfig(
 
   /** The settings for joining and leaving the cluster. */
   public record LifecycleSettings(
-      Path workDirectory, Duration drainTimeout, Duration clockTolerance) {
+      Path workDirectory, Duration drainTimeout, Duration clockTolerance, Duration warmUpTime) {
     private static LifecycleSettings from(SiteConfiguration site) {
       return new LifecycleSettings(
           Path.of(site.get(SecurityKeys.WORK_DIR)),
           Duration.ofMillis(site.get(ClusterKeys.DRAIN_TIMEOUT)),
-          Duration.ofMillis(site.get(ClusterKeys.CLOCK_TOLERANCE)));
+          Duration.ofMillis(site.get(ClusterKeys.CLOCK_TOLERANCE)),
+          Duration.ofMillis(site.get(ExecutorKeys.WARM_UP_TIME)));
     }
   }
 

@@ -112,13 +112,23 @@ public final class ExecutorProcess implements AutoCloseable {
                     new NettyRpcClientFactory(
                         RpcOptions.defaults(), config.endpoint().tls(), login))));
     Set<String> members = Set.copyOf(config.zooKeeper().memberPrincipals());
+    EngineServices services = createServices(config, hdfs, clients, onFatalError);
     TaskService service =
         registerForClose(
             new TaskService(
-                createServices(config, hdfs, clients, onFatalError),
+                services,
                 Set.copyOf(config.zooKeeper().coordinatorPrincipals()),
                 members,
                 new StorageCounters()));
+    ExecutorWarmUp warmUp =
+        registerForClose(
+            new ExecutorWarmUp(
+                config.lifecycle().workDirectory(),
+                config.lifecycle().warmUpTime(),
+                services.expressions(),
+                () -> service.queryCount() > 0,
+                onFatalError));
+    service.onWarmUpOffer(warmUp::startOnce);
     FileAuditLog audit = registerForClose(config.auditFileOpener().get());
     NettyRpcServer server =
         registerForClose(
