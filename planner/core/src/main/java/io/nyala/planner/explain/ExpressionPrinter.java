@@ -14,98 +14,107 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /** Prints expressions as SQL text. Column references are printed as column names. */
 final class ExpressionPrinter {
   /** The maximum number of values that are printed for an IN list. */
   private static final int MAX_SHOWN_LIST_VALUES = 12;
 
-  private ExpressionPrinter() {}
+  private final List<String> columnNames;
+
+  /**
+   * All parts go into one buffer, so that the cost is linear even for deeply nested expressions.
+   */
+  private final StringBuilder text = new StringBuilder();
+
+  private ExpressionPrinter(List<String> columnNames) {
+    this.columnNames = columnNames;
+  }
 
   static String print(Expression expression, List<String> columnNames) {
-    if (expression instanceof ColumnReference reference) {
-      return reference.index() < columnNames.size()
-          ? columnNames.get(reference.index())
-          : "#" + reference.index();
-    }
-    if (expression instanceof Literal literal) {
-      return printLiteral(literal);
-    }
-    if (expression instanceof Cast cast) {
-      return "CAST(" + print(cast.input(), columnNames) + " AS " + cast.type().hiveName() + ")";
-    }
-    if (expression instanceof Call call) {
-      return printCall(call, columnNames);
-    }
-    return printSpecialForm((Special) expression, columnNames);
+    return printAll(List.of(expression), columnNames, "");
   }
 
   static String printAll(List<Expression> expressions, List<String> columnNames, String separator) {
-    return expressions.stream()
-        .map(expression -> print(expression, columnNames))
-        .collect(Collectors.joining(separator));
+    ExpressionPrinter printer = new ExpressionPrinter(columnNames);
+    printer.appendAll("", expressions, separator, "");
+    return printer.text.toString();
   }
 
-  private static String printCall(Call call, List<String> columnNames) {
+  private void appendAll(
+      String prefix, List<Expression> expressions, String separator, String suffix) {
+    text.append(prefix);
+    for (int i = 0; i < expressions.size(); i++) {
+      append(i == 0 ? "" : separator, expressions.get(i), "");
+    }
+    text.append(suffix);
+  }
+
+  private void append(String prefix, Expression expression, String suffix) {
+    text.append(prefix);
+    if (expression instanceof ColumnReference reference) {
+      text.append(
+          reference.index() < columnNames.size()
+              ? columnNames.get(reference.index())
+              : "#" + reference.index());
+    } else if (expression instanceof Literal literal) {
+      text.append(printLiteral(literal));
+    } else if (expression instanceof Cast cast) {
+      append("CAST(", cast.input(), " AS " + cast.type().hiveName() + ")");
+    } else if (expression instanceof Call call) {
+      appendCall(call);
+    } else {
+      appendSpecialForm((Special) expression);
+    }
+    text.append(suffix);
+  }
+
+  private void appendCall(Call call) {
     List<Expression> arguments = call.arguments();
-    if (call.name().equals(".") && arguments.get(1) instanceof Literal field) {
-      return print(arguments.get(0), columnNames) + "." + field.value();
-    }
-    if (call.name().equals("index")) {
-      return print(arguments.get(0), columnNames)
-          + "["
-          + print(arguments.get(1), columnNames)
-          + "]";
-    }
     boolean isInfix = !Character.isLetter(call.name().charAt(0)) || call.name().equals("like");
-    if (isInfix && arguments.size() == 2) {
-      return "("
-          + print(arguments.get(0), columnNames)
-          + " "
-          + call.name().toUpperCase(Locale.ROOT)
-          + " "
-          + print(arguments.get(1), columnNames)
-          + ")";
+    if (call.name().equals(".") && arguments.get(1) instanceof Literal field) {
+      append("", arguments.get(0), "." + field.value());
+    } else if (call.name().equals("index")) {
+      append("", arguments.get(0), "");
+      append("[", arguments.get(1), "]");
+    } else if (isInfix && arguments.size() == 2) {
+      append("(", arguments.get(0), " " + call.name().toUpperCase(Locale.ROOT));
+      append(" ", arguments.get(1), ")");
+    } else {
+      appendAll(call.name() + "(", arguments, ", ", ")");
     }
-    return call.name() + "(" + printAll(arguments, columnNames, ", ") + ")";
   }
 
-  private static String printSpecialForm(Special special, List<String> columnNames) {
+  private void appendSpecialForm(Special special) {
     List<Expression> arguments = special.arguments();
-    return switch (special.form()) {
-      case AND -> "(" + printAll(arguments, columnNames, " AND ") + ")";
-      case OR -> "(" + printAll(arguments, columnNames, " OR ") + ")";
-      case NOT -> "NOT " + print(arguments.get(0), columnNames);
-      case IS_NULL -> print(arguments.get(0), columnNames) + " IS NULL";
-      case IS_NOT_NULL -> print(arguments.get(0), columnNames) + " IS NOT NULL";
-      case COALESCE -> "COALESCE(" + printAll(arguments, columnNames, ", ") + ")";
-      case CASE -> printCase(arguments, columnNames);
-      case IN -> {
-        List<Expression> values = arguments.subList(1, arguments.size());
-        boolean isTruncated = values.size() > MAX_SHOWN_LIST_VALUES;
-        yield print(arguments.get(0), columnNames)
-            + " IN ("
-            + printAll(
-                isTruncated ? values.subList(0, MAX_SHOWN_LIST_VALUES) : values, columnNames, ", ")
-            + (isTruncated ? ", … " + values.size() + " values" : "")
-            + ")";
-      }
-    };
+    switch (special.form()) {
+      case AND -> appendAll("(", arguments, " AND ", ")");
+      case OR -> appendAll("(", arguments, " OR ", ")");
+      case NOT -> append("NOT ", arguments.get(0), "");
+      case IS_NULL -> append("", arguments.get(0), " IS NULL");
+      case IS_NOT_NULL -> append("", arguments.get(0), " IS NOT NULL");
+      case COALESCE -> appendAll("COALESCE(", arguments, ", ", ")");
+      case CASE -> appendCase(arguments);
+      case IN -> appendInList(arguments.get(0), arguments.subList(1, arguments.size()));
+    }
   }
 
-  private static String printCase(List<Expression> arguments, List<String> columnNames) {
-    StringBuilder text = new StringBuilder("CASE");
-    for (int i = 0; i + 1 < arguments.size(); i += 2) {
-      text.append(" WHEN ")
-          .append(print(arguments.get(i), columnNames))
-          .append(" THEN ")
-          .append(print(arguments.get(i + 1), columnNames));
+  private void appendInList(Expression input, List<Expression> values) {
+    append("", input, " IN ");
+    if (values.size() > MAX_SHOWN_LIST_VALUES) {
+      appendAll(
+          "(", values.subList(0, MAX_SHOWN_LIST_VALUES), ", ", ", … " + values.size() + " values)");
+    } else {
+      appendAll("(", values, ", ", ")");
     }
-    return text.append(" ELSE ")
-        .append(print(arguments.get(arguments.size() - 1), columnNames))
-        .append(" END")
-        .toString();
+  }
+
+  private void appendCase(List<Expression> arguments) {
+    text.append("CASE");
+    for (int i = 0; i + 1 < arguments.size(); i += 2) {
+      appendAll(" WHEN ", arguments.subList(i, i + 2), " THEN ", "");
+    }
+    append(" ELSE ", arguments.get(arguments.size() - 1), " END");
   }
 
   private static String printLiteral(Literal literal) {
@@ -125,6 +134,8 @@ final class ExpressionPrinter {
     if (literal.type().kind() == TypeKind.TIMESTAMPLOCALTZ) {
       return "TIMESTAMPLOCALTZ '" + InstantText.formatInUtc((TimestampValue) value) + "'";
     }
-    return value instanceof String text ? "'" + text.replace("'", "\\'") + "'" : value.toString();
+    return value instanceof String string
+        ? "'" + string.replace("'", "\\'") + "'"
+        : value.toString();
   }
 }

@@ -130,7 +130,7 @@ class PlanningScaleTest {
       })
   void memoryOfPlanningGrowsWithTheStatement(GrowingStatement kind) {
     allocated(kind, 125); // classes are loaded and tables of constants are filled
-    assertThat(allocated(kind, 1_000)).isLessThan(allocated(kind, 125) * 12);
+    assertThat(allocated(kind, 1_000)).isLessThan(allocated(kind, 125) * 10);
   }
 
   private static long allocated(GrowingStatement kind, int size) {
