@@ -6,6 +6,7 @@ import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
+import java.util.BitSet;
 
 /**
  * Gives row-by-row access to one column, whether its vector is flat, dictionary-encoded or
@@ -71,5 +72,28 @@ public record ColumnView(FlatVector values, int @org.jspecify.annotations.Nullab
 
   public boolean isNull(int row) {
     return values.isNull(position(row));
+  }
+
+  /**
+   * Finds the values of {@code positions.length} rows, whose numbers begin at {@code rows[from]}.
+   * Stores the positions of the values that are not NULL, and returns their count. If the i-th row
+   * is NULL, sets bit {@code firstBit + i} of {@code nullRows}.
+   */
+  public int findValues(int[] rows, int from, int[] positions, BitSet nullRows, int firstBit) {
+    boolean[] nulls = values.nulls();
+    if (nulls == null && ids == null) {
+      System.arraycopy(rows, from, positions, 0, positions.length);
+      return positions.length;
+    }
+    int found = 0;
+    for (int i = 0; i < positions.length; i++) {
+      int position = position(rows[from + i]);
+      if (nulls != null && nulls[position]) {
+        nullRows.set(firstBit + i);
+      } else {
+        positions[found++] = position;
+      }
+    }
+    return found;
   }
 }

@@ -15,7 +15,8 @@ public interface FileWriter {
 
   /**
    * Writes buffered rows to the file, so that {@link #bufferBytes} decreases. Does nothing if the
-   * format cannot write rows before the file is completed.
+   * format cannot write rows before the file is completed, or if so few rows would make the file
+   * slow to read.
    */
   void flush() throws IOException;
 

@@ -2,13 +2,11 @@ package io.nyala.storage.orc;
 
 import io.nyala.spi.vector.LongVector;
 import io.nyala.storage.format.ColumnView;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.apache.hadoop.hive.ql.exec.vector.ColumnVector;
 import org.apache.hadoop.hive.ql.exec.vector.LongColumnVector;
 import org.apache.hadoop.hive.ql.exec.vector.StructColumnVector;
 import org.apache.hadoop.hive.ql.exec.vector.VectorizedRowBatch;
-import org.apache.orc.OrcFile;
 
 /**
  * Converts rows to ACID events, the records of a transactional table's ORC file, by adding the
@@ -17,7 +15,7 @@ import org.apache.orc.OrcFile;
  * last key of each stripe and the row count to the file footer, in the format of Hive's
  * OrcRecordUpdater. Hive 3 needs both footer entries.
  */
-public final class AcidEventEncoder implements OrcFile.WriterCallback {
+public final class AcidEventEncoder {
   private static final int INSERT_OPERATION = 0;
   private static final int DELETE_OPERATION = 2;
   private static final int KEY_PART_COUNT = 3;
@@ -38,7 +36,7 @@ public final class AcidEventEncoder implements OrcFile.WriterCallback {
   private final StringBuilder lastKeysOfStripes = new StringBuilder();
 
   private final long[] lastKey = new long[KEY_PART_COUNT];
-  private boolean stripeHasRows;
+
   private long rowCount;
 
   private AcidEventEncoder(long writeId, int bucketId, int firstKeyColumn) {
@@ -98,7 +96,7 @@ public final class AcidEventEncoder implements OrcFile.WriterCallback {
       lastKey[part] = column.vector[column.isRepeating ? 0 : size - 1];
     }
     rowCount += size;
-    stripeHasRows = true;
+
     StructColumnVector row = (StructColumnVector) batch.cols[OrcLayout.ROW_STRUCT_POSITION];
     if (!deletes) {
       return row.fields;
@@ -113,32 +111,25 @@ public final class AcidEventEncoder implements OrcFile.WriterCallback {
     ((LongColumnVector) batch.cols[column]).fill(value);
   }
 
-  /**
-   * Records the stripe's last row key for the footer. The ORC library (orc-core) ends a stripe only
-   * after a whole batch, so the stripe ends with the last row of the latest batch.
-   */
-  @Override
-  public void preStripeWrite(OrcFile.WriterContext context) {
-    if (stripeHasRows) {
-      lastKeysOfStripes.append(lastKey[0]).append(',').append(lastKey[1]).append(',');
-      lastKeysOfStripes.append(lastKey[2]).append(';');
-      stripeHasRows = false;
-    }
+  /** Returns whether the file has rows of the table, rather than the keys of deleted rows. */
+  boolean hasTableRows() {
+    return firstKeyColumn < 0;
   }
 
-  /** Adds Hive's entries to the footer. orc-core calls this before it writes the last stripe. */
-  @Override
-  public void preFooterWrite(OrcFile.WriterContext context) {
-    preStripeWrite(context);
-    addMetadata(context, "hive.acid.key.index", lastKeysOfStripes.toString());
-    addMetadata(
-        context, "hive.acid.stats", firstKeyColumn < 0 ? rowCount + ",0,0" : "0,0," + rowCount);
-    addMetadata(context, "hive.acid.version", "2");
+  /** Records the key of the latest row as the last key of a stripe. */
+  void endStripe() {
+    lastKeysOfStripes.append(lastKey[0]).append(',').append(lastKey[1]).append(',');
+    lastKeysOfStripes.append(lastKey[2]).append(';');
   }
 
-  private static void addMetadata(OrcFile.WriterContext context, String key, String value) {
-    context
-        .getWriter()
-        .addUserMetadata(key, ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)));
+  /** Returns Hive's entries for the file footer. */
+  Map<String, String> footerEntries() {
+    return Map.of(
+        "hive.acid.key.index",
+        lastKeysOfStripes.toString(),
+        "hive.acid.stats",
+        hasTableRows() ? rowCount + ",0,0" : "0,0," + rowCount,
+        "hive.acid.version",
+        "2");
   }
 }

@@ -8,9 +8,11 @@ import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.format.IcebergField;
+import io.nyala.storage.orc.encode.OrcFileEncoder;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Properties;
 import java.util.TreeSet;
 import org.apache.hadoop.conf.Configuration;
@@ -20,10 +22,9 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hive.ql.exec.vector.ColumnVector;
 import org.apache.hadoop.hive.ql.exec.vector.VectorizedRowBatch;
 import org.apache.orc.CompressionKind;
-import org.apache.orc.MemoryManager;
+import org.apache.orc.OrcConf;
 import org.apache.orc.OrcFile;
 import org.apache.orc.TypeDescription;
-import org.apache.orc.Writer;
 import org.apache.orc.impl.SchemaEvolution;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,30 +46,64 @@ public final class OrcFileWriter implements FileWriter {
    */
   private static final int COMPRESSION_CHUNK_BYTES = 64 << 10;
 
+  /** Keeps the row count of a stripe within an int, even if its rows compress to almost nothing. */
+  private static final int MAX_STRIPE_ROWS = 1 << 30;
+
+  /**
+   * A stripe ends at this size, whatever the table asks for. The next batch must still fit into the
+   * 1 GiB of a dictionary.
+   */
+  private static final long MAX_STRIPE_BYTES = 512 << 20;
+
+  /** A flush leaves a smaller stripe open, because many small stripes make a file slow to read. */
+  private static final long MIN_FLUSHED_STRIPE_BYTES = 4 << 20;
+
   private final Path path;
   private final FSDataOutputStream outputStream;
-  private final Writer writer;
-  private final SinkMemoryManager memoryManager;
+  private final OrcFile.WriterOptions options;
+  private final OrcFileEncoder encoder;
   private final VectorizedRowBatch batch;
   private final OrcColumnWriter[] columnWriters;
   private final @Nullable AcidEventEncoder acidEncoder;
+  private final long maxStripeRows;
+
+  /** The size of a stripe is checked after each run of this many rows. */
+  private final long rowsPerCheck;
+
+  private long rowsSinceCheck;
   private long rowCount;
+
+  /** Stays true if a call fails. The columns may then have different numbers of rows. */
+  private boolean isChanging;
 
   private OrcFileWriter(
       Path path,
       FSDataOutputStream outputStream,
-      Writer writer,
-      SinkMemoryManager memoryManager,
-      VectorizedRowBatch batch,
+      OrcFile.WriterOptions options,
       OrcColumnWriter[] columnWriters,
-      @Nullable AcidEventEncoder acidEncoder) {
-    this.acidEncoder = acidEncoder;
+      @Nullable AcidEventEncoder acidEncoder)
+      throws IOException {
     this.path = path;
     this.outputStream = outputStream;
-    this.writer = writer;
-    this.memoryManager = memoryManager;
-    this.batch = batch;
+    this.options = options;
     this.columnWriters = columnWriters;
+    this.acidEncoder = acidEncoder;
+    this.maxStripeRows = Math.min(MAX_STRIPE_ROWS, options.getStripeRowCountValue());
+    this.rowsPerCheck =
+        Math.max(
+            1,
+            Math.min(
+                maxStripeRows, OrcConf.ROWS_BETWEEN_CHECKS.getLong(options.getConfiguration())));
+    TypeDescription schema = options.getSchema();
+    this.batch = schema.createRowBatch(TypeDescription.RowBatchVersion.USE_DECIMAL64, BATCH_ROWS);
+    int inputStructId = schema.getId();
+    if (acidEncoder != null) {
+      inputStructId =
+          acidEncoder.hasTableRows()
+              ? schema.getChildren().get(OrcLayout.ROW_STRUCT_POSITION).getId()
+              : -1;
+    }
+    this.encoder = new OrcFileEncoder(options, batch.cols, inputStructId);
   }
 
   /**
@@ -139,14 +174,11 @@ public final class OrcFileWriter implements FileWriter {
         .withTableParameters(write.tableParameters())
         .serdeProperties()
         .forEach(properties::setProperty);
-    SinkMemoryManager memoryManager = new SinkMemoryManager();
+
     OrcFile.WriterOptions options =
         parseWriterOptions(properties, hadoop)
             .fileSystem(fileSystem)
             .setSchema(schema)
-            .memory(memoryManager)
-            .callback(eventEncoder)
-            .useUTCTimestamp(true)
             .setProlepticGregorian(!isIceberg);
     if (!properties.containsKey("orc.compress")) {
       options.compress(
@@ -158,8 +190,7 @@ public final class OrcFileWriter implements FileWriter {
     if (!properties.containsKey("orc.compress.size")) {
       options.bufferSize(COMPRESSION_CHUNK_BYTES);
     }
-    VectorizedRowBatch batch =
-        schema.createRowBatch(TypeDescription.RowBatchVersion.USE_DECIMAL64, BATCH_ROWS);
+
     OrcColumnWriter[] columnWriters = new OrcColumnWriter[write.columns().size()];
     for (int i = 0; i < columnWriters.length; i++) {
       columnWriters[i] =
@@ -176,14 +207,7 @@ public final class OrcFileWriter implements FileWriter {
             options.getBlockSize());
     try {
       options.physicalWriter(SelectiveCompression.createPhysicalWriter(outputStream, options));
-      return new OrcFileWriter(
-          path,
-          outputStream,
-          OrcFile.createWriter(path, options),
-          memoryManager,
-          batch,
-          columnWriters,
-          eventEncoder);
+      return new OrcFileWriter(path, outputStream, options, columnWriters, eventEncoder);
     } catch (IllegalArgumentException e) {
       outputStream.close();
       throw new NyalaException(
@@ -256,6 +280,7 @@ public final class OrcFileWriter implements FileWriter {
 
   @Override
   public void write(ColumnView[] input, int[] rowNumbers, int count) throws IOException {
+    beginChange();
     for (int from = 0; from < count; from += BATCH_ROWS) {
       int size = Math.min(BATCH_ROWS, count - from);
       batch.reset();
@@ -264,22 +289,56 @@ public final class OrcFileWriter implements FileWriter {
               ? batch.cols
               : acidEncoder.fillAcidColumns(input, rowNumbers, from, size, batch);
       for (int i = 0; i < targets.length; i++) {
-        columnWriters[i].copy(input[i], rowNumbers, from, size, targets[i]);
+        if (encoder.needsVector(i)) {
+          columnWriters[i].copy(input[i], rowNumbers, from, size, targets[i]);
+        }
       }
-      batch.size = size;
-      writer.addRowBatch(batch);
+      encoder.write(input, rowNumbers, from, size);
+      rowsSinceCheck += size;
+      if (rowsSinceCheck >= rowsPerCheck) {
+        rowsSinceCheck = 0;
+        if (encoder.stripeBytes() > options.getStripeSize()
+            || encoder.rowsInStripe() >= maxStripeRows) {
+          endStripe();
+        }
+      }
+      if (encoder.stripeBytes() > MAX_STRIPE_BYTES) {
+        endStripe();
+      }
     }
     rowCount += count;
+    isChanging = false;
+  }
+
+  private void beginChange() throws IOException {
+    if (isChanging) {
+      throw new IOException(
+          "Cannot continue the file " + path + ", because an earlier write failed");
+    }
+    isChanging = true;
+  }
+
+  private void endStripe() throws IOException {
+    if (encoder.rowsInStripe() > 0) {
+      encoder.endStripe();
+      if (acidEncoder != null) {
+        acidEncoder.endStripe();
+      }
+    }
   }
 
   @Override
   public long bufferBytes() {
-    return writer.estimateMemory();
+    return encoder.heapBytes();
   }
 
   @Override
   public void flush() throws IOException {
-    memoryManager.flushStripe();
+    if (encoder.encodedBytes() >= MIN_FLUSHED_STRIPE_BYTES) {
+      beginChange();
+      endStripe();
+      isChanging = false;
+    }
   }
 
   @Override
@@ -295,54 +354,20 @@ public final class OrcFileWriter implements FileWriter {
   /** Completes and closes the file. Returns the length of the file in bytes. */
   @Override
   public long finish() throws IOException {
-    writer.close();
+    beginChange();
+    endStripe();
+    encoder.finish(acidEncoder == null ? Map.of() : acidEncoder.footerEntries());
     return outputStream.getPos();
   }
 
   @Override
   public void abandon() {
     try {
-      // Close only the stream. Closing the ORC writer would write its buffered data.
+
       outputStream.close();
     } catch (IOException | RuntimeException e) {
       // The failure can be ignored, because the caller deletes abandoned files.
       LOG.debug("Closing {} failed", path, e);
-    }
-  }
-
-  /**
-   * A replacement for ORC's memory manager that never reduces the stripe size. Nyala's table sink
-   * manages the memory instead. The table sink is the object that owns all open file writers while
-   * rows are written to a table. The sink triggers {@link #flushStripe} when memory is short.
-   */
-  private static final class SinkMemoryManager implements MemoryManager {
-    private @Nullable Callback writerCallback;
-
-    /** Writes the current stripe if it has any rows. */
-    void flushStripe() throws IOException {
-      if (writerCallback != null) {
-        writerCallback.checkMemory(0);
-      }
-    }
-
-    @Override
-    public void addWriter(Path path, long requestedAllocation, Callback callback) {
-      writerCallback = callback;
-    }
-
-    @Override
-    public void removeWriter(Path path) {
-      writerCallback = null;
-    }
-
-    @Override
-    @Deprecated
-    public void addedRow(int rowCount) {}
-
-    @Override
-    public long checkMemory(long previousAllocation, Callback callback) throws IOException {
-      callback.checkMemory(1.0);
-      return previousAllocation;
     }
   }
 }

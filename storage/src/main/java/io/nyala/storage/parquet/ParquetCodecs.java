@@ -30,7 +30,8 @@ import org.brotli.dec.BrotliInputStream;
  * for row group filtering. Stateless.
  */
 final class ParquetCodecs implements CompressionCodecFactory {
-  private static final int ZSTD_LEVEL = 3;
+  /** Higher levels make encoded pages hardly smaller, and take much longer. */
+  private static final int ZSTD_LEVEL = 1;
 
   /**
    * Returns the decompressor of a codec.

@@ -104,6 +104,38 @@ abstract class ColumnGatherer {
     return nonNullCount;
   }
 
+  /**
+   * Returns the values at the given positions, in any order. Leaves out repeats if the values lie
+   * close together, so that fewer values must be hashed.
+   */
+  static long[] withFewerRepeats(
+      long[] values, int[] positions, int count, long smallest, long largest) {
+    long range = largest - smallest;
+    if (range < 0 || range >= 8L * count) {
+      long[] all = new long[count];
+      for (int i = 0; i < count; i++) {
+        all[i] = values[positions[i]];
+      }
+      return all;
+    }
+    long[] bitmap = new long[(int) (range / Long.SIZE) + 1];
+    for (int i = 0; i < count; i++) {
+      long offset = values[positions[i]] - smallest;
+      bitmap[(int) (offset >>> 6)] |= 1L << offset;
+    }
+    int remaining = 0;
+    for (long word : bitmap) {
+      remaining += Long.bitCount(word);
+    }
+    long[] distinct = new long[remaining];
+    for (int i = 0; i < bitmap.length; i++) {
+      for (long word = bitmap[i]; word != 0; word &= word - 1) {
+        distinct[--remaining] = smallest + (long) i * Long.SIZE + Long.numberOfTrailingZeros(word);
+      }
+    }
+    return distinct;
+  }
+
   final void addDistinctLong(long value) {
     // A dense sketch has seen far more values than the cache holds.
     if (distinctSketch.isDense() || addToRecentValuesIfAbsent(value)) {

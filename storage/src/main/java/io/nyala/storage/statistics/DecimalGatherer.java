@@ -59,7 +59,14 @@ final class DecimalGatherer extends ColumnGatherer {
       long value = values[positions[i]];
       smallest = Math.min(smallest, value);
       largest = Math.max(largest, value);
-      addToSketches(nearestDouble(value >> 63, value));
+    }
+    for (long value : withFewerRepeats(values, positions, count, smallest, largest)) {
+      addDistinctDouble(nearestDouble(value >> 63, value));
+    }
+    QuantileSketch quantiles = histogram;
+    for (int i = 0; quantiles != null && i < count; i++) {
+      long value = values[positions[i]];
+      quantiles.add((float) nearestDouble(value >> 63, value));
     }
     if (count > 0) {
       updateMinAndMax(smallest >> 63, smallest);

@@ -24,16 +24,18 @@ final class LongGatherer extends ColumnGatherer {
   @Override
   void gather(FlatVector vector, int[] positions, int count) {
     long[] values = ((LongVector) vector).values();
-    long smallest = minimum;
-    long largest = maximum;
+    long smallest = Long.MAX_VALUE;
+    long largest = Long.MIN_VALUE;
     for (int i = 0; i < count; i++) {
       long value = values[positions[i]];
       smallest = Math.min(smallest, value);
       largest = Math.max(largest, value);
+    }
+    for (long value : withFewerRepeats(values, positions, count, smallest, largest)) {
       addDistinctLong(value);
     }
-    minimum = smallest;
-    maximum = largest;
+    minimum = Math.min(minimum, smallest);
+    maximum = Math.max(maximum, largest);
     QuantileSketch quantiles = histogram;
     if (quantiles != null) {
       for (int i = 0; i < count; i++) {

@@ -5,6 +5,7 @@ import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.storage.format.ByteOutputBuffer;
 import io.nyala.storage.format.ColumnView;
+import io.nyala.storage.format.PlainDictionary;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -99,21 +100,11 @@ public final class ChunkEncoder {
         || isDictionaryFull()) {
       endPage();
     }
-    FlatVector values = input.values();
-    boolean[] nulls = values.nulls();
     int[] positions = new int[count];
-    int found = 0;
-    for (int i = 0; i < count; i++) {
-      int position = input.position(rows[from + i]);
-      if (nulls != null && nulls[position]) {
-        nullRows.set(rowCount + i);
-      } else {
-        positions[found++] = position;
-      }
-    }
+    int found = input.findValues(rows, from, positions, nullRows, rowCount);
     rowCount += count;
     if (found > 0) {
-      addValues(values, positions, found);
+      addValues(input.values(), positions, found);
     }
   }
 

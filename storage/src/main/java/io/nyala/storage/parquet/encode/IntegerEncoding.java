@@ -3,6 +3,7 @@ package io.nyala.storage.parquet.encode;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.storage.format.ByteOutputBuffer;
+import io.nyala.storage.format.PlainDictionary;
 import org.apache.parquet.column.statistics.Statistics;
 import org.apache.parquet.io.api.Binary;
 

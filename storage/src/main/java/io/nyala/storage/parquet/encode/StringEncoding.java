@@ -2,8 +2,8 @@ package io.nyala.storage.parquet.encode;
 
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.FlatVector;
-import io.nyala.spi.vector.ShortBytes;
 import io.nyala.storage.format.ByteOutputBuffer;
+import io.nyala.storage.format.PlainDictionary;
 import java.util.Arrays;
 import org.apache.parquet.column.statistics.Statistics;
 import org.apache.parquet.io.api.Binary;
@@ -11,18 +11,11 @@ import org.apache.parquet.io.api.Binary;
 /** Encodes strings and binary values as BYTE_ARRAY. */
 final class StringEncoding implements ValueEncoding {
 
-  static void writePlain(byte[] data, int start, int length, ByteOutputBuffer out) {
-    byte[] bytes = out.reserve(length + Long.BYTES);
-    LITTLE_ENDIAN_LONGS.set(bytes, out.size(), (long) length);
-    ShortBytes.append(data, start, bytes, out.size() + Integer.BYTES, length);
-    out.advance(Integer.BYTES + length);
-  }
-
   @Override
   public void writePlain(FlatVector values, int[] positions, int count, ByteOutputBuffer out) {
     BytesVector strings = (BytesVector) values;
     for (int i = 0; i < count; i++) {
-      writePlain(
+      PlainDictionary.writePlainString(
           strings.data(), strings.starts()[positions[i]], strings.lengths()[positions[i]], out);
     }
   }
@@ -78,21 +71,6 @@ final class StringEncoding implements ValueEncoding {
       PlainDictionary dictionary,
       int[] ids,
       int at) {
-    BytesVector strings = (BytesVector) values;
-    // If rows share the values of the vector, each value is looked up once.
-    int[] entryPlusOne = strings.size() < count ? new int[strings.size()] : null;
-    for (int i = 0; i < count; i++) {
-      int position = positions[i];
-      int entry = entryPlusOne == null ? -1 : entryPlusOne[position] - 1;
-      if (entry < 0) {
-        entry =
-            dictionary.findOrAdd(
-                strings.data(), strings.starts()[position], strings.lengths()[position]);
-        if (entryPlusOne != null) {
-          entryPlusOne[position] = entry + 1;
-        }
-      }
-      ids[at + i] = entry;
-    }
+    dictionary.findOrAddAll((BytesVector) values, positions, count, ids, at);
   }
 }

@@ -2,6 +2,7 @@ package io.nyala.storage.parquet.encode;
 
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.storage.format.ByteOutputBuffer;
+import io.nyala.storage.format.PlainDictionary;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -1,0 +1,25 @@
+package io.nyala.storage.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PlainDictionaryTest {
+  @ParameterizedTest
+  @ValueSource(longs = {0, -50_000, Long.MAX_VALUE - 100_000, Long.MIN_VALUE})
+  void numbersEntriesInTheOrderOfTheirArrival(long base) {
+    Random random = new Random(base);
+    PlainDictionary dictionary = new PlainDictionary();
+    Map<Long, Integer> expected = new HashMap<>();
+    for (int i = 0; i < 300_000; i++) {
+      long number = base + random.nextInt(200_000);
+      int entry = expected.computeIfAbsent(number, key -> expected.size());
+      assertThat(dictionary.findOrAdd(number, Long.BYTES)).isEqualTo(entry);
+    }
+    assertThat(dictionary.bytes().size()).isEqualTo(Long.BYTES * expected.size());
+  }
+}
