@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,9 +22,12 @@ public final class SandboxWarmUp {
    * off.
    */
   public static void configure(Sandbox sandbox, Duration limit) throws IOException {
-    Files.writeString(
-        Files.createDirectories(sandbox.layout().root()).resolve("site.properties"),
-        "nyala.coordinator.warmup.time=" + limit.toMillis());
+    Path file = Files.createDirectories(sandbox.layout().root()).resolve("site.properties");
+    String key = "nyala.coordinator.warmup.time";
+    List<String> lines = new ArrayList<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
+    lines.removeIf(line -> line.startsWith(key));
+    lines.add(key + "=" + limit.toMillis());
+    Files.write(file, lines);
   }
 
   /** Waits until the log of a newly started executor reports the end of its warm-up. */

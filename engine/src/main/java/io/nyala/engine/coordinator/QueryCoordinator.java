@@ -26,6 +26,7 @@ import java.util.function.Function;
 
 /** Runs distributed plans on the cluster. Thread-safe. */
 public final class QueryCoordinator {
+  private final ClusterMembership membership;
   private final ReachableExecutors reachableExecutors;
   private final Function<RpcAddress, RpcClient> clients;
   private final ColocatedExecutors colocatedExecutors;
@@ -52,6 +53,7 @@ public final class QueryCoordinator {
             membership,
             ExecutorProbe.maxWait(config.executorTimeout()),
             node -> ping(clients.apply(node.address()), config));
+    this.membership = membership;
     this.clients = clients;
     this.colocatedExecutors = new ColocatedExecutors(clients);
     this.pageFetcher = TaskProtocol.createPageFetcher(clients);
@@ -112,7 +114,7 @@ public final class QueryCoordinator {
    * not block.
    */
   public void offerWarmUp(List<WarmUpPlan> plans) {
-    new WarmUpOffers(reachableExecutors, clients, plans).start();
+    new WarmUpOffers(membership, clients, plans).start();
   }
 
   /** Returns the number of running queries. */

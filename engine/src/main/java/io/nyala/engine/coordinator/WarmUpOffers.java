@@ -51,7 +51,7 @@ final class WarmUpOffers {
     }
   }
 
-  /** Returns the members that are new. */
+  /** Records all members as recipients, and returns those that were not recorded yet. */
   private synchronized List<ExecutorNode> recordRecipients(List<ExecutorNode> members) {
     recipients.retainAll(Set.copyOf(members));
     return members.stream().filter(recipients::add).toList();

@@ -77,8 +77,8 @@ public final class ExchangeClient implements AutoCloseable {
    */
   private @Nullable Long waitingForMemorySinceNanos;
 
-  /** Whether fetching has stopped because the buffer is full. */
-  private boolean isBufferFull;
+  /** Whether fetching has stopped until {@link #poll} needs more pages. */
+  private boolean isFetchingPaused;
 
   private volatile boolean fetchesAhead = true;
   private boolean closed;
@@ -185,9 +185,9 @@ public final class ExchangeClient implements AutoCloseable {
   private void fetchFromIdleProducers() {
     List<Producer> toFetch = new ArrayList<>();
     synchronized (lock) {
-      isBufferFull =
+      isFetchingPaused =
           fetchesAhead ? bufferedBytes >= bufferLimitBytes.getAsLong() : !pages.isEmpty();
-      if (closed || failure != null || isBufferFull) {
+      if (closed || failure != null || isFetchingPaused) {
         return;
       }
       for (Producer producer : producers) {
@@ -325,7 +325,7 @@ public final class ExchangeClient implements AutoCloseable {
       page = pages.poll();
       bufferedBytes -= page == null ? 0 : page.bytes();
       shouldResumeFetching =
-          isBufferFull
+          isFetchingPaused
               && (fetchesAhead ? bufferedBytes < bufferLimitBytes.getAsLong() : page == null);
     }
     if (shouldResumeFetching) {

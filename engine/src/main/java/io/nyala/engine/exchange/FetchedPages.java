@@ -4,6 +4,7 @@ import io.nyala.engine.page.Page;
 import io.nyala.spi.wire.WireReader;
 import io.nyala.spi.wire.WireWriter;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -57,6 +58,13 @@ public record FetchedPages(List<Page> pages, boolean finished) {
 
   public static FetchedPages read(WireReader in) {
     boolean finished = in.readBoolean();
-    return new FetchedPages(in.readList(r -> new Page.Encoded(r.readBytesAsView())), finished);
+    int count = in.readCount();
+    List<Page> pages = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      // A view keeps the whole response in memory, so only a single page may be a view.
+      pages.add(
+          new Page.Encoded(count == 1 ? in.readBytesAsView() : ByteBuffer.wrap(in.readBytes())));
+    }
+    return new FetchedPages(pages, finished);
   }
 }

@@ -52,7 +52,7 @@ public sealed interface Page {
     }
   }
 
-  /** A page that holds the batch in its binary form. The pages of one response share its array. */
+  /** A page that holds the batch in its binary form. */
   record Encoded(ByteBuffer encoded) implements Page {
     @Override
     public long bytes() {

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * writes.
  */
 final class PageColumnReader {
-  /** Ints pass through a small array of longs, which stays in the cache of the processor. */
+  /**
+   * The number of ints that are decoded at a time. Their scratch array stays in the processor's
+   * cache.
+   */
   private static final int INTS_PER_STEP = 256;
 
   private PageColumnReader() {}
@@ -145,7 +148,7 @@ final class PageColumnReader {
     for (int from = 0; from < count; from += INTS_PER_STEP) {
       int length = Math.min(INTS_PER_STEP, count - from);
       in.readFixedWidth(numbers, length, min, width);
-      long signs = 0;
+      long signs = 0; // becomes negative if a number is below 0 or above max
       for (int i = 0; i < length; i++) {
         signs |= numbers[i] | (max - numbers[i]);
         result[from + i] = (int) numbers[i];

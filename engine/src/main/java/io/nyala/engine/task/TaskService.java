@@ -75,6 +75,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
   /** The number of queries that are being created, and are not in {@link #queries} yet. */
   private final AtomicInteger queriesInCreation = new AtomicInteger();
 
+  private volatile long lastQueryNanos = System.nanoTime();
   private volatile boolean isDraining;
   private volatile Consumer<ByteBuffer> warmUpHandler = plans -> {};
 
@@ -204,6 +205,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     // Count the query before checking whether new queries are refused. A concurrent drain (graceful
     // shutdown) then either waits for this query or refuses it.
     queriesInCreation.incrementAndGet();
+    lastQueryNanos = System.nanoTime();
     try {
       requireNotDraining();
       return createTasks(request);
@@ -276,6 +278,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
       logQueryStart(query);
       return CompletableFuture.completedFuture(new RunResponse(status, pages, false));
     }
+    lastQueryNanos = System.nanoTime();
     queries.remove(query.attemptId(), query);
     return query.release().thenApply(last -> new RunResponse(last, pages, true));
   }
@@ -331,6 +334,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
    * lists no tasks.
    */
   private CompletableFuture<ByteBuffer> release(QueryTasks.QueryAttemptId key) {
+    lastQueryNanos = System.nanoTime();
     QueryTasks query = queries.remove(key);
     if (query == null) {
       return CompletableFuture.completedFuture(
@@ -463,6 +467,11 @@ public final class TaskService implements RpcHandler, AutoCloseable {
         services.memory().reservedBytes(),
         services.memory().limitBytes(),
         spill == null ? 0 : spill.usedBytes());
+  }
+
+  /** Returns whether this executor takes queries, but has had none for the given time. */
+  public boolean isIdleFor(Duration time) {
+    return !isDraining && queryCount() == 0 && System.nanoTime() - lastQueryNanos >= time.toNanos();
   }
 
   /** Returns the number of queries that have not been released. */

@@ -298,6 +298,10 @@ public final class TestCluster implements AutoCloseable {
     return services.get(executor).call(new RpcCaller(COORDINATOR, "local"), method, request);
   }
 
+  public TaskService service(int executor) {
+    return services.get(executor);
+  }
+
   /**
    * Tells of all calls between the processes from now on.
    *

@@ -157,7 +157,8 @@ public final class CoordinatorKeys {
           600_000,
           "ms",
           "Time after its start during which the coordinator may plan built-in queries in the background, so that"
-              + " the first real queries are planned faster. The warm-up pauses while statements run. 0 disables it.");
+              + " the first real queries are planned faster. Executors warm up with these plans."
+              + " 0 disables it, and executors then get no plans from this coordinator.");
 
   public static final List<ConfigKey<?>> KEYS =
       List.of(

@@ -92,7 +92,7 @@ final class KnownKeys {
           section("Pool definitions and limits", orderedSet(COORDINATOR), PoolFile.KEYS),
           section("Storage and catalog", COORDINATOR_AND_EXECUTOR, StorageConfig.keys()),
           section("Compaction", orderedSet(COORDINATOR), CompactionConfig.KEYS),
-          section("Executor address and rack", orderedSet(EXECUTOR), ExecutorKeys.KEYS),
+          section("Executor address, rack and warm-up", orderedSet(EXECUTOR), ExecutorKeys.KEYS),
           section("Engine", orderedSet(EXECUTOR), EngineConfig.KEYS),
           section("Spilling to disk", orderedSet(EXECUTOR), SpillConfig.KEYS),
           section("User-defined functions", COORDINATOR_AND_EXECUTOR, FunctionProcessConfig.KEYS),

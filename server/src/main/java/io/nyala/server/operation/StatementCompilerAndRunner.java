@@ -199,9 +199,19 @@ final class StatementCompilerAndRunner {
     }
     ResultSpool spool = operation.resultSpool().get();
     return new ResultConsumer() {
+      /**
+       * The total length of the pauses since the last batch. No further pause begins once it
+       * exceeds the maximum delay, so the result keeps moving.
+       */
+      private long pausedNanos;
+
       @Override
       public void yieldToOtherPools() {
-        gate.pause(operation.workload().poolName());
+        if (pausedNanos < ProcessorGate.MAX_DELAY.toNanos()) {
+          long beginNanos = System.nanoTime();
+          gate.pause(operation.workload().poolName());
+          pausedNanos += System.nanoTime() - beginNanos;
+        }
       }
 
       @Override
@@ -211,6 +221,7 @@ final class StatementCompilerAndRunner {
 
       @Override
       public void accept(VectorBatch batch) {
+        pausedNanos = 0;
         spool.accept(batch);
       }
 

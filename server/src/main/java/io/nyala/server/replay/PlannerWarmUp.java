@@ -7,7 +7,6 @@ import io.nyala.engine.warmup.WarmUpColumn;
 import io.nyala.engine.warmup.WarmUpPlan;
 import io.nyala.engine.warmup.WarmUpTable;
 import io.nyala.planner.Planner;
-import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.process.DaemonThreads;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -47,8 +47,11 @@ public final class PlannerWarmUp implements AutoCloseable {
 
   private final Duration timeLimit;
   private final Thread thread = DaemonThreads.create(this::runAndLog, "nyala-warm-up");
-  private volatile BooleanSupplier isBusy = () -> true;
-  private volatile Consumer<List<WarmUpPlan>> planReceiver = plans -> {};
+  private final CountDownLatch coordinatorStarted = new CountDownLatch(1);
+
+  // These two fields are set before coordinatorStarted opens.
+  private BooleanSupplier isBusy = () -> true;
+  private Consumer<List<WarmUpPlan>> planReceiver = plans -> {};
 
   PlannerWarmUp(Duration timeLimit) {
     this.timeLimit = timeLimit;
@@ -57,7 +60,8 @@ public final class PlannerWarmUp implements AutoCloseable {
   /**
    * Starts the warm-up.
    *
-   * @param timeLimit no query is begun after this time; zero disables the warm-up
+   * @param timeLimit the longest duration after the coordinator has started; zero disables the
+   *     warm-up
    */
   public static PlannerWarmUp start(Duration timeLimit) {
     PlannerWarmUp warmUp = new PlannerWarmUp(timeLimit);
@@ -71,13 +75,14 @@ public final class PlannerWarmUp implements AutoCloseable {
    * Lets the warm-up go on after its first query, which loads most classes. Call this method when
    * the coordinator has started, so that the other queries do not delay the start.
    *
-   * @param condition tells whether the coordinator is busy. The warm-up waits before each query
-   *     while this condition holds
+   * @param condition tells whether the coordinator is busy. While it is, the warm-up pauses before
+   *     each plan for the executors, and postpones all other plans
    * @param receiver gets the plans for the executors, if all of them are made within the time limit
    */
   public void continueUnlessBusy(BooleanSupplier condition, Consumer<List<WarmUpPlan>> receiver) {
     planReceiver = receiver;
     isBusy = condition;
+    coordinatorStarted.countDown();
   }
 
   private void runAndLog() {
@@ -102,27 +107,38 @@ public final class PlannerWarmUp implements AutoCloseable {
    * the time limit.
    */
   int run(int rounds) throws InterruptedException {
-    long deadline = System.nanoTime() + timeLimit.toNanos();
     BundlePlanner planner = new BundlePlanner(new Planner(), PlannerWarmUp::table);
     List<String> queries = queries();
-    List<WarmUpPlan> plans = new ArrayList<>();
+    int offeredCount = WarmUpPlan.MAX_EXECUTORS * queries.size();
+    List<WarmUpPlan> plans = new ArrayList<>(List.of(plan(planner, queries, 0)));
+    coordinatorStarted.await();
+    long deadline = System.nanoTime() + timeLimit.toNanos();
     while (plans.size() < rounds * queries.size() && System.nanoTime() - deadline < 0) {
-      if (!plans.isEmpty() && isBusy.getAsBoolean()) {
+      if (isBusy.getAsBoolean()) {
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-        continue;
+        if (plans.size() >= offeredCount) {
+          continue;
+        }
       }
-      int number = plans.size();
-      int executors = 1 + number / queries.size() % WarmUpPlan.MAX_EXECUTORS;
-      BundlePlanner.Origin origin =
-          new BundlePlanner.Origin(WarmUpTable.DATABASE, "warm-up-" + number, Instant.EPOCH);
-      PlannedQuery query =
-          planner.plan(origin, queries.get(number % queries.size()), Map.of(), executors);
-      plans.add(new WarmUpPlan(query.plan(), executors));
-      if (plans.size() == WarmUpPlan.MAX_EXECUTORS * queries.size()) {
+      plans.add(plan(planner, queries, plans.size()));
+      if (plans.size() == offeredCount) {
         planReceiver.accept(List.copyOf(plans));
       }
     }
     return plans.size();
+  }
+
+  /**
+   * Makes the plan with the given number. The number of executors changes with each round through
+   * the queries.
+   */
+  private static WarmUpPlan plan(BundlePlanner planner, List<String> queries, int number) {
+    int executors = 1 + number / queries.size() % WarmUpPlan.MAX_EXECUTORS;
+    BundlePlanner.Origin origin =
+        new BundlePlanner.Origin(WarmUpTable.DATABASE, "warm-up-" + number, Instant.EPOCH);
+    return new WarmUpPlan(
+        planner.plan(origin, queries.get(number % queries.size()), Map.of(), executors).plan(),
+        executors);
   }
 
   static List<String> queries() {

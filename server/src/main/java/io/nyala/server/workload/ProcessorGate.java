@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * for its {@link Turn} holds no thread. Thread-safe.
  */
 public final class ProcessorGate {
-  static final Duration MAX_DELAY = Duration.ofMillis(200);
+  public static final Duration MAX_DELAY = Duration.ofMillis(200);
 
   /**
    * How long a pool still counts as active after its last call. The delay helps because a client
@@ -121,7 +121,7 @@ public final class ProcessorGate {
 
   private final int processors;
 
-  /** Whether one task of a light pool, with its reserved processors, leaves none to heavy pools. */
+  /** Whether one light task and the reserved processors occupy all processors. */
   private final boolean hasFewProcessors;
 
   private final LongSupplier clock;

@@ -77,8 +77,8 @@ final class RecordCipher {
   }
 
   /**
-   * Encrypts a header and a payload as one record, which is {@link #GCM_TAG_BYTES} longer than both
-   * together.
+   * Encrypts a header and a payload as one record into {@code ciphertext}. The record also has a
+   * tag of {@link #GCM_TAG_BYTES}.
    */
   void encrypt(ByteBuffer header, ByteBuffer payload, ByteBuffer ciphertext)
       throws GeneralSecurityException {

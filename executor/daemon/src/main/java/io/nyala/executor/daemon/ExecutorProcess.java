@@ -126,7 +126,7 @@ public final class ExecutorProcess implements AutoCloseable {
                 config.lifecycle().workDirectory(),
                 config.lifecycle().warmUpTime(),
                 services.expressions(),
-                () -> service.queryCount() > 0,
+                () -> !service.isIdleFor(ExecutorWarmUp.IDLE_TIME),
                 onFatalError));
     service.onWarmUpOffer(warmUp::startOnce);
     FileAuditLog audit = registerForClose(config.auditFileOpener().get());

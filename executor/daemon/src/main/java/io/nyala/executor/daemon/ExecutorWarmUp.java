@@ -40,7 +40,8 @@ public final class ExecutorWarmUp implements AutoCloseable {
   private static final long QUERY_MEMORY_BYTES = 96 << 20;
 
   /**
-   * The memory limits of real queries do not count the warm-up, so the heap needs room beyond them.
+   * The smallest usable heap with which the warm-up runs. Its memory lies outside the limits of
+   * real queries.
    */
   private static final long MIN_HEAP_BYTES = 1536L << 20;
 
@@ -51,12 +52,13 @@ public final class ExecutorWarmUp implements AutoCloseable {
       List.of(CACHE_BYTES, NO_CACHE, CACHE_BYTES, NO_CACHE, CACHE_BYTES);
 
   private static final long BUSY_CHECK_MILLIS = 5;
+  private static final long IDLE_CHECK_MILLIS = 100;
 
   /**
    * The executor must be idle for this time, so that the warm-up does not start between the queries
    * of a script.
    */
-  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final Duration IDLE_TIME = Duration.ofSeconds(1);
 
   private static final long CLOSE_WAIT_MILLIS = 2000;
 
@@ -112,8 +114,7 @@ public final class ExecutorWarmUp implements AutoCloseable {
 
   private void runAndLog(ByteBuffer plans) {
     if (Runtime.getRuntime().maxMemory() < MIN_HEAP_BYTES) {
-      LOG.info(
-          "The warm-up is skipped, because the heap is smaller than {} MiB", MIN_HEAP_BYTES >> 20);
+      LOG.info("The warm-up is skipped, because it needs a heap of about 2 GB");
       return;
     }
     long begin = System.nanoTime();
@@ -176,7 +177,8 @@ public final class ExecutorWarmUp implements AutoCloseable {
   }
 
   /**
-   * Returns false if the query was cancelled, because a real query has arrived or the time is over.
+   * Reads a result to its end. Returns false if the query was cancelled instead, because a real
+   * query has arrived or the time is over.
    */
   private boolean discardResult(QueryExecution execution) throws InterruptedException {
     try (ResultStream results = execution.results()) {
@@ -191,18 +193,15 @@ public final class ExecutorWarmUp implements AutoCloseable {
     }
   }
 
-  /** Returns false if the time is over. */
+  /** Waits until the executor is idle. Returns false if the time is over. */
   private boolean awaitIdleExecutor() throws InterruptedException {
-    long resumeNanos = System.nanoTime();
-    while (hasTimeLeft()) {
-      if (isBusy.getAsBoolean()) {
-        resumeNanos = System.nanoTime() + IDLE_NANOS;
-      } else if (System.nanoTime() - resumeNanos >= 0 && !Thread.currentThread().isInterrupted()) {
-        return true;
-      }
-      TimeUnit.MILLISECONDS.sleep(BUSY_CHECK_MILLIS);
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
     }
-    return false;
+    while (hasTimeLeft() && isBusy.getAsBoolean()) {
+      TimeUnit.MILLISECONDS.sleep(IDLE_CHECK_MILLIS);
+    }
+    return hasTimeLeft();
   }
 
   private boolean hasTimeLeft() {

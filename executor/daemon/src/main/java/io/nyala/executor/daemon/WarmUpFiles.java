@@ -22,6 +22,7 @@ import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
 import io.nyala.storage.split.HdfsBatchSourceFactory;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -53,6 +54,18 @@ final class WarmUpFiles implements AutoCloseable {
     boolean awaitNextStep() throws InterruptedException;
   }
 
+  /**
+   * The local file system, with its own byte counters. The cost ledger reads Hadoop's shared
+   * counters.
+   */
+  static final class UncountedFileSystem extends RawLocalFileSystem {
+    @Override
+    public void initialize(URI uri, Configuration configuration) throws IOException {
+      super.initialize(uri, configuration);
+      statistics = new Statistics(uri.getScheme());
+    }
+  }
+
   private final Path directory;
   private final Configuration hadoop = new Configuration(false);
   private final Map<WarmUpTable, List<Split>> splitsByTable = new EnumMap<>(WarmUpTable.class);
@@ -62,13 +75,13 @@ final class WarmUpFiles implements AutoCloseable {
   WarmUpFiles(Path directory) {
     this.directory = directory.toAbsolutePath();
     hadoop.set("fs.defaultFS", "file:///");
-    hadoop.set("fs.file.impl", RawLocalFileSystem.class.getName());
+    hadoop.set("fs.file.impl", UncountedFileSystem.class.getName());
     // Hadoop would otherwise share this file system with the rest of the process.
     hadoop.setBoolean("fs.file.impl.disable.cache", true);
     close();
   }
 
-  /** Returns false if the pacer has ended the warm-up before all files were complete. */
+  /** Writes all tables. Returns false if the pacer has ended the warm-up meanwhile. */
   boolean writeTables(Pacer pacer) throws IOException, InterruptedException {
     for (WarmUpTable table : WarmUpTable.values()) {
       List<Split> splits = new ArrayList<>();

@@ -238,7 +238,7 @@ final class SandboxConfiguration {
             .set("nyala.thrift.http.zookeeper.namespace", "hiveserver2-http")
             .set("nyala.thrift.http.zookeeper.ha.namespace", "hs2ActivePassiveHA-http")
             .set("nyala.ingest.enabled", "true")
-            // Turn off the planner's warm-up, because the other processes of the sandbox need the
+            // Turn off the warm-up, because the other processes of the sandbox need the
             // CPU time while they start.
             .set("nyala.coordinator.warmup.time", 0)
             .set("nyala.compaction.threads", "1")

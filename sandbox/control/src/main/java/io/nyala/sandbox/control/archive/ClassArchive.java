@@ -17,9 +17,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -35,19 +33,19 @@ import java.util.zip.ZipException;
  * The archive for class data sharing of one directory of jars, such as {@code lib/coordinator}. A
  * JVM maps the archive into memory, and so need not find, unpack, parse and verify these classes.
  *
- * <p>The archive has two files in the directory {@code archives} of the distribution:
+ * <p>The archive has three parts in the directory {@code archives} of the distribution:
  *
  * <ul>
  *   <li>{@code <library>.jsa} is a dynamic archive, see "Application Class Data Sharing" in the
  *       JDK's manual of the command {@code java}.
  *   <li>{@code <library>.jar} lists the archived jars in its manifest. It must be the first entry
  *       of the class path, because the JVM ignores an archive if the class path begins otherwise.
+ *   <li>{@code <library>.own} has copies of Nyala's own jars. The archive is used only while these
+ *       jars equal their copies. The JVM itself compares only sizes and times, and a reproducible
+ *       build gives all jars the same time.
  * </ul>
  *
- * <p>The JVM recognizes a changed jar only by its size and modification time, and a reproducible
- * build gives all of Nyala's jars the same time. An archive is therefore used only if it is newer
- * than the last status change (ctime) of these jars, which no copy or unpacking preserves. The
- * script {@code bin/nyala} has the same rule and file names.
+ * <p>The script {@code bin/nyala} has the same rule and file names.
  */
 public final class ClassArchive {
   /** The libraries that have a list of classes, the largest first. */
@@ -69,7 +67,7 @@ public final class ClassArchive {
    * A JVM that cannot use the archive, for example after an upgrade, starts without it.
    */
   public List<String> classPathOptions(String classPath) {
-    return isNewerThanOwnJars()
+    return existsForOwnJars()
         ? List.of(
             "-XX:SharedArchiveFile=" + file("jsa"),
             "-cp",
@@ -77,23 +75,33 @@ public final class ClassArchive {
         : List.of("-cp", classPath);
   }
 
-  private boolean isNewerThanOwnJars() {
+  private boolean existsForOwnJars() {
     try {
-      FileTime archiveTime = Files.getLastModifiedTime(file("jsa"));
-      for (Path jar : jars()) {
-        if (isOwn(jar)
-            && archiveTime.compareTo((FileTime) Files.getAttribute(jar, "unix:ctime")) < 0) {
+      for (Path jar : ownJars()) {
+        if (Files.mismatch(jar, file("own").resolve(nameOf(jar))) >= 0) {
           return false;
         }
       }
-      return true;
+      return Files.exists(file("jsa"));
     } catch (IOException e) {
-      return false; // usually there is no archive
+      return false; // a copy is missing
     }
   }
 
-  private static boolean isOwn(Path jar) {
-    return nameOf(jar).startsWith("nyala-");
+  private List<Path> ownJars() throws IOException {
+    return jars().stream().filter(jar -> nameOf(jar).startsWith("nyala-")).toList();
+  }
+
+  private void copyOwnJars() throws IOException {
+    setPermissions(Files.createDirectories(file("own")), "rwxr-xr-x");
+    try (Stream<Path> oldCopies = Files.list(file("own"))) {
+      for (Path copy : oldCopies.toList()) {
+        Files.delete(copy);
+      }
+    }
+    for (Path jar : ownJars()) {
+      setPermissions(Files.copy(jar, file("own").resolve(nameOf(jar))), "rw-r--r--");
+    }
   }
 
   /**
@@ -118,10 +126,6 @@ public final class ClassArchive {
    */
   public boolean update() throws IOException, InterruptedException {
     if (isUpToDate()) {
-      if (!isNewerThanOwnJars()) {
-        // A build has copied the same jars again.
-        Files.setLastModifiedTime(file("jsa"), FileTime.from(Instant.now()));
-      }
       return false;
     }
     Path directory = home.resolve("archives");
@@ -136,6 +140,7 @@ public final class ClassArchive {
       }
       Files.deleteIfExists(file("jsa"));
       try {
+        copyOwnJars();
         writeJar();
         writeArchive();
       } finally {
@@ -147,7 +152,7 @@ public final class ClassArchive {
 
   /** Returns whether the archive was made for this JDK, these jars and this list of classes. */
   public boolean isUpToDate() throws IOException {
-    if (Files.notExists(file("jsa")) || Files.notExists(file("jar"))) {
+    if (!existsForOwnJars() || Files.notExists(file("jar"))) {
       return false;
     }
     try (JarFile jar = new JarFile(file("jar").toFile())) {
@@ -167,9 +172,6 @@ public final class ClassArchive {
         Stream.concat(Stream.of(jdk.resolve("lib/modules")), jars().stream()).toList()) {
       inputs.append(file.toRealPath()).append(Files.size(file));
       inputs.append(Files.getLastModifiedTime(file));
-      if (isOwn(file)) {
-        inputs.append(UUID.nameUUIDFromBytes(Files.readAllBytes(file)));
-      }
     }
     return UUID.nameUUIDFromBytes(inputs.toString().getBytes(UTF_8)).toString();
   }
@@ -198,8 +200,10 @@ public final class ClassArchive {
   private void writeArchive() throws IOException, InterruptedException {
     try {
       runPreloader(PreloadList.of(classList(), jars()));
-    } catch (IOException e) {
-      // Some JDKs fail on certain lambdas. An archive without any lambdas has most of the benefit.
+    } catch (IOException | IllegalArgumentException e) {
+      // Some JDKs fail on certain lambdas, and ASM refuses class files that are too new.
+      System.err.println(
+          "The archive of " + library + " cannot be created with lambdas; trying without them");
       runPreloader(PreloadList.of(classList(), List.of()));
     }
     publish(file("jsa"));
@@ -213,8 +217,7 @@ public final class ClassArchive {
             "-XX:TieredStopAtLevel=1",
             "-XX:MetaspaceSize=512m",
             "-Xmx512m",
-            // The table does not grow while an archive is written, and the default size makes
-            // look-ups slow.
+            // The JVM's symbol table does not grow while it writes an archive.
             "-XX:+IgnoreUnrecognizedVMOptions",
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:SymbolTableSize=1048576",
