@@ -30,8 +30,7 @@ import org.brotli.dec.BrotliInputStream;
  * for row group filtering. Stateless.
  */
 final class ParquetCodecs implements CompressionCodecFactory {
-  /** Higher levels make encoded pages hardly smaller, and take much longer. */
-  private static final int ZSTD_LEVEL = 1;
+  private static final int ZSTD_LEVEL = 3;
 
   /**
    * Returns the decompressor of a codec.
