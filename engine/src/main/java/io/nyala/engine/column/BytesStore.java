@@ -4,7 +4,6 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.ShortBytes;
-import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorSizes;
 import java.util.Arrays;
 
@@ -138,7 +137,7 @@ final class BytesStore extends ColumnStore {
   }
 
   @Override
-  public Vector gather(int[] rows, int count) {
+  public BytesVector gather(int[] rows, int count) {
     // Lengths and addresses are read before any bytes are copied. These reads are independent of
     // each other, so the processor can overlap their cache misses.
     int[] resultLengths = new int[count];

@@ -1,6 +1,7 @@
 package io.nyala.engine.column;
 
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
@@ -9,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores whole rows, with one {@link ColumnStore} per column. */
 public final class RowStore {
+  private static final int MIN_REPEATS_FOR_DICTIONARY = 2;
+
   private final ColumnStore[] columns;
   private int size;
 
@@ -95,6 +98,38 @@ public final class RowStore {
     Vector[] vectors = new Vector[columns.length];
     for (int i = 0; i < columns.length; i++) {
       vectors[i] = columns[i].gather(rows, count);
+    }
+    return vectors;
+  }
+
+  /**
+   * Like {@link #gatherColumns}, for rows that may repeat often. If the store has far fewer rows
+   * than the result, strings are returned with a dictionary of the requested rows. Later operators
+   * can then work on each string once. No row number may be -1.
+   */
+  public Vector[] gatherRepeatedRows(int[] rows, int count) {
+    if (size > count / MIN_REPEATS_FOR_DICTIONARY
+        || Arrays.stream(columns).noneMatch(BytesStore.class::isInstance)) {
+      return gatherColumns(rows, count);
+    }
+    int[] idPlusOne = new int[size];
+    int[] distinctRows = new int[size];
+    int distinctCount = 0;
+    int[] ids = new int[count];
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      if (idPlusOne[row] == 0) {
+        distinctRows[distinctCount++] = row;
+        idPlusOne[row] = distinctCount;
+      }
+      ids[i] = idPlusOne[row] - 1;
+    }
+    Vector[] vectors = new Vector[columns.length];
+    for (int i = 0; i < columns.length; i++) {
+      vectors[i] =
+          columns[i] instanceof BytesStore strings
+              ? new DictionaryVector(count, strings.gather(distinctRows, distinctCount), ids)
+              : columns[i].gather(rows, count);
     }
     return vectors;
   }

@@ -5,6 +5,7 @@ import io.nyala.semantics.vector.FlatVectorBuilder;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LazyVector;
@@ -23,20 +24,14 @@ import org.jspecify.annotations.Nullable;
  * <p>The generated code for a filter or projection has two variants, each generated on first use.
  * One variant reads flat vectors, which store one value per row. The other variant reads vectors of
  * any encoding. If the only input column is dictionary-encoded, the expressions are evaluated once
- * per dictionary entry instead of once per row.
+ * per dictionary entry instead of once per row. For a filter, {@link DictionaryFilter} does this
+ * with several columns too.
  */
 final class CompiledEvaluator implements ExpressionEvaluator {
   /**
-   * In {@link #filterResultsByEntry}, marks a dictionary entry for which the filter has not been
-   * evaluated yet.
+   * Longer results are computed for each row, so that the size limit of a batch counts each copy.
    */
-  private static final byte NOT_EVALUATED = 0;
-
-  /** Marks a dictionary entry for which the filter is true. */
-  private static final byte FILTER_TRUE = 1;
-
-  /** Marks a dictionary entry for which the filter is false or NULL. */
-  private static final byte FILTER_NOT_TRUE = 2;
+  private static final int MAX_SHARED_STRING_BYTES = 256;
 
   private final ExpressionCompiler compiler;
   private final List<Expression> expressions;
@@ -44,6 +39,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   private final EvaluationContext context;
   private final List<Integer> inputColumnIndexes;
   private final boolean deterministic;
+  private final DictionaryFilter dictionaryFilter;
 
   /**
    * Whether the expressions are leakproof: they never fail and reveal nothing about their
@@ -73,17 +69,11 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   /** Number of rows that have arrived before their variant of the code existed. */
   private long rowsWithoutProgram;
 
-  /** The dictionary whose results are cached; null until results are first cached. */
+  /** Whether a projection has a nested type, or has exceeded {@link #MAX_SHARED_STRING_BYTES}. */
+  private boolean hasLargeResults;
+
+  /** The dictionary whose projections are cached; null until results are first cached. */
   private @Nullable FlatVector cachedDictionary;
-
-  /** The result of the filter for each entry of {@link #cachedDictionary}. */
-  private byte[] filterResultsByEntry = {};
-
-  /** The number of entries of {@link #cachedDictionary} for which the filter has no result yet. */
-  private int unevaluatedEntryCount;
-
-  /** The ids of the dictionary entries for which the filter is about to be evaluated. */
-  private int[] entryIdsToEvaluate = {};
 
   /** For each projection, its results for all entries of {@link #cachedDictionary}. */
   private FlatVector @Nullable [] projectionResultsByEntry;
@@ -96,6 +86,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     this.compiler = compiler;
     this.expressions = List.copyOf(expressions);
     this.resultTypes = expressions.stream().map(Expression::type).toList();
+    this.hasLargeResults = resultTypes.stream().anyMatch(DataType::isNested);
     this.context = context;
     SortedSet<Integer> readColumns = new TreeSet<>();
     expressions.forEach(
@@ -103,6 +94,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     this.inputColumnIndexes = List.copyOf(readColumns);
     this.deterministic = expressions.stream().allMatch(ExpressionAnalysis::isDeterministic);
     this.leakproof = expressions.stream().allMatch(ExpressionAnalysis::isLeakproof);
+    this.dictionaryFilter = new DictionaryFilter(inputColumnIndexes, this::filterEachRow);
   }
 
   /**
@@ -191,14 +183,56 @@ final class CompiledEvaluator implements ExpressionEvaluator {
    * count} positions in {@code rows}.
    */
   Vector[] projectAll(VectorBatch batch, int[] rows, int count) {
-    DictionaryVector dictionary = leakproof ? findSingleDictionaryInput(batch) : null;
-    if (dictionary != null) {
-      FlatVector entries = dictionary.dictionary();
-      boolean hasCachedResults = entries == cachedDictionary && projectionResultsByEntry != null;
-      if (hasCachedResults || entries.size() <= count / 2) {
-        return projectByDictionary(dictionary, rows, count);
-      }
+    DictionaryVector dictionary = findSingleDictionaryInput(batch);
+    if (dictionary == null) {
+      return projectEachRow(batch, rows, count);
     }
+    boolean hasFewEntries = dictionary.dictionary().size() <= count / 2;
+    if (leakproof && (hasFewEntries || dictionary.dictionary() == cachedDictionary)) {
+      return projectByDictionary(dictionary, rows, count);
+    }
+    if (hasFewEntries && !hasLargeResults) {
+      Vector[] columns = tryProjectUsedEntries(dictionary, rows, count);
+      if (columns != null) {
+        return columns;
+      }
+      hasLargeResults = true;
+    }
+    return projectEachRow(batch, rows, count);
+  }
+
+  /**
+   * Evaluates the expressions once for each entry that the rows use. Returns null if a result is
+   * too large to be shared by rows.
+   */
+  private Vector @Nullable [] tryProjectUsedEntries(
+      DictionaryVector dictionary, int[] rows, int count) {
+    int[] resultPlusOne = new int[dictionary.dictionary().size()];
+    int[] usedEntries = new int[resultPlusOne.length];
+    int usedCount = 0;
+    int[] ids = new int[count];
+    for (int i = 0; i < count; i++) {
+      int entry = dictionary.ids()[rows[i]];
+      if (resultPlusOne[entry] == 0) {
+        usedEntries[usedCount++] = entry;
+        resultPlusOne[entry] = usedCount;
+      }
+      ids[i] = resultPlusOne[entry] - 1;
+    }
+    FlatVector[] results =
+        projectDictionaryEntries(dictionary.dictionary(), Arrays.copyOf(usedEntries, usedCount));
+    return Arrays.stream(results).allMatch(CompiledEvaluator::hasSmallValues)
+        ? withIds(results, ids)
+        : null;
+  }
+
+  private static boolean hasSmallValues(FlatVector values) {
+    return !(values instanceof BytesVector strings)
+        || Arrays.stream(strings.lengths(), 0, strings.size())
+            .allMatch(length -> length <= MAX_SHARED_STRING_BYTES);
+  }
+
+  private Vector[] projectEachRow(VectorBatch batch, int[] rows, int count) {
     VectorView[] views = inputColumnViews(batch);
     RowProgram program = programForNextRows(canUseFlatProgram(views, batch.size()), false, count);
     if (program == null) {
@@ -251,8 +285,8 @@ final class CompiledEvaluator implements ExpressionEvaluator {
       for (int i = 0; i < all.length; i++) {
         all[i] = i;
       }
-      resetCacheForDictionary(entries);
       results = projectDictionaryEntries(entries, all);
+      cachedDictionary = entries;
       projectionResultsByEntry = results;
     }
     int[] source = dictionary.ids();
@@ -260,9 +294,13 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     for (int i = 0; i < count; i++) {
       ids[i] = source[rows[i]];
     }
+    return withIds(results, ids);
+  }
+
+  private static Vector[] withIds(FlatVector[] results, int[] ids) {
     Vector[] columns = new Vector[results.length];
     for (int i = 0; i < columns.length; i++) {
-      columns[i] = new DictionaryVector(count, results[i], ids);
+      columns[i] = new DictionaryVector(ids.length, results[i], ids);
     }
     return columns;
   }
@@ -296,25 +334,14 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     return new VectorBatch(entries.size(), inputs);
   }
 
-  private void resetCacheForDictionary(FlatVector entries) {
-    cachedDictionary = entries;
-    projectionResultsByEntry = null;
-    unevaluatedEntryCount = entries.size();
-    if (filterResultsByEntry.length < entries.size()) {
-      filterResultsByEntry = new byte[entries.size()];
-    } else {
-      Arrays.fill(filterResultsByEntry, NOT_EVALUATED);
-    }
-  }
-
   @Override
   public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
-    DictionaryVector dictionary = findSingleDictionaryInput(batch);
-    if (dictionary != null
-        && (dictionary.dictionary() == cachedDictionary
-            || dictionary.dictionary().size() <= count)) {
-      return filterByDictionary(dictionary, rows, count, selectedRows);
-    }
+    return deterministic
+        ? dictionaryFilter.filter(batch, rows, count, selectedRows)
+        : filterEachRow(batch, rows, count, selectedRows);
+  }
+
+  private int filterEachRow(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
     VectorView[] views = inputColumnViews(batch);
     RowProgram program = programForNextRows(canUseFlatProgram(views, batch.size()), true, count);
     if (program == null) {
@@ -322,70 +349,5 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     }
     program.prepareForBatch(views, batch.size());
     return program.filter(rows, count, selectedRows);
-  }
-
-  private int filterByDictionary(
-      DictionaryVector dictionary, int[] rows, int count, int[] selectedRows) {
-    FlatVector entries = dictionary.dictionary();
-    if (entries != cachedDictionary) {
-      resetCacheForDictionary(entries);
-    }
-    int[] ids = dictionary.ids();
-    byte[] entryResults = filterResultsByEntry;
-    if (unevaluatedEntryCount > 0) {
-      filterNewEntries(entries, ids, rows, count);
-    }
-    int found = 0;
-    for (int i = 0; i < count; i++) {
-      int row = rows[i];
-      selectedRows[found] = row;
-      // Only FILTER_TRUE is odd. Adding the lowest bit avoids a branch that is hard to predict.
-      found += entryResults[ids[row]] & FILTER_TRUE;
-    }
-    return found;
-  }
-
-  /** Evaluates the filter for the dictionary entries that the rows use for the first time. */
-  private void filterNewEntries(FlatVector entries, int[] ids, int[] rows, int count) {
-    if (entryIdsToEvaluate.length < entries.size()) {
-      entryIdsToEvaluate = new int[entries.size()];
-    }
-    byte[] entryResults = filterResultsByEntry;
-    int pendingCount = 0;
-    for (int i = 0; i < count; i++) {
-      int id = ids[rows[i]];
-      if (entryResults[id] == NOT_EVALUATED) {
-        entryResults[id] = FILTER_NOT_TRUE;
-        entryIdsToEvaluate[pendingCount++] = id;
-      }
-    }
-    if (pendingCount > 0) {
-      // If the evaluation fails, the operator may try fewer rows. The marks must not outlast that.
-      cachedDictionary = null;
-      filterPendingEntries(entries, pendingCount);
-      cachedDictionary = entries;
-      unevaluatedEntryCount -= pendingCount;
-    }
-  }
-
-  private void filterPendingEntries(FlatVector entries, int pendingCount) {
-    RowProgram program = programForNextRows(true, true, pendingCount);
-    int found;
-    if (program == null) {
-      found =
-          getOrCreateInterpreters()
-              .get(0)
-              .filter(
-                  batchOfDictionaryEntries(entries),
-                  entryIdsToEvaluate,
-                  pendingCount,
-                  entryIdsToEvaluate);
-    } else {
-      program.prepareForBatch(inputViewsOfDictionary(entries), entries.size());
-      found = program.filter(entryIdsToEvaluate, pendingCount, entryIdsToEvaluate);
-    }
-    for (int i = 0; i < found; i++) {
-      filterResultsByEntry[entryIdsToEvaluate[i]] = FILTER_TRUE;
-    }
   }
 }

@@ -224,7 +224,8 @@ final class JoinOutput {
             && joinTable.hasUniqueCodes();
     VectorBatch left =
         hasEachRowOnce ? Selection.loadAllColumns(batch) : Selection.rows(batch, probeRows, count);
-    VectorBatch pairs = concatenateColumns(left, joinTable.rows().gatherColumns(buildRows, count));
+    VectorBatch pairs =
+        concatenateColumns(left, joinTable.rows().gatherRepeatedRows(buildRows, count));
     setAdditionalReservedBytes(0); // the caller reserves memory for the returned batch
     pendingPairCount -= count;
     System.arraycopy(probeRows, count, probeRows, 0, pendingPairCount);

@@ -1,0 +1,153 @@
+package io.nyala.semantics.compile;
+
+import io.nyala.spi.vector.DictionaryVector;
+import io.nyala.spi.vector.FlatVector;
+import io.nyala.spi.vector.LazyVector;
+import io.nyala.spi.vector.Vector;
+import io.nyala.spi.vector.VectorBatch;
+import java.util.List;
+
+/**
+ * Evaluates a deterministic condition once for each combination of dictionary entries, if all its
+ * input columns are dictionary-encoded. The condition runs on the first selected row with that
+ * combination, so it never sees values of rows that an earlier filter has removed. Results are kept
+ * until a dictionary changes. Not thread-safe.
+ */
+final class DictionaryFilter {
+  /** Evaluates the condition row by row; see {@link ExpressionEvaluator#filter}. */
+  @FunctionalInterface
+  interface RowCondition {
+    int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows);
+  }
+
+  private static final byte NOT_EVALUATED = 0;
+  private static final byte TRUE = 1;
+  private static final byte FALSE_OR_NULL = 2;
+
+  private final List<Integer> columnIndexes;
+  private final RowCondition condition;
+
+  /** The dictionary of each input column, for which {@link #results} is valid. */
+  private FlatVector[] dictionaries = {};
+
+  /** The result for each combination. */
+  private byte[] results = {};
+
+  private int unevaluatedCount;
+  private int[] combinationBuffer = {};
+  private int[] firstRows = {};
+
+  DictionaryFilter(List<Integer> columnIndexes, RowCondition condition) {
+    this.columnIndexes = columnIndexes;
+    this.condition = condition;
+  }
+
+  /**
+   * See {@link ExpressionEvaluator#filter}. Evaluates each row if the columns have no dictionaries,
+   * or more combinations than rows.
+   */
+  int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
+    DictionaryVector[] columns = new DictionaryVector[columnIndexes.size()];
+    for (int i = 0; i < columns.length; i++) {
+      Vector column = batch.column(columnIndexes.get(i));
+      if (!((column instanceof LazyVector lazy ? lazy.load() : column)
+          instanceof DictionaryVector encoded)) {
+        return condition.filter(batch, rows, count, selectedRows);
+      }
+      columns[i] = encoded;
+    }
+    if (columns.length == 0 || !(hasResultsFor(columns) || tryReset(columns, count))) {
+      return condition.filter(batch, rows, count, selectedRows);
+    }
+    int[] combinations = combinationsByRow(columns, rows, count);
+    if (unevaluatedCount > 0) {
+      evaluateNewCombinations(batch, combinations, rows, count);
+    }
+    return selectTrueRows(combinations, rows, count, selectedRows);
+  }
+
+  private boolean hasResultsFor(DictionaryVector[] columns) {
+    for (int i = 0; i < dictionaries.length; i++) {
+      if (dictionaries[i] != columns[i].dictionary()) {
+        return false;
+      }
+    }
+    return dictionaries.length > 0;
+  }
+
+  /** Prepares for new dictionaries. Returns false if they have too many combinations. */
+  private boolean tryReset(DictionaryVector[] columns, int maxCombinations) {
+    FlatVector[] next = new FlatVector[columns.length];
+    long combinationCount = 1;
+    for (int i = 0; i < columns.length; i++) {
+      next[i] = columns[i].dictionary();
+      combinationCount *= next[i].size();
+      if (combinationCount > maxCombinations) {
+        return false;
+      }
+    }
+    dictionaries = next;
+    results = new byte[(int) combinationCount];
+    unevaluatedCount = results.length;
+    return true;
+  }
+
+  /** Returns an array that holds the combination of each given row at the row's position. */
+  private int[] combinationsByRow(DictionaryVector[] columns, int[] rows, int count) {
+    int[] combinations = columns[0].ids();
+    if (columns.length > 1 && combinationBuffer.length < combinations.length) {
+      combinationBuffer = new int[combinations.length];
+    }
+    for (int column = 1; column < columns.length; column++) {
+      int[] ids = columns[column].ids();
+      int size = columns[column].dictionary().size();
+      int[] combined = combinationBuffer;
+      for (int i = 0; i < count; i++) {
+        int row = rows[i];
+        combined[row] = combinations[row] * size + ids[row];
+      }
+      combinations = combined;
+    }
+    return combinations;
+  }
+
+  private void evaluateNewCombinations(
+      VectorBatch batch, int[] combinations, int[] rows, int count) {
+    if (firstRows.length < results.length) {
+      firstRows = new int[results.length];
+    }
+    int newCount = 0;
+    for (int i = 0; i < count; i++) {
+      int combination = combinations[rows[i]];
+      if (results[combination] == NOT_EVALUATED) {
+        results[combination] = FALSE_OR_NULL;
+        firstRows[newCount++] = rows[i];
+      }
+    }
+    if (newCount == 0) {
+      return;
+    }
+    // If the evaluation fails, the operator may try fewer rows. The preliminary results must be
+    // invalid then.
+    FlatVector[] current = dictionaries;
+    dictionaries = new FlatVector[0];
+    int trueCount = condition.filter(batch, firstRows, newCount, firstRows);
+    for (int i = 0; i < trueCount; i++) {
+      results[combinations[firstRows[i]]] = TRUE;
+    }
+    dictionaries = current;
+    unevaluatedCount -= newCount;
+  }
+
+  private int selectTrueRows(int[] combinations, int[] rows, int count, int[] selectedRows) {
+    byte[] known = results;
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      selectedRows[found] = row;
+      // Only TRUE is odd. Adding the lowest bit avoids a branch that is hard to predict.
+      found += known[combinations[row]] & TRUE;
+    }
+    return found;
+  }
+}

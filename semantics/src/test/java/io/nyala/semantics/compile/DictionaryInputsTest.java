@@ -1,0 +1,144 @@
+package io.nyala.semantics.compile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nyala.semantics.EvaluationContext;
+import io.nyala.semantics.support.ExpressionParser;
+import io.nyala.semantics.vector.Literals;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.expression.Expression;
+import io.nyala.spi.expression.Expression.ColumnReference;
+import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.PhysicalKind;
+import io.nyala.spi.vector.BytesVector;
+import io.nyala.spi.vector.DictionaryVector;
+import io.nyala.spi.vector.FlatVector;
+import io.nyala.spi.vector.Vector;
+import io.nyala.spi.vector.VectorBatch;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Expressions on dictionary-encoded columns give the results of a row-by-row evaluation. */
+class DictionaryInputsTest {
+  private static final EvaluationContext CONTEXT =
+      new EvaluationContext(Instant.EPOCH, ZoneOffset.UTC, "alice", 1);
+  private static final Map<String, Expression> COLUMNS =
+      Map.of(
+          "a",
+          new ColumnReference(0, DataType.STRING),
+          "b",
+          new ColumnReference(1, DataType.STRING),
+          "c",
+          new ColumnReference(2, DataType.STRING));
+  private final Random random = new Random(1);
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a = 'x'",
+        "a = b or c is null",
+        "concat(a, b) < concat(c, a)",
+        "assert_true(instr(concat_ws('', a, c), 'hidden') = 0) is null"
+      })
+  void filtersAndProjectionsSeeOnlyUsedEntries(String filter) {
+    String[] projections = {
+      "substr(a, 2)",
+      "repeat(b, 100)",
+      "concat_ws('-', split(c, 'y'))",
+      "assert_true(coalesce(c, '') <> 'hidden') is null"
+    };
+    BatchProcessor compiled = processor(ExpressionCompiler.compiling(), filter, projections);
+    BatchProcessor interpreted = processor(ExpressionCompiler.interpreting(), filter, projections);
+    FlatVector[] dictionaries = {randomDictionary(), randomDictionary(), randomDictionary()};
+    for (int round = 0; round < 200; round++) {
+      if (random.nextInt(4) == 0) {
+        dictionaries[random.nextInt(3)] = randomDictionary();
+      }
+      int size = 1 + random.nextInt(400);
+      VectorBatch batch =
+          new VectorBatch(
+              size,
+              Arrays.stream(dictionaries)
+                  .map(
+                      entries ->
+                          new DictionaryVector(
+                              size, entries, random.ints(size, 1, entries.size()).toArray()))
+                  .toArray(Vector[]::new));
+      assertThat(run(compiled, batch)).isEqualTo(run(interpreted, batch));
+    }
+  }
+
+  @Test
+  void aFailedFilterLeavesNoResultsBehind() {
+    BatchProcessor processor =
+        processor(ExpressionCompiler.compiling(), "assert_true(a = b) is null", "a");
+    FlatVector entries = dictionary(List.of("x", "y"));
+    Vector onlyX = new DictionaryVector(4, entries, new int[4]);
+    Vector withY = new DictionaryVector(4, entries, new int[] {0, 0, 0, 1});
+    assertThatThrownBy(() -> run(processor, new VectorBatch(4, onlyX, withY)))
+        .isInstanceOf(NyalaException.class);
+    assertThat(run(processor, new VectorBatch(4, onlyX, onlyX)))
+        .containsExactly("x", "x", "x", "x");
+  }
+
+  @Test
+  void rowsShareShortResultsOnly() {
+    VectorBatch batch =
+        new VectorBatch(4, new DictionaryVector(4, dictionary(List.of("x", "y")), new int[4]));
+    VectorBatch result =
+        processor(ExpressionCompiler.compiling(), "true", "repeat(a, 256)", "repeat(a, 257)")
+            .project(batch, new int[] {0, 1, 2, 3}, 4);
+    assertThat(result.column(0)).isInstanceOf(DictionaryVector.class);
+    assertThat(result.column(1)).isInstanceOf(BytesVector.class);
+  }
+
+  /** Entry 0 stands for a value of rows that a policy has removed. */
+  private FlatVector randomDictionary() {
+    List<String> values = Arrays.asList("hidden", "x", "y", "xyz", "", null);
+    Collections.shuffle(values.subList(1, values.size()), random);
+    return dictionary(values.subList(0, random.nextInt(2, values.size() + 1)));
+  }
+
+  private static FlatVector dictionary(List<String> values) {
+    return Literals.toVector(
+        DataType.STRING,
+        values.stream().map(value -> new Literal(DataType.STRING, value)).toList());
+  }
+
+  private static BatchProcessor processor(
+      ExpressionCompiler compiler, String filter, String... projections) {
+    return compiler.createProcessor(
+        Optional.of(ExpressionParser.parse(filter, COLUMNS)),
+        Arrays.stream(projections).map(text -> ExpressionParser.parse(text, COLUMNS)).toList(),
+        CONTEXT);
+  }
+
+  private static List<Object> run(BatchProcessor processor, VectorBatch batch) {
+    int[] rows = new int[batch.size()];
+    VectorBatch result = processor.project(batch, rows, processor.filter(batch, rows));
+    List<Object> values = new ArrayList<>();
+    for (int i = 0; i < result.columnCount(); i++) {
+      Vector column = result.column(i);
+      for (int row = 0; row < result.size(); row++) {
+        values.add(
+            Literals.readValue(
+                column,
+                row,
+                column.kind() == PhysicalKind.BYTES ? DataType.STRING : DataType.BOOLEAN));
+      }
+    }
+    return values;
+  }
+}
