@@ -173,7 +173,7 @@ final class Report {
                 + " seconds,"
                 + " and means are geometric. \"First run\" is the CPU time of all queries in a"
                 + " process"
-                + " that has just\nstarted. JIT, GC and HDFS are shares of the CPU time. The last"
+                + " that has just\nstarted. Nyala has run its built-in warm-up by then.\nJIT, GC and HDFS are shares of the CPU time. The last"
                 + " column"
                 + " is the ratio of the CPU means,\nover all queries that both engines answer as DuckDB does.\n\n")
         .append("| | CPU mean | CPU total | wall mean | wall total")

@@ -27,7 +27,8 @@ public final class TargetSummary implements Callable<Integer> {
       """
       - Ratios compare the CPU time of all processes of an engine at scale 1, unless the row names another measure.
       - One engine runs at a time, with two threads. Answers of the suites and written tables are checked against DuckDB.
-      - Suites compare geometric means of each query's median time. The first run is compared by total time.
+      - Suites compare geometric means of each query's median time. The first run is compared by total time. It follows
+        Nyala's built-in warm-up on made-up tables, whose CPU time is not counted.
       - All engines have the same limits of rounds and seconds, which the sections below state. A slower engine therefore
         runs fewer rounds. "Rounds" shows warm-up + measured rounds for both sides of a ratio.
       - Fetching and writing use all of `lineitem`. Writing shows the worst of INSERT and CREATE TABLE AS in both formats.

@@ -127,6 +127,7 @@ public final class ExecutorProcess implements AutoCloseable {
                 config.lifecycle().warmUpTime(),
                 services.expressions(),
                 () -> !service.isIdleFor(ExecutorWarmUp.IDLE_TIME),
+                () -> ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO),
                 onFatalError));
     service.onWarmUpOffer(warmUp::startOnce);
     FileAuditLog audit = registerForClose(config.auditFileOpener().get());

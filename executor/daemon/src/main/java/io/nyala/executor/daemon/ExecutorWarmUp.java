@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,19 +61,27 @@ public final class ExecutorWarmUp implements AutoCloseable {
    */
   static final Duration IDLE_TIME = Duration.ofSeconds(1);
 
+  /**
+   * The warm-up ends once real queries have used this much CPU time, because they have then warmed
+   * up the JVM.
+   */
+  private static final Duration MAX_CPU_TIME_OF_REAL_QUERIES = Duration.ofSeconds(15);
+
   private static final long CLOSE_WAIT_MILLIS = 2000;
 
   private final Path directory;
   private final Duration timeLimit;
   private final LocalEngine.SharedParts engineParts;
   private final BooleanSupplier isBusy;
+  private final Supplier<Duration> processCpuTime;
 
   // These two fields are guarded by this.
   private @Nullable Thread thread;
   private boolean isClosed;
 
-  /** Only the thread that runs the warm-up uses this field. */
+  // Only the thread that runs the warm-up uses these two fields.
   private long deadlineNanos;
+  private Duration cpuTimeDuringPauses = Duration.ZERO;
 
   /**
    * @param timeLimit the longest duration, including pauses; zero disables the warm-up
@@ -83,10 +92,12 @@ public final class ExecutorWarmUp implements AutoCloseable {
       Duration timeLimit,
       ProcessorFactory expressions,
       BooleanSupplier isBusy,
+      Supplier<Duration> processCpuTime,
       Runnable onFatalError) {
     this.directory = workDirectory.resolve("warm-up");
     this.timeLimit = timeLimit;
     this.isBusy = isBusy;
+    this.processCpuTime = processCpuTime;
     String memory = Long.toString(QUERY_MEMORY_BYTES);
     SiteConfiguration configuration =
         new SiteConfiguration(
@@ -199,13 +210,16 @@ public final class ExecutorWarmUp implements AutoCloseable {
       throw new InterruptedException();
     }
     while (hasTimeLeft() && isBusy.getAsBoolean()) {
+      Duration before = processCpuTime.get();
       TimeUnit.MILLISECONDS.sleep(IDLE_CHECK_MILLIS);
+      cpuTimeDuringPauses = cpuTimeDuringPauses.plus(processCpuTime.get().minus(before));
     }
     return hasTimeLeft();
   }
 
   private boolean hasTimeLeft() {
-    return System.nanoTime() - deadlineNanos < 0;
+    return System.nanoTime() - deadlineNanos < 0
+        && cpuTimeDuringPauses.compareTo(MAX_CPU_TIME_OF_REAL_QUERIES) < 0;
   }
 
   /** Ends the warm-up, and waits briefly until it has deleted its files. */

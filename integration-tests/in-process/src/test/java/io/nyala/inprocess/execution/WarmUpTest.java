@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +37,22 @@ class WarmUpTest {
   }
 
   private ExecutorWarmUp warmUp(Path work, Duration limit, boolean isBusy) {
-    return new ExecutorWarmUp(work, limit, new CompiledExpressions(), () -> isBusy, () -> {});
+    return new ExecutorWarmUp(
+        work, limit, new CompiledExpressions(), () -> isBusy, () -> Duration.ZERO, () -> {});
+  }
+
+  @Test
+  void realQueriesThatUseMuchCpuTimeEndTheWarmUp() throws Exception {
+    AtomicLong seconds = new AtomicLong();
+    ExecutorWarmUp warmUp =
+        new ExecutorWarmUp(
+            directory,
+            Duration.ofHours(1),
+            new CompiledExpressions(),
+            () -> seconds.get() < 100,
+            () -> Duration.ofSeconds(seconds.addAndGet(10)),
+            () -> {});
+    assertThat(warmUp.run(plans, 1)).isZero();
   }
 
   @Test
