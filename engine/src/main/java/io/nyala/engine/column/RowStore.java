@@ -103,9 +103,9 @@ public final class RowStore {
   }
 
   /**
-   * Like {@link #gatherColumns}, for rows that may repeat often. If the store has far fewer rows
-   * than the result, strings are returned with a dictionary of the requested rows. Later operators
-   * can then work on each string once. No row number may be -1.
+   * Like {@link #gatherColumns}, for rows that may repeat often. If the store has at most half as
+   * many rows as the result, strings are returned with a dictionary of the requested rows. Later
+   * operators can then work on each string once. No row number may be -1.
    */
   public Vector[] gatherRepeatedRows(int[] rows, int count) {
     if (size > count / MIN_REPEATS_FOR_DICTIONARY

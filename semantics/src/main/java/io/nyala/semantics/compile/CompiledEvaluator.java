@@ -12,6 +12,7 @@ import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -28,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * with several columns too.
  */
 final class CompiledEvaluator implements ExpressionEvaluator {
-  /**
-   * Longer results are computed for each row, so that the size limit of a batch counts each copy.
-   */
+  // Limits for the results of tryProjectUsedEntries: for one string, and for all strings of a
+  // column. They are small, because the size limits of a batch ignore dictionaries.
   private static final int MAX_SHARED_STRING_BYTES = 256;
+  private static final int MAX_SHARED_COLUMN_BYTES = 32 << 10;
 
   private final ExpressionCompiler compiler;
   private final List<Expression> expressions;
@@ -69,7 +70,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   /** Number of rows that have arrived before their variant of the code existed. */
   private long rowsWithoutProgram;
 
-  /** Whether a projection has a nested type, or has exceeded {@link #MAX_SHARED_STRING_BYTES}. */
+  /** Whether a result of {@link #tryProjectUsedEntries} has been too large. */
   private boolean hasLargeResults;
 
   /** The dictionary whose projections are cached; null until results are first cached. */
@@ -86,7 +87,6 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     this.compiler = compiler;
     this.expressions = List.copyOf(expressions);
     this.resultTypes = expressions.stream().map(Expression::type).toList();
-    this.hasLargeResults = resultTypes.stream().anyMatch(DataType::isNested);
     this.context = context;
     SortedSet<Integer> readColumns = new TreeSet<>();
     expressions.forEach(
@@ -227,9 +227,13 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   }
 
   private static boolean hasSmallValues(FlatVector values) {
-    return !(values instanceof BytesVector strings)
-        || Arrays.stream(strings.lengths(), 0, strings.size())
-            .allMatch(length -> length <= MAX_SHARED_STRING_BYTES);
+    if (!(values instanceof BytesVector strings)) {
+      return true;
+    }
+    IntSummaryStatistics lengths =
+        Arrays.stream(strings.lengths(), 0, strings.size()).summaryStatistics();
+    return lengths.getMax() <= MAX_SHARED_STRING_BYTES
+        && lengths.getSum() <= MAX_SHARED_COLUMN_BYTES;
   }
 
   private Vector[] projectEachRow(VectorBatch batch, int[] rows, int count) {

@@ -43,8 +43,8 @@ final class DictionaryFilter {
   }
 
   /**
-   * See {@link ExpressionEvaluator#filter}. Evaluates each row if the columns have no dictionaries,
-   * or more combinations than rows.
+   * See {@link ExpressionEvaluator#filter}. Evaluates each row if any column has no dictionary, or
+   * if there are too many combinations.
    */
   int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
     DictionaryVector[] columns = new DictionaryVector[columnIndexes.size()];
@@ -56,7 +56,8 @@ final class DictionaryFilter {
       }
       columns[i] = encoded;
     }
-    if (columns.length == 0 || !(hasResultsFor(columns) || tryReset(columns, count))) {
+    if (columns.length == 0
+        || !(hasResultsFor(columns) || tryReset(columns, count / columns.length))) {
       return condition.filter(batch, rows, count, selectedRows);
     }
     int[] combinations = combinationsByRow(columns, rows, count);
@@ -127,8 +128,8 @@ final class DictionaryFilter {
     if (newCount == 0) {
       return;
     }
-    // If the evaluation fails, the operator may try fewer rows. The preliminary results must be
-    // invalid then.
+    // Invalidate the results until the evaluation succeeds. After a failure, the operator may try
+    // fewer rows.
     FlatVector[] current = dictionaries;
     dictionaries = new FlatVector[0];
     int trueCount = condition.filter(batch, firstRows, newCount, firstRows);

@@ -85,12 +85,11 @@ class DictionaryInputsTest {
     BatchProcessor processor =
         processor(ExpressionCompiler.compiling(), "assert_true(a = b) is null", "a");
     FlatVector entries = dictionary(List.of("x", "y"));
-    Vector onlyX = new DictionaryVector(4, entries, new int[4]);
-    Vector withY = new DictionaryVector(4, entries, new int[] {0, 0, 0, 1});
-    assertThatThrownBy(() -> run(processor, new VectorBatch(4, onlyX, withY)))
+    Vector onlyX = new DictionaryVector(8, entries, new int[8]);
+    Vector withY = new DictionaryVector(8, entries, new int[] {0, 0, 0, 0, 0, 0, 0, 1});
+    assertThatThrownBy(() -> run(processor, new VectorBatch(8, onlyX, withY)))
         .isInstanceOf(NyalaException.class);
-    assertThat(run(processor, new VectorBatch(4, onlyX, onlyX)))
-        .containsExactly("x", "x", "x", "x");
+    assertThat(run(processor, new VectorBatch(8, onlyX, onlyX))).hasSize(8).containsOnly("x");
   }
 
   @Test

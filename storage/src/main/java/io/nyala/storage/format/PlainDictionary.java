@@ -18,8 +18,8 @@ public final class PlainDictionary {
   private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
   /**
-   * Differs between processes, so that nobody can prepare values that collide. Files do not depend
-   * on it.
+   * Differs between processes, which makes it hard to prepare values that collide. Files do not
+   * depend on it.
    */
   private static final long HASH_SEED = new SecureRandom().nextLong();
 
@@ -144,7 +144,9 @@ public final class PlainDictionary {
     int at = start;
     for (; at + Long.BYTES <= start + length; at += Long.BYTES) {
       long word = (long) LITTLE_ENDIAN_LONGS.get(data, at);
-      hash = Long.rotateLeft((hash ^ word) * HASH_MULTIPLIER, 29);
+      // With the low half of the product alone, the next word could cancel a change of the highest
+      // bit.
+      hash = Math.multiplyHigh(hash ^ word, HASH_MULTIPLIER) ^ ((hash ^ word) * HASH_MULTIPLIER);
     }
     for (; at < start + length; at++) {
       hash = Long.rotateLeft(hash, Byte.SIZE) ^ (data[at] & 0xff);

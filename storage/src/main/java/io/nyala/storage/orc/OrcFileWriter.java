@@ -73,7 +73,10 @@ public final class OrcFileWriter implements FileWriter {
   private long rowsSinceCheck;
   private long rowCount;
 
-  /** Stays true if a call fails. The columns may then have different numbers of rows. */
+  /**
+   * True during a write or flush, and from {@link #finish} on. Stays true after a failure, because
+   * the columns may then differ in length.
+   */
   private boolean isChanging;
 
   private OrcFileWriter(
@@ -334,7 +337,7 @@ public final class OrcFileWriter implements FileWriter {
 
   @Override
   public void flush() throws IOException {
-    if (encoder.encodedBytes() >= MIN_FLUSHED_STRIPE_BYTES) {
+    if (encoder.bufferedRowBytes() >= MIN_FLUSHED_STRIPE_BYTES) {
       beginChange();
       endStripe();
       isChanging = false;
@@ -363,7 +366,6 @@ public final class OrcFileWriter implements FileWriter {
   @Override
   public void abandon() {
     try {
-
       outputStream.close();
     } catch (IOException | RuntimeException e) {
       // The failure can be ignored, because the caller deletes abandoned files.

@@ -62,10 +62,10 @@ public final class ExecutorWarmUp implements AutoCloseable {
   static final Duration IDLE_TIME = Duration.ofSeconds(1);
 
   /**
-   * The warm-up ends once real queries have used this much CPU time, because they have then warmed
-   * up the JVM.
+   * The warm-up ends once the process has used this much CPU time during its pauses. Real queries
+   * have then warmed up the JVM.
    */
-  private static final Duration MAX_CPU_TIME_OF_REAL_QUERIES = Duration.ofSeconds(15);
+  private static final Duration MAX_CPU_TIME_DURING_PAUSES = Duration.ofSeconds(15);
 
   private static final long CLOSE_WAIT_MILLIS = 2000;
 
@@ -86,6 +86,7 @@ public final class ExecutorWarmUp implements AutoCloseable {
   /**
    * @param timeLimit the longest duration, including pauses; zero disables the warm-up
    * @param isBusy tells whether real queries are running
+   * @param processCpuTime returns the CPU time that this process has used
    */
   public ExecutorWarmUp(
       Path workDirectory,
@@ -189,11 +190,11 @@ public final class ExecutorWarmUp implements AutoCloseable {
 
   /**
    * Reads a result to its end. Returns false if the query was cancelled instead, because a real
-   * query has arrived or the time is over.
+   * query has arrived or the warm-up has reached a limit.
    */
   private boolean discardResult(QueryExecution execution) throws InterruptedException {
     try (ResultStream results = execution.results()) {
-      while (!results.isFinished() && !isBusy.getAsBoolean() && hasTimeLeft()) {
+      while (!results.isFinished() && !isBusy.getAsBoolean() && isWithinLimits()) {
         if (results.poll() == null && !results.isFinished()) {
           TimeUnit.MILLISECONDS.sleep(BUSY_CHECK_MILLIS);
         }
@@ -204,22 +205,22 @@ public final class ExecutorWarmUp implements AutoCloseable {
     }
   }
 
-  /** Waits until the executor is idle. Returns false if the time is over. */
+  /** Waits until the executor is idle. Returns false if the warm-up has reached a limit. */
   private boolean awaitIdleExecutor() throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    while (hasTimeLeft() && isBusy.getAsBoolean()) {
+    while (isWithinLimits() && isBusy.getAsBoolean()) {
       Duration before = processCpuTime.get();
       TimeUnit.MILLISECONDS.sleep(IDLE_CHECK_MILLIS);
       cpuTimeDuringPauses = cpuTimeDuringPauses.plus(processCpuTime.get().minus(before));
     }
-    return hasTimeLeft();
+    return isWithinLimits();
   }
 
-  private boolean hasTimeLeft() {
+  private boolean isWithinLimits() {
     return System.nanoTime() - deadlineNanos < 0
-        && cpuTimeDuringPauses.compareTo(MAX_CPU_TIME_OF_REAL_QUERIES) < 0;
+        && cpuTimeDuringPauses.compareTo(MAX_CPU_TIME_DURING_PAUSES) < 0;
   }
 
   /** Ends the warm-up, and waits briefly until it has deleted its files. */

@@ -146,8 +146,11 @@ public final class OrcFileEncoder {
     return stripeBytes() + STATISTICS_BYTES * footer.getTypesCount() * footer.getStripesCount();
   }
 
-  /** Returns a low estimate of the encoded size of the current stripe. */
-  public long encodedBytes() {
+  /**
+   * Returns a low estimate of the memory that the rows of the current stripe take, without fixed
+   * buffers.
+   */
+  public long bufferedRowBytes() {
     return Math.max(0, stripeBytes() - streams.chunkBufferBytes());
   }
 

@@ -65,8 +65,7 @@ final class StripeStreams implements WriterContext {
   }
 
   /**
-   * Estimates the memory that the streams need even for few rows: a chunk before and after
-   * compression each.
+   * Estimates the fixed buffers. Each stream can hold one uncompressed and one compressed chunk.
    */
   long chunkBufferBytes() {
     return 2L * streamCount * compressionChunkBytes();
