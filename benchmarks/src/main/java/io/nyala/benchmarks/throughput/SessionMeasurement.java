@@ -41,7 +41,20 @@ final class SessionMeasurement {
       int sessions,
       double queriesPerHour,
       double cpuSecondsPerQuery,
-      Set<String> differingQueries) {}
+      Set<String> differingQueries) {
+
+    /** Returns the mean of two measurements of the same engine and number of sessions. */
+    Result averageWith(Result other) {
+      Set<String> differing = new TreeSet<>(differingQueries);
+      differing.addAll(other.differingQueries);
+      return new Result(
+          engine,
+          sessions,
+          (queriesPerHour + other.queriesPerHour) / 2,
+          (cpuSecondsPerQuery + other.cpuSecondsPerQuery) / 2,
+          differing);
+    }
+  }
 
   private record Answer(int queryIndex, List<List<@Nullable Object>> rows) {}
 

@@ -239,12 +239,15 @@ public final class Throughput implements Callable<Integer> {
       throws InterruptedException {
     try {
       checkAnswers(sessions.measure(engine, connector, sessionCount, warmUpSeconds));
-      // The single session runs last, so that it has at least as much JIT warm-up as the others.
-      for (int count : List.of(sessionCount, 1)) {
+      // The symmetric order cancels a steady change of speed, as the JIT compiler causes it.
+      List<SessionMeasurement.Result> runs = new ArrayList<>();
+      for (int count : List.of(sessionCount, 1, 1, sessionCount)) {
         SessionMeasurement.Result result = sessions.measure(engine, connector, count, seconds);
         checkAnswers(result);
-        sessionResults.add(result);
+        runs.add(result);
       }
+      sessionResults.add(runs.get(0).averageWith(runs.get(3)));
+      sessionResults.add(runs.get(1).averageWith(runs.get(2)));
     } catch (Exception e) {
       reportFailure("The sessions of " + engine.name(), e);
     }
@@ -293,7 +296,8 @@ public final class Throughput implements Callable<Integer> {
     }
     text.append("\nThe sessions share whole, shuffled rounds of the 22 queries of TPC-H.\n")
         .append("New rounds begin for " + warmUpSeconds + " s in the warm-up,")
-        .append(" and for " + seconds + " s in each measurement:\n\n")
+        .append(" and for " + seconds + " s in each measurement.\n")
+        .append("Each row is the mean of two measurements:\n\n")
         .append("| engine | sessions | queries per hour | CPU seconds per query |\n")
         .append("|---|---:|---:|---:|\n");
     for (SessionMeasurement.Result result : sessionResults) {
