@@ -5,6 +5,7 @@ import io.nyala.semantics.vector.FlatVectorBuilder;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.FlatVector;
@@ -43,11 +44,11 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   private final DictionaryFilter dictionaryFilter;
 
   /**
-   * Whether the expressions are leakproof: they never fail and reveal nothing about their
-   * arguments. Only leakproof expressions may be computed for a column's whole dictionary, because
-   * the dictionary can hold values of rows that were filtered out.
+   * Whether the expressions may be computed for a column's whole dictionary, which can hold values
+   * of rows that were filtered out. They must be leakproof: they never fail and reveal nothing
+   * about their arguments. They must also return no strings, whose size would have no limit.
    */
-  private final boolean leakproof;
+  private final boolean mayProjectAllEntries;
 
   /**
    * The generated code, in four variants: a filter or a projection, each either for flat vectors or
@@ -93,7 +94,9 @@ final class CompiledEvaluator implements ExpressionEvaluator {
         expression -> readColumns.addAll(ExpressionAnalysis.referencedColumns(expression)));
     this.inputColumnIndexes = List.copyOf(readColumns);
     this.deterministic = expressions.stream().allMatch(ExpressionAnalysis::isDeterministic);
-    this.leakproof = expressions.stream().allMatch(ExpressionAnalysis::isLeakproof);
+    this.mayProjectAllEntries =
+        expressions.stream().allMatch(ExpressionAnalysis::isLeakproof)
+            && resultTypes.stream().noneMatch(type -> type.physical() == PhysicalKind.BYTES);
     this.dictionaryFilter = new DictionaryFilter(inputColumnIndexes, this::filterEachRow);
   }
 
@@ -188,7 +191,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
       return projectEachRow(batch, rows, count);
     }
     boolean hasFewEntries = dictionary.dictionary().size() <= count / 2;
-    if (leakproof && (hasFewEntries || dictionary.dictionary() == cachedDictionary)) {
+    if (mayProjectAllEntries && (hasFewEntries || dictionary.dictionary() == cachedDictionary)) {
       return projectByDictionary(dictionary, rows, count);
     }
     if (hasFewEntries && !hasLargeResults) {

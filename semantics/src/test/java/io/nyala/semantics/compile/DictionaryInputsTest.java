@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,6 +102,25 @@ class DictionaryInputsTest {
             .project(batch, new int[] {0, 1, 2, 3}, 4);
     assertThat(result.column(0)).isInstanceOf(DictionaryVector.class);
     assertThat(result.column(1)).isInstanceOf(BytesVector.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"upper(a)", "coalesce(a, '')"})
+  void rowsShareAtMost32KibPerColumn(String projection) {
+    assertThat(projectEntriesOf256Bytes(projection, 128)).isInstanceOf(DictionaryVector.class);
+    assertThat(projectEntriesOf256Bytes(projection, 129)).isInstanceOf(BytesVector.class);
+  }
+
+  private static Vector projectEntriesOf256Bytes(String projection, int entryCount) {
+    FlatVector entries =
+        dictionary(IntStream.range(0, entryCount).mapToObj("%256s"::formatted).toList());
+    int[] rows = IntStream.range(0, 2 * entryCount).toArray();
+    int[] ids = Arrays.stream(rows).map(row -> row % entryCount).toArray();
+    VectorBatch batch =
+        new VectorBatch(rows.length, new DictionaryVector(rows.length, entries, ids));
+    return processor(ExpressionCompiler.compiling(), "true", projection)
+        .project(batch, rows, rows.length)
+        .column(0);
   }
 
   /** Entry 0 stands for a value of rows that a policy has removed. */
