@@ -133,8 +133,9 @@ public final class Throughput implements Callable<Integer> {
       writes = new WriteMeasurement(duckDb, directory, runCount);
       writeResults.addAll(writes.measure(duckDb));
     }
-    measureServers(
-        settings, new SessionMeasurement(queries, settings.queryTimeoutSeconds()), writes);
+    // Concurrent queries share the processors, so each of them takes longer.
+    int timeoutSeconds = settings.queryTimeoutSeconds() * sessionCount;
+    measureServers(settings, new SessionMeasurement(queries, timeoutSeconds), writes);
     storeFigures(commit);
     String report = toMarkdown(commit);
     GeneratedSection.write(
@@ -238,7 +239,9 @@ public final class Throughput implements Callable<Integer> {
   private void measureSessions(SessionMeasurement sessions, PeerEngine engine, Connector connector)
       throws InterruptedException {
     try {
-      checkAnswers(sessions.measure(engine, connector, sessionCount, warmUpSeconds));
+      // The warm-up begins with one session, because many sessions starve the JIT compiler.
+      checkAnswers(sessions.measure(engine, connector, 1, warmUpSeconds / 2));
+      checkAnswers(sessions.measure(engine, connector, sessionCount, (warmUpSeconds + 1) / 2));
       // The symmetric order cancels a steady change of speed, as the JIT compiler causes it.
       List<SessionMeasurement.Result> runs = new ArrayList<>();
       for (int count : List.of(sessionCount, 1, 1, sessionCount)) {
