@@ -133,7 +133,7 @@ public final class Throughput implements Callable<Integer> {
       writes = new WriteMeasurement(duckDb, directory, runCount);
       writeResults.addAll(writes.measure(duckDb));
     }
-    // Concurrent queries share the processors, so each of them takes longer.
+    // The timeout grows with the number of sessions, because their queries share the processors.
     int timeoutSeconds = settings.queryTimeoutSeconds() * sessionCount;
     measureServers(settings, new SessionMeasurement(queries, timeoutSeconds), writes);
     storeFigures(commit);
@@ -239,10 +239,11 @@ public final class Throughput implements Callable<Integer> {
   private void measureSessions(SessionMeasurement sessions, PeerEngine engine, Connector connector)
       throws InterruptedException {
     try {
-      // The warm-up begins with one session, because many sessions starve the JIT compiler.
+      // The warm-up begins with one session, which leaves more CPU time for the JIT compiler.
       checkAnswers(sessions.measure(engine, connector, 1, warmUpSeconds / 2));
       checkAnswers(sessions.measure(engine, connector, sessionCount, (warmUpSeconds + 1) / 2));
-      // The symmetric order cancels a steady change of speed, as the JIT compiler causes it.
+      // The engine gets faster while the JIT compiler works. The order many, one, one, many
+      // gives both session counts the same average warm-up.
       List<SessionMeasurement.Result> runs = new ArrayList<>();
       for (int count : List.of(sessionCount, 1, 1, sessionCount)) {
         SessionMeasurement.Result result = sessions.measure(engine, connector, count, seconds);
@@ -279,9 +280,10 @@ public final class Throughput implements Callable<Integer> {
             "`benchmarks/throughput` at scale " + scale + ", commit " + commit));
     text.append(GeneratedSection.listItem(Machine.describe()));
     conditions.forEach(line -> text.append(GeneratedSection.listItem(line)));
-    text.append("\nSeconds to copy `lineitem` into files with zstd compression, median of ")
+    text.append(
+            "\nThe table shows the median seconds to copy `lineitem` into files with zstd compression.\nEach format is written once to warm up. Measured runs per statement: ")
         .append(runCount)
-        .append(" after one warm-up per format:\n\n")
+        .append(".\n\n")
         .append("| engine | statement | CPU | of which HDFS | wall | CPU ÷ DuckDB's |\n")
         .append("|---|---|---:|---:|---:|---:|\n");
     double duckDbCpu = writeResults.get(0).cpu();
@@ -297,9 +299,11 @@ public final class Throughput implements Callable<Integer> {
               write.wall(),
               write.cpu() / duckDbCpu));
     }
-    text.append("\nThe sessions share whole, shuffled rounds of the 22 queries of TPC-H.\n")
-        .append("New rounds begin for " + warmUpSeconds + " s in the warm-up,")
-        .append(" and for " + seconds + " s in each measurement.\n")
+    text.append(
+            "\nA round is the 22 queries of TPC-H in random order. All sessions take queries from one queue of rounds.\n")
+        .append("The warm-up lasts at least " + warmUpSeconds + " s,")
+        .append(
+            " and each measurement at least " + seconds + " s; the last round always finishes.\n")
         .append("Each row is the mean of two measurements:\n\n")
         .append("| engine | sessions | queries per hour | CPU seconds per query |\n")
         .append("|---|---:|---:|---:|\n");

@@ -190,7 +190,7 @@ public final class ExecutorWarmUp implements AutoCloseable {
 
   /**
    * Reads a result to its end. Returns false if the query was cancelled instead, because a real
-   * query has arrived or the warm-up has reached a limit.
+   * query has arrived or the warm-up must end.
    */
   private boolean discardResult(QueryExecution execution) throws InterruptedException {
     try (ResultStream results = execution.results()) {
@@ -205,7 +205,10 @@ public final class ExecutorWarmUp implements AutoCloseable {
     }
   }
 
-  /** Waits until the executor is idle. Returns false if the warm-up has reached a limit. */
+  /**
+   * Waits until the executor is idle. Returns false if the warm-up must end, because its deadline
+   * has passed or {@link #MAX_CPU_TIME_DURING_PAUSES} is used up.
+   */
   private boolean awaitIdleExecutor() throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();

@@ -147,8 +147,8 @@ public final class OrcFileEncoder {
   }
 
   /**
-   * Returns a low estimate of the memory that the rows of the current stripe take, without fixed
-   * buffers.
+   * Returns a low estimate of the memory that the rows of the current stripe take, without the
+   * compression buffers.
    */
   public long bufferedRowBytes() {
     return Math.max(0, stripeBytes() - streams.chunkBufferBytes());

@@ -65,7 +65,8 @@ final class StripeStreams implements WriterContext {
   }
 
   /**
-   * Estimates the fixed buffers. Each stream can hold one uncompressed and one compressed chunk.
+   * Estimates the bytes of the compression buffers, which do not grow with the number of rows. Each
+   * ORC stream can hold one uncompressed and one compressed chunk.
    */
   long chunkBufferBytes() {
     return 2L * streamCount * compressionChunkBytes();
