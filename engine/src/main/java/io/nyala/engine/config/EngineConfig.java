@@ -168,8 +168,8 @@ public record EngineConfig(
           1,
           60_000,
           "ms",
-          "How long an executor keeps a request for rows or for a query's status open while it"
-              + " has nothing new to return (long polling).");
+          "How long an executor keeps a request for rows or for a query's status open (long polling)."
+              + " The progress of a running query, which pool limits check, is updated at this interval.");
   public static final ConfigKey<Integer> ORPHAN_TIMEOUT =
       ConfigKey.integer(
           "nyala.engine.orphan.timeout",

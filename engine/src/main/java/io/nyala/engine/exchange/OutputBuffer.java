@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Holds the output pages (batches of rows) of a task until the consumers have acknowledged the
  * pages. Each consumer has its own partition, whose pages are numbered from 0. To fetch pages, a
  * consumer sends a token, which is the sequence number of the first page wanted. The token also
- * acknowledges all earlier pages.
+ * acknowledges all earlier pages. A small last response needs no acknowledgement, which saves a
+ * remote call. It therefore cannot be fetched twice.
  *
  * <p>The buffer is bounded: while it is full, {@link #whenNotFull} makes the task wait. A broadcast
  * page is stored only once. Consumers in other processes get several pages in one response, because
@@ -71,9 +72,6 @@ public final class OutputBuffer implements TaskOutput {
     private long flushedUpToToken;
 
     private long queuedBytes;
-
-    /** Bytes of all pages that the consumer has acknowledged. */
-    private long acknowledgedBytes;
 
     private boolean needsNoMorePages;
 
@@ -215,12 +213,9 @@ public final class OutputBuffer implements TaskOutput {
   }
 
   /**
-   * Returns whether a fetch can be answered now. The task's first page is delivered at once, so
-   * that the consumer can start to work. Later pages for a remote consumer are collected into
-   * larger responses. A response is sent when it is as large as all earlier responses together, or
-   * has reached {@link #TARGET_RESPONSE_BYTES}. Responses thus double in size up to that limit. The
-   * doubling bounds the delay: at a steady rate of output, a page waits at most as long as the task
-   * has been running.
+   * Returns whether a fetch can be answered now. Pages for a remote consumer are collected until
+   * they reach {@link #TARGET_RESPONSE_BYTES}. A page waits at most until the time slice of its
+   * driver ends, because the driver then calls {@link #flush}.
    */
   private boolean canAnswerFetch(ConsumerQueue partition) {
     if (partition.pages.isEmpty()) {
@@ -230,7 +225,7 @@ public final class OutputBuffer implements TaskOutput {
         || noMorePages
         || !notFull.isDone()
         || partition.firstToken < partition.flushedUpToToken
-        || partition.queuedBytes >= Math.min(partition.acknowledgedBytes, TARGET_RESPONSE_BYTES);
+        || partition.queuedBytes >= TARGET_RESPONSE_BYTES;
   }
 
   /**
@@ -263,8 +258,25 @@ public final class OutputBuffer implements TaskOutput {
     if (waiter != null) {
       partition.waitingFetch = null;
       FetchedPages pages = collectPages(partition, partition.waitingFetchMaxBytes);
-      completions.add(() -> waiter.complete(pages));
+      long nextToken = partition.firstToken + pages.pages().size();
+      completions.add(
+          () -> {
+            // If the fetch has timed out, the consumer will ask for these pages again.
+            if (waiter.complete(pages) && pages.finished()) {
+              releaseLastPages(partition, nextToken);
+            }
+          });
     }
+  }
+
+  private void releaseLastPages(ConsumerQueue partition, long endToken) {
+    List<Runnable> completions = new ArrayList<>();
+    synchronized (lock) {
+      if (!partition.pages.isEmpty()) {
+        acknowledge(partition, endToken, completions);
+      }
+    }
+    completions.forEach(Runnable::run);
   }
 
   private FetchedPages collectPages(ConsumerQueue partition, long maxBytes) {
@@ -280,7 +292,11 @@ public final class OutputBuffer implements TaskOutput {
     // Mark these pages as flushed, so that a repeated fetch gets them again without waiting.
     partition.flushedUpToToken =
         Math.max(partition.flushedUpToToken, partition.firstToken + pages.size());
-    boolean finished = pages.isEmpty() && (noMorePages || partition.needsNoMorePages);
+    // Large responses stay reserved until they have arrived, so they need their acknowledgement.
+    boolean finished =
+        (noMorePages || partition.needsNoMorePages)
+            && pages.size() == partition.pages.size()
+            && bytes <= TARGET_RESPONSE_BYTES;
     return new FetchedPages(pages, finished);
   }
 
@@ -298,7 +314,11 @@ public final class OutputBuffer implements TaskOutput {
       if (closed) {
         result = CompletableFuture.completedFuture(new FetchedPages(List.of(), true));
       } else if (canAnswerFetch(partition)) {
-        result = CompletableFuture.completedFuture(collectPages(partition, maxBytes));
+        FetchedPages pages = collectPages(partition, maxBytes);
+        if (pages.finished()) {
+          acknowledge(partition, token + pages.pages().size(), completions);
+        }
+        result = CompletableFuture.completedFuture(pages);
       } else {
         CompletableFuture<FetchedPages> previousFetch = partition.waitingFetch;
         if (previousFetch != null) {
@@ -320,7 +340,6 @@ public final class OutputBuffer implements TaskOutput {
     while (partition.firstToken < token && !partition.pages.isEmpty()) {
       BufferedPage bufferedPage = partition.pages.remove();
       partition.queuedBytes -= bufferedPage.page.bytes();
-      partition.acknowledgedBytes += bufferedPage.page.bytes();
       releasePage(bufferedPage);
       partition.firstToken++;
     }

@@ -13,7 +13,8 @@ import java.util.Optional;
 /**
  * The status of a query's tasks on one executor.
  *
- * @param version increases each time a task ends, so that a caller can wait for a newer status
+ * @param version increases when a task fails and when the last task ends, so that a caller can wait
+ *     for a newer status
  * @param haveAllTasksEnded whether all tasks have ended, successfully or not
  * @param failure the error of a failed task; empty if no task has failed
  * @param cost the resources that the query has used on the executor so far

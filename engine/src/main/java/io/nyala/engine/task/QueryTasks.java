@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -70,6 +71,7 @@ final class QueryTasks {
   private final QueryCost queryCost;
   private final Map<TaskId, Task> tasks = new LinkedHashMap<>();
   private final AtomicLong statusVersion = new AtomicLong();
+  private final AtomicInteger endedTaskCount = new AtomicInteger();
   private final long createdNanos = System.nanoTime();
   private final CompletableFuture<Void> allEnded;
   private volatile long lastContactNanos = System.nanoTime();
@@ -171,7 +173,7 @@ final class QueryTasks {
     }
     List<CompletableFuture<Void>> ends = new ArrayList<>();
     for (Task task : tasks.values()) {
-      ends.add(task.whenEnded().thenRun(this::signalChange));
+      ends.add(task.whenEnded().thenRun(() -> onTaskEnded(task)));
     }
     allEnded = CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
   }
@@ -271,6 +273,16 @@ final class QueryTasks {
           "the request names task " + id + ", which does not exist on this executor");
     }
     return task;
+  }
+
+  /**
+   * Wakes the coordinator's status request after a failure, and after the last task. Other progress
+   * waits for the request's timeout, because each status contains the profiles of all tasks.
+   */
+  private void onTaskEnded(Task task) {
+    if (endedTaskCount.incrementAndGet() == tasks.size() || task.failure() != null) {
+      signalChange();
+    }
   }
 
   private void signalChange() {

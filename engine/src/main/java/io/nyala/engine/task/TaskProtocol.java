@@ -29,8 +29,8 @@ import java.util.function.Function;
  *
  * <ol>
  *   <li>The coordinator creates a query on all its executors, then starts it.
- *   <li>The coordinator watches the query by long polling: a status call returns when the status
- *       changes, or after a timeout.
+ *   <li>The coordinator watches the query by long polling: a status call returns when a task has
+ *       failed, when all tasks have ended, or after a timeout.
  *   <li>At the end the coordinator releases the query, which frees all resources of the query on
  *       the executors. Releasing a running query cancels it.
  * </ol>

@@ -295,12 +295,12 @@ public final class TaskService implements RpcHandler, AutoCloseable {
       // output at once.
       FetchedPages next =
           task.output().fetch(0, pages.size(), maxBytes - bytes, RUN_RESPONSE_WAIT).join();
-      if (next.finished()) {
-        return new FetchedPages(pages, true);
-      }
       for (Page page : next.pages()) {
         pages.add(page);
         bytes += page.bytes();
+      }
+      if (next.finished()) {
+        return new FetchedPages(pages, true);
       }
     }
     return new FetchedPages(pages, false);

@@ -10,6 +10,7 @@ import io.nyala.engine.operator.filter.InterpretedExpressions;
 import io.nyala.engine.operator.filter.ProcessorFactory;
 import io.nyala.engine.profile.Counter;
 import io.nyala.engine.profile.TaskProfile;
+import io.nyala.engine.task.TaskProtocol;
 import io.nyala.engine.testing.Contexts;
 import io.nyala.engine.testing.RowLists;
 import io.nyala.engine.testing.TestCluster;
@@ -43,6 +44,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +152,28 @@ final class DistributedQueryTest {
       assertThat(cluster.reservedBytes()).isZero();
       assertThat(cluster.openQueries()).isZero();
       assertThat(cluster.tables().openSources()).isZero();
+    }
+  }
+
+  @Test
+  void anExecutorDoesNotReportTheEndOfEachTask() throws Exception {
+    EngineConfig config =
+        TestCluster.config(64, PLENTY, EngineConfig.LONG_POLL_TIMEOUT.name(), "30000");
+    try (TestCluster cluster =
+        new TestCluster(
+            2,
+            config,
+            FaultPoints.NONE,
+            new InterpretedExpressions(),
+            TestCluster.refusingSinks())) {
+      cluster.tables().put("db.t", TYPES, rows(3000), 8);
+      List<String> methods = new CopyOnWriteArrayList<>();
+      cluster.listen((method, request) -> methods.add(method));
+
+      assertThat(cluster.run(aggregation(cluster), splits(cluster))).isNotEmpty();
+
+      // For each executor: the first status, the status after its last task, and an open request.
+      assertThat(methods).filteredOn(TaskProtocol.STATUS::equals).hasSizeBetween(1, 2 * 3);
     }
   }
 

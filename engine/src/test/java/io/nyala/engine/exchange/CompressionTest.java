@@ -29,6 +29,7 @@ final class CompressionTest {
         OutputBuffer buffer = new OutputBuffer(pool, 1 << 20, 1, compression)) {
       buffer.setNetworkSpeed(0, bytesPerSecond);
       buffer.add(0, batch);
+      buffer.flush();
       Page page = buffer.fetch(0, 0, 1, Duration.ZERO).join().pages().get(0);
       assertThat(((DoubleVector) page.batch().column(0)).values())
           .isEqualTo(((DoubleVector) batch.column(0)).values());

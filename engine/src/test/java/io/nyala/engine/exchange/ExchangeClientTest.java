@@ -85,13 +85,14 @@ class ExchangeClientTest {
     VectorBatch batch = number(7);
     both.add(1, batch);
     both.addToAll(batch);
-    both.setNoMorePages();
+    both.flush();
     List<Page> here = both.fetch(1, 0, 1L << 20, Duration.ZERO).join().pages();
     assertThat(here).hasSize(2).allSatisfy(page -> assertThat(page.batch()).isSameAs(batch));
     assertThat(both.fetch(0, 0, 1L << 20, Duration.ZERO).join().pages())
         .singleElement()
         .isInstanceOf(Page.Encoded.class);
     assertThat(own.reservedBytes()).isGreaterThan(2 * batch.retainedBytes());
+    both.setNoMorePages();
     assertThat(both.fetch(1, 2, 1L << 20, Duration.ZERO).join().finished()).isTrue();
     assertThat(both.fetch(0, 1, 1L << 20, Duration.ZERO).join().finished()).isTrue();
     assertThat(own.reservedBytes()).isZero();

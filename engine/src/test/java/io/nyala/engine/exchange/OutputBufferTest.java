@@ -1,6 +1,7 @@
 package io.nyala.engine.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.engine.config.PageCompression;
 import io.nyala.engine.memory.MemoryPool;
@@ -15,12 +16,13 @@ import org.junit.jupiter.api.Test;
 /** When a consumer in another process gets an answer, and how much at a time. */
 final class OutputBufferTest {
   private static final int ROWS = 1000;
+  private static final int PAGES_PER_RESPONSE = (256 << 10) / (Long.BYTES * ROWS) + 1;
   private static final long LIMIT = 1 << 20;
   private static final long MOST = 1 << 20;
 
   private final MemoryPool pool = MemoryPool.root("test", 1 << 24, "");
-  private final OutputBuffer buffer =
-      new OutputBuffer(pool.createChild("buffer"), LIMIT, 2, PageCompression.NONE);
+  private final MemoryPool memory = pool.createChild("buffer");
+  private final OutputBuffer buffer = new OutputBuffer(memory, LIMIT, 2, PageCompression.NONE);
 
   @AfterEach
   void nothingIsLeft() {
@@ -48,23 +50,52 @@ final class OutputBufferTest {
   }
 
   @Test
-  void theFirstPageGoesAtOnceAndLaterOnesWhenTheyAreAsMuchAsAllBefore() {
+  void pagesWaitUntilTheyFillAResponse() {
     CompletableFuture<FetchedPages> first = fetch(0);
+    addPages(0, PAGES_PER_RESPONSE - 1);
+    assertThat(first).isNotDone();
     addPages(0, 1);
-    assertThat(pages(first)).isEqualTo(1);
-    addPages(0, 1);
-    assertThat(pages(fetch(1))).isEqualTo(1);
-    CompletableFuture<FetchedPages> third = fetch(2);
-    addPages(0, 1);
-    assertThat(third).isNotDone();
-    addPages(0, 1);
-    assertThat(pages(third)).isEqualTo(2);
-    assertThat(pages(fetch(2))).as("asked again for the same").isEqualTo(2);
+    assertThat(pages(first)).isEqualTo(PAGES_PER_RESPONSE);
+    assertThat(pages(fetch(0))).as("repeated fetch").isEqualTo(PAGES_PER_RESPONSE);
+  }
+
+  @Test
+  void aSmallLastResponseEndsTheOutputAndCannotBeRepeated() {
+    addPages(0, 3);
+    buffer.setNoMorePages();
+    assertThat(buffer.fetch(0, 0, 1, Duration.ZERO).join().finished()).isFalse();
+
+    FetchedPages last = fetch(1).join();
+    assertThat(last.pages()).hasSize(2);
+    assertThat(last.finished()).isTrue();
+    assertThat(memory.reservedBytes()).isZero();
+    assertThatThrownBy(() -> fetch(1).join()).hasMessageContaining("starts at page 3");
+  }
+
+  @Test
+  void aLargeLastResponseStaysReservedUntilItIsAcknowledged() {
+    addPages(0, PAGES_PER_RESPONSE);
+    buffer.setNoMorePages();
+
+    assertThat(fetch(0).join().finished()).isFalse();
+    assertThat(memory.reservedBytes()).isPositive();
+    assertThat(fetch(PAGES_PER_RESPONSE).join().finished()).isTrue();
+    assertThat(memory.reservedBytes()).isZero();
+  }
+
+  @Test
+  void aFetchThatHasTimedOutDoesNotTakeTheLastPages() {
+    assertThat(buffer.fetch(0, 0, MOST, Duration.ZERO).join().pages()).isEmpty();
+    addPages(0, 2);
+    buffer.setNoMorePages();
+
+    assertThat(pages(fetch(0))).isEqualTo(2);
   }
 
   @Test
   void whatIsLittleGoesWhenItsDriverStopsOrEnds() {
     addPages(0, 4);
+    buffer.flush();
     assertThat(pages(fetch(0))).isEqualTo(4);
     CompletableFuture<FetchedPages> next = fetch(4);
     addPages(0, 1);
@@ -76,12 +107,14 @@ final class OutputBufferTest {
     assertThat(last).isNotDone();
     buffer.setNoMorePages();
     assertThat(pages(last)).isEqualTo(1);
-    assertThat(fetch(6).join().finished()).isTrue();
+    assertThat(last.join().finished()).isTrue();
+    assertThat(memory.reservedBytes()).isZero();
   }
 
   @Test
   void nothingIsHeldBackOnceTheBufferIsFull() {
     addPages(0, 4);
+    buffer.flush();
     assertThat(pages(fetch(0))).isEqualTo(4);
     CompletableFuture<FetchedPages> next = fetch(4);
     addPages(0, 1);
@@ -103,6 +136,7 @@ final class OutputBufferTest {
     addPages(1, 1);
     assertThat(remoteBytes).hasValue(0);
     addPages(0, 1);
+    buffer.flush();
     assertThat(remoteBytes).hasValue(fetch(0).join().pages().get(0).bytes());
   }
 }

@@ -65,6 +65,9 @@ public final class OutputOperator implements Operator {
       router.flush();
       if (unfinishedDriverCount.decrementAndGet() == 0) {
         buffer.setNoMorePages();
+      } else {
+        // The other drivers may be blocked for a long time.
+        buffer.flush();
       }
     }
   }
