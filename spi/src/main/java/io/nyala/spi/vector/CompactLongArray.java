@@ -64,6 +64,13 @@ public sealed interface CompactLongArray {
   int retainInBitmap(
       int from, int @Nullable [] ids, long shift, long[] bitmap, int[] rows, int count);
 
+  /**
+   * Like {@link #retainInBitmap} for the rows 0 to {@code count - 1}, but only writes to {@code
+   * rows}. It is twice as fast if few rows match. If many match, mispredicted branches make it
+   * slower.
+   */
+  int findInBitmap(int from, long shift, long[] bitmap, int[] rows, int count);
+
   long heapBytes();
 
   /** Returns 1 or 0. Like {@link #bitAt}, it has no branch that the processor could mispredict. */
@@ -79,6 +86,11 @@ public sealed interface CompactLongArray {
     long word = index >>> 6;
     long allBitsIfInside = (word - bitmap.length) >> 63;
     return (int) ((bitmap[(int) (word & allBitsIfInside)] >>> index) & allBitsIfInside) & 1;
+  }
+
+  private static boolean hasBit(long[] bitmap, long index) {
+    long word = index >>> 6;
+    return word < bitmap.length && ((bitmap[(int) word] >>> index) & 1) != 0;
   }
 
   /** Stores each number in one byte. */
@@ -121,6 +133,17 @@ public sealed interface CompactLongArray {
         kept += bitAt(bitmap, (values[from + (ids == null ? row : ids[row])] & 0xff) + shift);
       }
       return kept;
+    }
+
+    @Override
+    public int findInBitmap(int from, long shift, long[] bitmap, int[] rows, int count) {
+      int found = 0;
+      for (int row = 0; row < count; row++) {
+        if (hasBit(bitmap, (values[from + row] & 0xff) + shift)) {
+          rows[found++] = row;
+        }
+      }
+      return found;
     }
 
     @Override
@@ -169,6 +192,17 @@ public sealed interface CompactLongArray {
         kept += bitAt(bitmap, values[from + (ids == null ? row : ids[row])] + shift);
       }
       return kept;
+    }
+
+    @Override
+    public int findInBitmap(int from, long shift, long[] bitmap, int[] rows, int count) {
+      int found = 0;
+      for (int row = 0; row < count; row++) {
+        if (hasBit(bitmap, values[from + row] + shift)) {
+          rows[found++] = row;
+        }
+      }
+      return found;
     }
 
     @Override
@@ -223,6 +257,17 @@ public sealed interface CompactLongArray {
     }
 
     @Override
+    public int findInBitmap(int from, long shift, long[] bitmap, int[] rows, int count) {
+      int found = 0;
+      for (int row = 0; row < count; row++) {
+        if (hasBit(bitmap, (values[from + row] & 0xffffffffL) + shift)) {
+          rows[found++] = row;
+        }
+      }
+      return found;
+    }
+
+    @Override
     public long heapBytes() {
       return 32L + 4L * values.length;
     }
@@ -267,6 +312,17 @@ public sealed interface CompactLongArray {
         kept += bitAt(bitmap, values[from + (ids == null ? row : ids[row])] + shift);
       }
       return kept;
+    }
+
+    @Override
+    public int findInBitmap(int from, long shift, long[] bitmap, int[] rows, int count) {
+      int found = 0;
+      for (int row = 0; row < count; row++) {
+        if (hasBit(bitmap, values[from + row] + shift)) {
+          rows[found++] = row;
+        }
+      }
+      return found;
     }
 
     @Override

@@ -23,6 +23,8 @@ public record IntegerView(
     boolean @Nullable [] nulls,
     int from,
     int @Nullable [] ids) {
+  /** The number of leading rows from which the share of matching rows is estimated. */
+  private static final int SAMPLE_ROWS = 64;
 
   /**
    * Returns a view of a column of the kind LONG or TIMESTAMP. Loads a lazy column unless it has a
@@ -100,10 +102,22 @@ public record IntegerView(
         word++;
       }
     }
-    return word > lastWord
-        ? 0
-        : retainNonNull(
-            rows, differences.retainInBitmap(from, ids, base - low, bitmap, rows, count));
+    if (word > lastWord) {
+      return 0;
+    }
+    long shift = base - low;
+    boolean testsAllRows =
+        ids == null && count > 2 * SAMPLE_ROWS && Selection.isEveryRow(rows, count);
+    return retainNonNull(
+        rows,
+        testsAllRows && matchesRarely(shift, bitmap)
+            ? differences.findInBitmap(from, shift, bitmap, rows, count)
+            : differences.retainInBitmap(from, ids, shift, bitmap, rows, count));
+  }
+
+  private boolean matchesRarely(long shift, long[] bitmap) {
+    return differences.findInBitmap(from, shift, bitmap, new int[SAMPLE_ROWS], SAMPLE_ROWS)
+        <= SAMPLE_ROWS / 8;
   }
 
   private int retainNonNull(int[] rows, int count) {

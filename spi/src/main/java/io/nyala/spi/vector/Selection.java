@@ -21,6 +21,17 @@ public final class Selection {
     }
   }
 
+  /** Returns whether the first {@code count} elements are 0, 1, 2 and so on. */
+  static boolean isEveryRow(int[] positions, int count) {
+    for (int i = FIRST_POSITIONS.length; i < count; i++) {
+      if (positions[i] != i) {
+        return false;
+      }
+    }
+    int length = Math.min(count, FIRST_POSITIONS.length);
+    return Arrays.equals(positions, 0, length, FIRST_POSITIONS, 0, length);
+  }
+
   /** Returns the rows {@code positions[0…count-1]} of the batch. */
   public static VectorBatch rows(VectorBatch batch, int[] positions, int count) {
     int[] selectedPositions = Arrays.copyOf(positions, count);

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class IntegerViewTest {
-  private static final int ROWS = 64;
+  private static final int ROWS = 300;
   private static final int FROM = 5;
   private static final long[] RANGES = {
     0, 255, 256, 65_535, 65_536, (1L << 32) - 1, 1L << 32, Long.MAX_VALUE
@@ -47,10 +47,12 @@ class IntegerViewTest {
     }
     long low = nearLimit(min, max);
     long high = nearLimit(min, max);
-    int[] rows = evenRows();
+    int[] candidates = candidateRows();
+    int[] rows = candidates.clone();
     int count = view.retainBetween(low, high, rows, rows.length);
     assertThat(Arrays.copyOf(rows, count))
-        .isEqualTo(matching(values, nulls, positions, value -> low <= value && value <= high));
+        .isEqualTo(
+            matching(candidates, values, nulls, positions, value -> low <= value && value <= high));
 
     long first = Math.min(low, Long.MAX_VALUE - 127);
     long last = first + 127;
@@ -60,9 +62,10 @@ class IntegerViewTest {
             first <= value
                 && value <= last
                 && ((bitmap[(int) (value - first) / 64] >>> (value - first)) & 1) == 1;
-    rows = evenRows();
+    rows = candidates.clone();
     count = view.retainInBitmap(first, last, bitmap, rows, rows.length);
-    assertThat(Arrays.copyOf(rows, count)).isEqualTo(matching(values, nulls, positions, hasBit));
+    assertThat(Arrays.copyOf(rows, count))
+        .isEqualTo(matching(candidates, values, nulls, positions, hasBit));
   }
 
   private long nearLimit(long min, long max) {
@@ -70,13 +73,21 @@ class IntegerViewTest {
     return limits[random.nextInt(limits.length)] + random.nextInt(-2, 3);
   }
 
-  private static int[] evenRows() {
-    return IntStream.range(0, ROWS / 2).map(i -> 2 * i).toArray();
+  /**
+   * Returns all rows, every second row, or all rows in an order that keeps the first and the last.
+   */
+  private int[] candidateRows() {
+    return switch (random.nextInt(3)) {
+      case 0 -> IntStream.range(0, ROWS).toArray();
+      case 1 -> IntStream.range(0, ROWS / 2).map(i -> 2 * i).toArray();
+      default ->
+          IntStream.range(0, ROWS).map(i -> i % (ROWS - 1) == 0 ? i : ROWS - 1 - i).toArray();
+    };
   }
 
   private static int[] matching(
-      long[] values, boolean[] nulls, int[] positions, LongPredicate condition) {
-    return Arrays.stream(evenRows())
+      int[] candidates, long[] values, boolean[] nulls, int[] positions, LongPredicate condition) {
+    return Arrays.stream(candidates)
         .filter(row -> !nulls[positions[row]] && condition.test(values[positions[row]]))
         .toArray();
   }
