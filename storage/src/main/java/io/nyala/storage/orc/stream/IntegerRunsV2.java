@@ -25,8 +25,8 @@ final class IntegerRunsV2 extends IntegerRunDecoder {
   private static final int DELTA = 3;
   private static final int MIN_REPEATED_RUN_LENGTH = 3;
 
-  /** Largest bit width that can be unpacked with one 8-byte load, at any bit offset. */
-  private static final int MAX_SINGLE_LOAD_BIT_WIDTH = 56;
+  /** Shorter runs are read value by value, because {@link BitUnpacking} starts several loops. */
+  private static final int MIN_LENGTH_FOR_UNPACKING = 32;
 
   /** Shorter repeats write this many values too, because a loop of fixed length is quicker. */
   private static final int FIXED_FILL_LENGTH = 16;
@@ -85,7 +85,10 @@ final class IntegerRunsV2 extends IntegerRunDecoder {
         return at;
       }
       int width = runBitWidth;
-      if (width > 0) {
+      if (width > 0 && length >= MIN_LENGTH_FOR_UNPACKING) {
+        BitUnpacking.unpack(data, position + 2, width, target, at, length);
+        decodeSigns(target, at, length);
+      } else if (width > 0) {
         int bit = (position + 2) << 3;
         for (int i = 0; i < length; i++) {
           target[at + i] = packedValueAt(data, bit, width);
@@ -205,6 +208,10 @@ final class IntegerRunsV2 extends IntegerRunDecoder {
   private void decodeDirect(int headerByte, long[] target, int from, int length) {
     window.position++; // Skips the header's second byte, which holds only bits of the run length.
     unpack(target, from, length, BIT_WIDTHS[headerByte >>> 1 & 31]);
+    decodeSigns(target, from, length);
+  }
+
+  private void decodeSigns(long[] target, int from, int length) {
     if (signed) {
       for (int i = from; i < from + length; i++) {
         target[i] = decodeZigzag(target[i]);
@@ -301,31 +308,14 @@ final class IntegerRunsV2 extends IntegerRunDecoder {
     return Long.SIZE;
   }
 
-  /** Unpacks numbers that are stored bit by bit without gaps, high bits first. */
+  /** Consumes {@code count} bit-packed numbers. */
   private void unpack(long[] target, int from, int count, int width) {
-    byte[] data = window.data;
     int start = window.position;
     int bytes = (count * width + 7) >>> 3;
     if (window.limit - start < bytes) {
       throw new CorruptStreamException("the stream ends in the middle of a run of integers");
     }
     window.position = start + bytes;
-    if (width == 8) {
-      for (int i = 0; i < count; i++) {
-        target[from + i] = data[start + i] & 0xff;
-      }
-    } else if (width <= MAX_SINGLE_LOAD_BIT_WIDTH) {
-      int unusedBits = Long.SIZE - width;
-      int bit = start << 3;
-      for (int i = 0; i < count; i++) {
-        target[from + i] =
-            ((long) ByteWindow.BIG_ENDIAN_LONGS.get(data, bit >>> 3) << (bit & 7)) >>> unusedBits;
-        bit += width;
-      }
-    } else {
-      for (int i = 0; i < count; i++) {
-        target[from + i] = (long) ByteWindow.BIG_ENDIAN_LONGS.get(data, start + 8 * i);
-      }
-    }
+    BitUnpacking.unpack(window.data, start, width, target, from, count);
   }
 }
