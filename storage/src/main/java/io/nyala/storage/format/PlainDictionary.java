@@ -23,7 +23,9 @@ public final class PlainDictionary {
    */
   private static final long HASH_SEED = new SecureRandom().nextLong();
 
-  private static final int MIN_SIZE_FOR_NEARBY_ENTRIES = 1024;
+  /** A column with fewer values does not repay the memory of {@link #nearbyEntries}. */
+  private static final int MIN_LOOKUPS_FOR_NEARBY_ENTRIES = 1 << 15;
+
   private static final int NEARBY_NUMBERS = 1 << 15;
 
   private final ByteOutputBuffer bytes = new ByteOutputBuffer();
@@ -39,12 +41,13 @@ public final class PlainDictionary {
 
   /**
    * A cache before the hash table, indexed by the number minus {@link #nearbyBase}. An element is
-   * the entry plus 1, or 0 if unknown. For dates and small keys, it causes fewer cache misses than
-   * the hash table.
+   * the entry plus 1, or 0 if unknown. For dates and small keys, it causes fewer cache misses and
+   * mispredicted branches than the hash table.
    */
   private char[] nearbyEntries = {};
 
   private long nearbyBase;
+  private int lookupCount;
   private int size;
 
   public int size() {
@@ -55,21 +58,30 @@ public final class PlainDictionary {
     return bytes;
   }
 
-  /** Returns the entry of a number with {@code width} bytes. */
-  public int findOrAdd(long number, int width) {
+  /**
+   * Returns the entry of a number.
+   *
+   * @param encoded the number in the byte order of the file; its lowest {@code width} bytes are
+   *     stored
+   */
+  public int findOrAdd(long number, long encoded, int width) {
     long offset = number - nearbyBase;
     if (offset < 0 || offset >= nearbyEntries.length) {
-      return findOrAddByHash(number, width);
+      if (nearbyEntries.length == 0 && ++lookupCount == MIN_LOOKUPS_FOR_NEARBY_ENTRIES) {
+        nearbyEntries = new char[NEARBY_NUMBERS];
+        nearbyBase = number - NEARBY_NUMBERS / 2;
+      }
+      return findOrAddByHash(number, encoded, width);
     }
     int entry = nearbyEntries[(int) offset] - 1;
     if (entry < 0) {
-      entry = findOrAddByHash(number, width);
+      entry = findOrAddByHash(number, encoded, width);
       nearbyEntries[(int) offset] = (char) (entry < Character.MAX_VALUE ? entry + 1 : 0);
     }
     return entry;
   }
 
-  private int findOrAddByHash(long number, int width) {
+  private int findOrAddByHash(long number, long encoded, int width) {
     int slot = homeSlot(number);
     for (int entry = slots[slot]; entry != 0; entry = slots[slot]) {
       if (keys[entry - 1] == number) {
@@ -77,12 +89,8 @@ public final class PlainDictionary {
       }
       slot = (slot + 1) & (slots.length - 1);
     }
-    LITTLE_ENDIAN_LONGS.set(bytes.reserve(Long.BYTES), bytes.size(), number);
+    LITTLE_ENDIAN_LONGS.set(bytes.reserve(Long.BYTES), bytes.size(), encoded);
     bytes.advance(width);
-    if (size == MIN_SIZE_FOR_NEARBY_ENTRIES) {
-      nearbyEntries = new char[NEARBY_NUMBERS];
-      nearbyBase = number - NEARBY_NUMBERS / 2;
-    }
     return add(slot, number);
   }
 

@@ -2,6 +2,7 @@ package io.nyala.storage.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -18,8 +19,12 @@ class PlainDictionaryTest {
     for (int i = 0; i < 300_000; i++) {
       long number = base + random.nextInt(200_000);
       int entry = expected.computeIfAbsent(number, key -> expected.size());
-      assertThat(dictionary.findOrAdd(number, Long.BYTES)).isEqualTo(entry);
+      assertThat(dictionary.findOrAdd(number, Long.reverseBytes(number), Long.BYTES))
+          .isEqualTo(entry);
     }
     assertThat(dictionary.bytes().size()).isEqualTo(Long.BYTES * expected.size());
+    ByteBuffer stored = ByteBuffer.wrap(dictionary.bytes().array());
+    expected.forEach(
+        (number, entry) -> assertThat(stored.getLong(Long.BYTES * entry)).isEqualTo(number));
   }
 }

@@ -74,7 +74,8 @@ record IntegerEncoding(int width, boolean isFixedLength) implements ValueEncodin
       int at) {
     long[] numbers = ((LongVector) values).values();
     for (int i = 0; i < count; i++) {
-      ids[at + i] = dictionary.findOrAdd(inFileOrder(numbers[positions[i]]), width);
+      long number = numbers[positions[i]];
+      ids[at + i] = dictionary.findOrAdd(number, inFileOrder(number), width);
     }
   }
 }
