@@ -261,7 +261,7 @@ public final class OutputBuffer implements TaskOutput {
       long nextToken = partition.firstToken + pages.pages().size();
       completions.add(
           () -> {
-            // If the fetch has timed out, the consumer will ask for these pages again.
+            // Keep the pages if the fetch has timed out, because the consumer has not got them.
             if (waiter.complete(pages) && pages.finished()) {
               releaseLastPages(partition, nextToken);
             }
@@ -292,7 +292,8 @@ public final class OutputBuffer implements TaskOutput {
     // Mark these pages as flushed, so that a repeated fetch gets them again without waiting.
     partition.flushedUpToToken =
         Math.max(partition.flushedUpToToken, partition.firstToken + pages.size());
-    // Large responses stay reserved until they have arrived, so they need their acknowledgement.
+    // Only a small response may report the end of the output. The memory of a large response must
+    // stay reserved until the consumer's next fetch confirms its arrival.
     boolean finished =
         (noMorePages || partition.needsNoMorePages)
             && pages.size() == partition.pages.size()

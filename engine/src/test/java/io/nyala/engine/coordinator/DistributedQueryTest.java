@@ -121,6 +121,11 @@ final class DistributedQueryTest {
                 OutputRouting.GATHER)));
   }
 
+  private static TestCluster startTwoExecutors(EngineConfig config) {
+    return new TestCluster(
+        2, config, FaultPoints.NONE, new InterpretedExpressions(), TestCluster.refusingSinks());
+  }
+
   static Map<Integer, List<Split>> splits(TestCluster cluster) {
     return Map.of(1, cluster.tables().splits("db.t"));
   }
@@ -159,20 +164,15 @@ final class DistributedQueryTest {
   void anExecutorDoesNotReportTheEndOfEachTask() throws Exception {
     EngineConfig config =
         TestCluster.config(64, PLENTY, EngineConfig.LONG_POLL_TIMEOUT.name(), "30000");
-    try (TestCluster cluster =
-        new TestCluster(
-            2,
-            config,
-            FaultPoints.NONE,
-            new InterpretedExpressions(),
-            TestCluster.refusingSinks())) {
+    try (TestCluster cluster = startTwoExecutors(config)) {
       cluster.tables().put("db.t", TYPES, rows(3000), 8);
       List<String> methods = new CopyOnWriteArrayList<>();
       cluster.listen((method, request) -> methods.add(method));
 
       assertThat(cluster.run(aggregation(cluster), splits(cluster))).isNotEmpty();
 
-      // For each executor: the first status, the status after its last task, and an open request.
+      // Each of the two executors gets at most three status requests. It answers one at once and
+      // one when its last task ends. The third is still waiting when the query is released.
       assertThat(methods).filteredOn(TaskProtocol.STATUS::equals).hasSizeBetween(1, 2 * 3);
     }
   }
@@ -228,13 +228,7 @@ final class DistributedQueryTest {
   void compressedPagesGiveTheSameRows() throws Exception {
     EngineConfig config =
         TestCluster.config(4096, PLENTY, EngineConfig.EXCHANGE_COMPRESSION.name(), "LZ4");
-    try (TestCluster cluster =
-        new TestCluster(
-            2,
-            config,
-            FaultPoints.NONE,
-            new InterpretedExpressions(),
-            TestCluster.refusingSinks())) {
+    try (TestCluster cluster = startTwoExecutors(config)) {
       cluster.tables().put("db.t", TYPES, rows(3000), 8);
       DistributedPlan plan =
           new DistributedPlan(

@@ -23,7 +23,7 @@ public record IntegerView(
     boolean @Nullable [] nulls,
     int from,
     int @Nullable [] ids) {
-  /** The number of leading rows from which the share of matching rows is estimated. */
+  /** A bitmap filter tests the first rows of a batch, this many, to estimate its selectivity. */
   private static final int SAMPLE_ROWS = 64;
 
   /**

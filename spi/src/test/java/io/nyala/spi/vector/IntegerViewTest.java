@@ -74,7 +74,8 @@ class IntegerViewTest {
   }
 
   /**
-   * Returns all rows, every second row, or all rows in an order that keeps the first and the last.
+   * Chooses the rows to filter: all rows, every second row, or all rows with the inner ones
+   * reversed.
    */
   private int[] candidateRows() {
     return switch (random.nextInt(3)) {

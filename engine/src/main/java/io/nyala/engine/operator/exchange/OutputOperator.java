@@ -66,7 +66,7 @@ public final class OutputOperator implements Operator {
       if (unfinishedDriverCount.decrementAndGet() == 0) {
         buffer.setNoMorePages();
       } else {
-        // The other drivers may be blocked for a long time.
+        // Send this driver's rows now, because the task's other drivers may wait long for input.
         buffer.flush();
       }
     }
