@@ -66,8 +66,7 @@ public sealed interface CompactLongArray {
 
   /**
    * Like {@link #retainInBitmap} for the rows 0 to {@code count - 1}, but only writes to {@code
-   * rows}. It is twice as fast if few rows match. If many match, mispredicted branches make it
-   * slower.
+   * rows}. It is faster if few rows match. If many match, mispredicted branches make it slower.
    */
   int findInBitmap(int from, long shift, long[] bitmap, int[] rows, int count);
 
