@@ -1,5 +1,6 @@
 package io.nyala.benchmarks.costs;
 
+import io.nyala.benchmarks.sidebyside.ExitHook;
 import io.nyala.benchmarks.costs.ThreadCpuSampler.ThreadRole;
 import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import io.nyala.sandbox.control.Installation;
@@ -88,6 +89,10 @@ public final class LedgerCheck implements Callable<Integer> {
   public Integer call() throws Exception {
     Sandbox sandbox =
         new Sandbox(new SandboxLayout(directory.toAbsolutePath()), Installation.current());
+    ExitHook exitHook = new ExitHook(sandbox::stopPermanently);
+    if (!keepsSandboxRunning) {
+      exitHook.register();
+    }
     if (!sandbox.isRunning()) {
       Files.createDirectories(directory);
       Files.writeString(
@@ -103,6 +108,7 @@ public final class LedgerCheck implements Callable<Integer> {
       sampling.shutdownNow();
       if (!keepsSandboxRunning) {
         List<String> unused = sandbox.stop();
+        exitHook.remove();
       }
     }
   }

@@ -197,22 +197,9 @@ public final class TableFormats implements Callable<Integer> {
   private static void withSandbox(BenchmarkSettings settings, NyalaSetup setup, SandboxWork work)
       throws Exception {
     printProgress("starting the sandbox");
-    NyalaPeer nyala = new NyalaPeer(settings, setup, (step, took) -> printProgress("  " + step));
-    Thread shutdownHook = new Thread(() -> closeQuietly(nyala));
-    Runtime.getRuntime().addShutdownHook(shutdownHook);
-    try (nyala) {
+    try (NyalaPeer nyala = new NyalaPeer(settings, setup, (step, took) -> printProgress("  " + step))) {
       nyala.start();
       work.run(nyala);
-    } finally {
-      Runtime.getRuntime().removeShutdownHook(shutdownHook);
-    }
-  }
-
-  private static void closeQuietly(NyalaPeer nyala) {
-    try {
-      nyala.close();
-    } catch (IOException e) {
-      printProgress("The sandbox could not be stopped: " + e.getMessage());
     }
   }
 
@@ -266,10 +253,7 @@ public final class TableFormats implements Callable<Integer> {
       BenchmarkSettings settings, Sandbox sandbox, ExpectedAnswers expectedAnswers)
       throws Exception {
     printProgress("trino: starting");
-    TrinoServer trino = new TrinoServer(settings, "trino-on-sandbox");
-    Thread shutdownHook = new Thread(trino::close);
-    Runtime.getRuntime().addShutdownHook(shutdownHook);
-    try (trino) {
+    try (TrinoServer trino = new TrinoServer(settings, "trino-on-sandbox")) {
       trino.start(
           SandboxCatalogs.properties(sandbox.layout()),
           SandboxCatalogs.jvmOptions(sandbox.layout()));
@@ -297,8 +281,6 @@ public final class TableFormats implements Callable<Integer> {
     } catch (UnavailablePeerException | IOException | SQLException e) {
       report.recordSkippedEngine(
           TRINO, String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
-    } finally {
-      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
   }
 

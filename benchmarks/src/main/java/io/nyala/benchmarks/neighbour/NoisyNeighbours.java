@@ -110,7 +110,9 @@ public final class NoisyNeighbours implements Callable<Integer> {
       cluster.start();
       tables = measure(cluster, answers);
     } finally {
-      if (!keepsSandbox) {
+      if (keepsSandbox) {
+        cluster.keepRunningAfterExit();
+      } else {
         cluster.close();
       }
     }

@@ -36,6 +36,7 @@ public final class NyalaPeer implements PeerEngine {
   private final NyalaSetup setup;
   private final StartupProgress progress;
   private final Sandbox sandbox;
+  private final ExitHook exitHook;
   private @Nullable Connection connection;
 
   /**
@@ -50,6 +51,7 @@ public final class NyalaPeer implements PeerEngine {
     this.progress = progress;
     this.sandbox =
         new Sandbox(new SandboxLayout(settings.dataDirectory("sandbox")), Installation.current());
+    this.exitHook = new ExitHook(sandbox::stopPermanently);
   }
 
   @Override
@@ -98,6 +100,7 @@ public final class NyalaPeer implements PeerEngine {
     if (setup == NyalaSetup.FIXED_HEAPS) {
       options = options.withFixedHeaps();
     }
+    exitHook.register();
     boolean wasRunning = sandbox.isRunning();
     SandboxWarmUp.configure(sandbox, Duration.ofSeconds(30));
     sandbox.start(options, progress);
@@ -179,6 +182,11 @@ public final class NyalaPeer implements PeerEngine {
     return sandbox.process("hdfs").handle().map(handle -> List.of(handle.pid())).orElse(List.of());
   }
 
+  /** Lets the sandbox outlive this JVM. Call this method instead of {@link #close}. */
+  public void keepRunningAfterExit() {
+    exitHook.remove();
+  }
+
   @Override
   public void close() throws IOException {
     try {
@@ -197,6 +205,8 @@ public final class NyalaPeer implements PeerEngine {
       sandbox.stop();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } finally {
+      exitHook.remove();
     }
   }
 }

@@ -329,8 +329,6 @@ public final class SideBySide implements Callable<Integer> {
       BufferedWriter csvWriter)
       throws Exception {
     printProgress(engine.name() + ": starting");
-    Thread shutdownHook = new Thread(() -> closeQuietly(engine));
-    Runtime.getRuntime().addShutdownHook(shutdownHook);
     try (engine) {
       engine.start();
       printProgress(engine.name() + ": " + engine.description());
@@ -347,16 +345,6 @@ public final class SideBySide implements Callable<Integer> {
       printProgress(engine.name() + " is skipped: " + e.getMessage());
       skipReasonByEngine.put(
           engine.name(), String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
-    } finally {
-      Runtime.getRuntime().removeShutdownHook(shutdownHook);
-    }
-  }
-
-  private static void closeQuietly(PeerEngine engine) {
-    try {
-      engine.close();
-    } catch (IOException e) {
-      printProgress(engine.name() + " could not be stopped: " + e.getMessage());
     }
   }
 

@@ -34,6 +34,7 @@ public final class TrinoServer implements AutoCloseable {
 
   private final BenchmarkSettings settings;
   private final String name;
+  private final ExitHook exitHook = new ExitHook(this::stop);
   private volatile @Nullable Process serverProcess;
   private @Nullable Path driverJarPath;
   private int port;
@@ -67,6 +68,7 @@ public final class TrinoServer implements AutoCloseable {
     driverJarPath = download("trino-jdbc", "jar");
     port = findFreePort();
     writeConfiguration(home, catalogs);
+    exitHook.register();
     launch(java, home, jvmOptions);
     awaitServer();
   }
@@ -262,6 +264,11 @@ public final class TrinoServer implements AutoCloseable {
 
   @Override
   public void close() {
+    stop();
+    exitHook.remove();
+  }
+
+  private void stop() {
     Process running = serverProcess;
     if (running == null) {
       return;

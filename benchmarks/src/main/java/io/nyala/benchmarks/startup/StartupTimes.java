@@ -1,5 +1,6 @@
 package io.nyala.benchmarks.startup;
 
+import io.nyala.benchmarks.sidebyside.ExitHook;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.benchmarks.peer.JdbcRows;
@@ -113,6 +114,8 @@ public final class StartupTimes implements Callable<Integer> {
               ? Files.createTempDirectory(directory, "new")
               : directory.resolve("scale-" + scale);
       Sandbox sandbox = new Sandbox(new SandboxLayout(root), Installation.current());
+      ExitHook exitHook = new ExitHook(() -> stopLauncherAndSandbox(sandbox));
+      exitHook.register();
       try {
         if (part == Part.SANDBOX) {
           measureSandbox(sandbox, "new sandbox");
@@ -123,9 +126,18 @@ public final class StartupTimes implements Callable<Integer> {
         }
       } finally {
         List<String> unused = sandbox.stop();
+        exitHook.remove();
       }
     }
     return 0;
+  }
+
+  private static void stopLauncherAndSandbox(Sandbox sandbox)
+      throws IOException, InterruptedException {
+    sandbox.stopPermanently();
+    // stopPermanently ignores a sandbox that the launcher script has started or is still starting.
+    ProcessHandle.current().children().forEach(ProcessHandle::destroy);
+    List<String> unused = sandbox.stop();
   }
 
   private static void measureSandbox(Sandbox sandbox, String title)

@@ -92,11 +92,6 @@ public final class Throughput implements Callable<Integer> {
   private Throughput() {}
 
   public static void main(String[] arguments) {
-    // Stops the engines if the user interrupts the command.
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroy)));
     System.exit(new CommandLine(new Throughput()).execute(arguments));
   }
 
