@@ -1,7 +1,7 @@
 package io.nyala.benchmarks.costs;
 
-import io.nyala.benchmarks.sidebyside.ExitHook;
 import io.nyala.benchmarks.costs.ThreadCpuSampler.ThreadRole;
+import io.nyala.benchmarks.sidebyside.ExitHook;
 import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.Sandbox;

@@ -197,7 +197,8 @@ public final class TableFormats implements Callable<Integer> {
   private static void withSandbox(BenchmarkSettings settings, NyalaSetup setup, SandboxWork work)
       throws Exception {
     printProgress("starting the sandbox");
-    try (NyalaPeer nyala = new NyalaPeer(settings, setup, (step, took) -> printProgress("  " + step))) {
+    try (NyalaPeer nyala =
+        new NyalaPeer(settings, setup, (step, took) -> printProgress("  " + step))) {
       nyala.start();
       work.run(nyala);
     }

@@ -23,6 +23,13 @@ final class QueryRounds {
   private final Writer csvWriter;
   private final PeerResult result;
   private int finishedRounds;
+  private int warmUpRounds;
+
+  // CPU time of the measured rounds
+  private long allNanos;
+  private long compilerNanos;
+  private long collectorNanos;
+  private long storageNanos;
 
   QueryRounds(
       PeerEngine engine,
@@ -40,32 +47,34 @@ final class QueryRounds {
     return settings.dataDirectory("answers").resolve(query + "." + engineName);
   }
 
-  /** Runs all rounds. Call this method only once. */
-  PeerResult run(RoundLimit warmUp, RoundLimit measurement) throws IOException {
-    int warmUpCount = runPhase(warmUp, false);
+  /** Runs the warm-up rounds. Call this method once, before any measured round. */
+  void warmUp(RoundLimit limit) throws IOException {
+    long begin = System.nanoTime();
+    while (limit.allowsAnother(finishedRounds, System.nanoTime() - begin)) {
+      runRound(false);
+    }
+    warmUpRounds = finishedRounds;
+  }
+
+  void runMeasuredRound() throws IOException {
     List<Long> processes = engine.processIds();
     long allBefore = ProcessCpu.nanos(processes);
     long compilerBefore = ProcessCpu.nanos(processes, JvmThreadGroup.JIT_COMPILER);
     long collectorBefore = ProcessCpu.nanos(processes, JvmThreadGroup.GARBAGE_COLLECTOR);
     long storageBefore = ProcessCpu.nanos(engine.storageProcessIds());
-    result.setRounds(warmUpCount, runPhase(measurement, true));
-    double spent = (double) Math.max(1, ProcessCpu.nanos(processes) - allBefore);
-    result.setCpuShares(
-        (ProcessCpu.nanos(processes, JvmThreadGroup.JIT_COMPILER) - compilerBefore) / spent,
-        (ProcessCpu.nanos(processes, JvmThreadGroup.GARBAGE_COLLECTOR) - collectorBefore) / spent,
-        (ProcessCpu.nanos(engine.storageProcessIds()) - storageBefore) / spent);
-    return result;
+    runRound(true);
+    allNanos += ProcessCpu.nanos(processes) - allBefore;
+    compilerNanos += ProcessCpu.nanos(processes, JvmThreadGroup.JIT_COMPILER) - compilerBefore;
+    collectorNanos +=
+        ProcessCpu.nanos(processes, JvmThreadGroup.GARBAGE_COLLECTOR) - collectorBefore;
+    storageNanos += ProcessCpu.nanos(engine.storageProcessIds()) - storageBefore;
   }
 
-  /** Repeats the query suite until the round or time limit. Returns the number of rounds. */
-  private int runPhase(RoundLimit limit, boolean isMeasured) throws IOException {
-    long begin = System.nanoTime();
-    int count = 0;
-    while (limit.allowsAnother(count, System.nanoTime() - begin)) {
-      runRound(isMeasured);
-      count++;
-    }
-    return count;
+  PeerResult result() {
+    double spent = (double) Math.max(1, allNanos);
+    result.setRounds(warmUpRounds, finishedRounds - warmUpRounds);
+    result.setCpuShares(compilerNanos / spent, collectorNanos / spent, storageNanos / spent);
+    return result;
   }
 
   private void runRound(boolean isMeasured) throws IOException {

@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -108,6 +107,13 @@ public final class SideBySide implements Callable<Integer> {
   private int measuredSeconds;
 
   @Option(
+      names = "--alternate",
+      description =
+          "Keep all engines running, and alternate their measured rounds."
+              + " Use it on a machine whose speed varies.")
+  private boolean alternates;
+
+  @Option(
       names = "--queries",
       split = ",",
       paramLabel = "<name>",
@@ -146,10 +152,6 @@ public final class SideBySide implements Callable<Integer> {
       description = "A line to add to the report, such as what else ran on the machine.")
   private @Nullable String note;
 
-  private final Map<String, String> skipReasonByEngine = new LinkedHashMap<>();
-  private final List<PeerResult> results = new ArrayList<>();
-  private boolean hasEngineFailed;
-
   private SideBySide() {}
 
   public static void main(String[] arguments) {
@@ -177,16 +179,28 @@ public final class SideBySide implements Callable<Integer> {
         loadQueries(settings, QueryDialect.HIVE).stream().map(BenchmarkQuery::name).toList();
     List<String> selected = engineNames.equals(List.of("all")) ? allEngineNames() : engineNames;
     List<PeerEngine> engines = selected.stream().map(name -> createEngine(name, settings)).toList();
+    if (alternates && engines.stream().filter(NyalaPeer.class::isInstance).count() > 1) {
+      throw new ParameterException(
+          new CommandLine(this),
+          "--alternate allows only one variant of Nyala in --peers, because all use one sandbox");
+    }
     Files.createDirectories(settings.dataDirectory("answers"));
     if (selected.indexOf("duckdb") != 0) {
       writeMissingAnswers(settings, names);
     }
     Instant startTime = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Path csvFile = settings.dataDirectory("runs-" + startTime.toString().replace(":", "") + ".csv");
+    EngineRunner runner =
+        new EngineRunner(
+            settings, dialect -> loadQueries(settings, dialect), warmUpLimit(), measurementLimit());
     try (BufferedWriter csvWriter = Files.newBufferedWriter(csvFile)) {
       csvWriter.write("peer,query,run,wall seconds,cpu seconds\n");
-      for (PeerEngine engine : engines) {
-        measure(engine, loadQueries(settings, engine.dialect()), settings, csvWriter);
+      if (alternates) {
+        runner.measure(engines, csvWriter);
+      } else {
+        for (PeerEngine engine : engines) {
+          runner.measure(List.of(engine), csvWriter);
+        }
       }
     }
     Report report =
@@ -194,9 +208,10 @@ public final class SideBySide implements Callable<Integer> {
             settings.suite(),
             describeConditions(commit, startTime),
             names,
-            results,
-            skipReasonByEngine);
-    storeFigures(SuiteFigures.calculate(settings.suite(), names, selected, results), commit);
+            runner.results(),
+            runner.skipReasonByEngine());
+    storeFigures(
+        SuiteFigures.calculate(settings.suite(), names, selected, runner.results()), commit);
     Path reportFile = paths.reportFile();
     GeneratedSection.write(reportFile, report.sectionName(scale), report.toMarkdown(scale));
     System.out.println(report.toMarkdown(scale));
@@ -205,9 +220,7 @@ public final class SideBySide implements Callable<Integer> {
             + reportFile
             + ". The times of the individual runs are in "
             + csvFile);
-    boolean hasNyalaFailed =
-        results.stream().anyMatch(result -> result.isNyala() && !result.failures().isEmpty());
-    return hasEngineFailed || hasNyalaFailed ? 1 : 0;
+    return runner.hasFailed() ? 1 : 0;
   }
 
   private void validateNumbers() {
@@ -238,7 +251,7 @@ public final class SideBySide implements Callable<Integer> {
             && heapSize.equals(DEFAULT_HEAP)
             && executorSettings.isEmpty()
             && sessionSettings.isEmpty();
-    if (!queryNames.isEmpty() || !hasDefaultSettings) {
+    if (!queryNames.isEmpty() || alternates || !hasDefaultSettings) {
       printProgress("No figures are stored: the targets need all queries and default settings");
       return;
     }
@@ -322,39 +335,14 @@ public final class SideBySide implements Callable<Integer> {
     };
   }
 
-  private void measure(
-      PeerEngine engine,
-      List<BenchmarkQuery> queries,
-      BenchmarkSettings settings,
-      BufferedWriter csvWriter)
-      throws Exception {
-    printProgress(engine.name() + ": starting");
-    try (engine) {
-      engine.start();
-      printProgress(engine.name() + ": " + engine.description());
-      if (engine instanceof NyalaPeer nyala) {
-        OrcExport.exportIfMissing(settings, nyala);
-      }
-      results.add(
-          new QueryRounds(engine, queries, settings, csvWriter)
-              .run(warmUpLimit(), measurementLimit()));
-    } catch (InterruptedException e) {
-      throw e;
-    } catch (Exception e) { // Continue with the other engines after any failure.
-      hasEngineFailed |= !(e instanceof UnavailablePeerException);
-      printProgress(engine.name() + " is skipped: " + e.getMessage());
-      skipReasonByEngine.put(
-          engine.name(), String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
-    }
-  }
-
   private List<String> describeConditions(String commit, Instant startTime) throws IOException {
     List<String> lines = new ArrayList<>();
     lines.add(
         String.format(
             Locale.ROOT,
-            "scale %s, medians; one engine runs at a time. Warm-up: %s. Measurement: %s",
+            "scale %s, medians; %s. Warm-up: %s. Measurement: %s",
             scale,
+            alternates ? "the engines alternate by round" : "one engine runs at a time",
             warmUpLimit().describe(),
             measurementLimit().describe()));
     lines.add(
