@@ -126,6 +126,10 @@ public final class TrinoServer implements AutoCloseable {
             "discovery.uri=http://localhost:" + port,
             "plugin.dir=" + home.resolve("plugin-used"),
             "catalog.config-dir=" + catalog,
+            // Trino reports that it has started before DiscoveryNodeManager knows the node's static
+            // catalogs, so a first scan can find no node. Dynamic catalogs count on every node.
+            "catalog.management=dynamic",
+            "catalog.read-only=true",
             "query.max-run-time=" + settings.queryTimeoutSeconds() + "s",
             "task.concurrency=" + Integer.highestOneBit(settings.threads()),
             "task.max-worker-threads=" + settings.threads()));
