@@ -19,7 +19,7 @@ import java.util.Map;
 public record BenchmarkQuery(String name, String text, Path file) {
   /**
    * Returns the selected queries of a suite in order, and writes the SQL of each query to a file in
-   * the given directory.
+   * the given directory. Each dialect has its own files, because engines can alternate.
    *
    * @param selectedNames names of the queries to return; empty for all
    */
@@ -42,7 +42,8 @@ public record BenchmarkQuery(String name, String text, Path file) {
     List<BenchmarkQuery> queries = new ArrayList<>();
     texts.keySet().removeIf(name -> !selectedNames.isEmpty() && !selectedNames.contains(name));
     for (Map.Entry<String, String> query : texts.entrySet()) {
-      Path file = Files.writeString(directory.resolve(query.getKey() + ".sql"), query.getValue());
+      String fileName = query.getKey() + "." + dialect + ".sql";
+      Path file = Files.writeString(directory.resolve(fileName), query.getValue());
       queries.add(new BenchmarkQuery(query.getKey(), query.getValue(), file));
     }
     return queries;
