@@ -114,6 +114,10 @@ public final class TrinoServer implements AutoCloseable {
     for (Map.Entry<String, List<String>> entry : catalogs.entrySet()) {
       Files.write(catalog.resolve(entry.getKey() + ".properties"), entry.getValue());
     }
+    // Trino's CatalogStoreManager looks for this file below the working directory.
+    Files.write(
+        etc.resolve("catalog-store.properties"),
+        List.of("catalog.config-dir=" + catalog, "catalog.read-only=true"));
     Files.writeString(
         etc.resolve("config.properties"),
         String.join(
@@ -125,11 +129,9 @@ public final class TrinoServer implements AutoCloseable {
             "node.internal-address=localhost",
             "discovery.uri=http://localhost:" + port,
             "plugin.dir=" + home.resolve("plugin-used"),
-            "catalog.config-dir=" + catalog,
             // Trino reports that it has started before DiscoveryNodeManager knows the node's static
             // catalogs, so a first scan can find no node. Dynamic catalogs count on every node.
             "catalog.management=dynamic",
-            "catalog.read-only=true",
             "query.max-run-time=" + settings.queryTimeoutSeconds() + "s",
             "task.concurrency=" + Integer.highestOneBit(settings.threads()),
             "task.max-worker-threads=" + settings.threads()));
@@ -168,7 +170,7 @@ public final class TrinoServer implements AutoCloseable {
     Files.createDirectories(log.toPath().getParent());
     serverProcess =
         new ProcessBuilder(command)
-            .directory(data.toFile())
+            .directory(settings.dataDirectory(name).toFile())
             .redirectErrorStream(true)
             .redirectOutput(log)
             .start();
