@@ -1,8 +1,8 @@
 package io.nyala.benchmarks.costs;
 
 import io.nyala.benchmarks.costs.ThreadCpuSampler.ThreadRole;
-import io.nyala.benchmarks.sidebyside.ExitHook;
-import io.nyala.benchmarks.sidebyside.ProcessCpu;
+import io.nyala.benchmarks.machine.ExitHook;
+import io.nyala.benchmarks.machine.ProcessCpu;
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxLayout;

@@ -1,11 +1,11 @@
 package io.nyala.benchmarks.formats;
 
+import io.nyala.benchmarks.machine.ProcessCpu;
 import io.nyala.benchmarks.peer.AnswerFile;
 import io.nyala.benchmarks.peer.JdbcRows;
 import io.nyala.benchmarks.sidebyside.BenchmarkQuery;
 import io.nyala.benchmarks.sidebyside.Measurement;
 import io.nyala.benchmarks.sidebyside.PeerResult;
-import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,7 +3,7 @@ package io.nyala.benchmarks.kernel;
 import io.nyala.benchmarks.figures.FigureStore;
 import io.nyala.benchmarks.figures.PerformanceTarget;
 import io.nyala.benchmarks.figures.TargetFigure;
-import io.nyala.benchmarks.sidebyside.Machine;
+import io.nyala.benchmarks.machine.Machine;
 import io.nyala.planner.testing.TpcdsQueries;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -1,7 +1,7 @@
 package io.nyala.benchmarks.neighbour;
 
+import io.nyala.benchmarks.machine.ProcessCpu;
 import io.nyala.benchmarks.neighbour.BackgroundLoad.Period;
-import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

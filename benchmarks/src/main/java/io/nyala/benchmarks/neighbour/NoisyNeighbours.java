@@ -1,8 +1,8 @@
 package io.nyala.benchmarks.neighbour;
 
+import io.nyala.benchmarks.machine.Machine;
 import io.nyala.benchmarks.sidebyside.BenchmarkSettings;
 import io.nyala.benchmarks.sidebyside.GeneratedSection;
-import io.nyala.benchmarks.sidebyside.Machine;
 import io.nyala.benchmarks.sidebyside.NyalaPeer;
 import io.nyala.benchmarks.sidebyside.NyalaSetup;
 import io.nyala.benchmarks.sidebyside.PathOptions;

@@ -1,7 +1,7 @@
 package io.nyala.benchmarks.points;
 
+import io.nyala.benchmarks.machine.ProcessCpu;
 import io.nyala.benchmarks.sidebyside.Connector;
-import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;

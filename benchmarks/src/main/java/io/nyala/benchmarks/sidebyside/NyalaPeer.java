@@ -1,5 +1,6 @@
 package io.nyala.benchmarks.sidebyside;
 
+import io.nyala.benchmarks.machine.ExitHook;
 import io.nyala.benchmarks.peer.AnswerFile;
 import io.nyala.benchmarks.peer.JdbcRows;
 import io.nyala.sandbox.control.Installation;

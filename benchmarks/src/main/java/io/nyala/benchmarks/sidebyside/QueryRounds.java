@@ -1,7 +1,8 @@
 package io.nyala.benchmarks.sidebyside;
 
+import io.nyala.benchmarks.machine.ProcessCpu;
+import io.nyala.benchmarks.machine.ProcessCpu.JvmThreadGroup;
 import io.nyala.benchmarks.peer.AnswerFile;
-import io.nyala.benchmarks.sidebyside.ProcessCpu.JvmThreadGroup;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

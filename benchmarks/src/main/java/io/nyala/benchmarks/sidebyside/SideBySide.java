@@ -5,6 +5,7 @@ import static io.nyala.benchmarks.sidebyside.QueryRounds.printProgress;
 import io.nyala.benchmarks.figures.FigureStore;
 import io.nyala.benchmarks.figures.PerformanceTarget;
 import io.nyala.benchmarks.figures.TargetFigure;
+import io.nyala.benchmarks.machine.Machine;
 import io.nyala.benchmarks.suite.QueryDialect;
 import io.nyala.benchmarks.suite.Suite;
 import io.nyala.sandbox.control.StartupProgress;

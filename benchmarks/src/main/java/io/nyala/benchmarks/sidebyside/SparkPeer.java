@@ -1,5 +1,6 @@
 package io.nyala.benchmarks.sidebyside;
 
+import io.nyala.benchmarks.machine.Maven;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,8 @@
 package io.nyala.benchmarks.sidebyside;
 
+import io.nyala.benchmarks.machine.ExitHook;
+import io.nyala.benchmarks.machine.Jdks;
+import io.nyala.benchmarks.machine.Maven;
 import java.io.File;
 import java.io.IOException;
 import java.net.ServerSocket;

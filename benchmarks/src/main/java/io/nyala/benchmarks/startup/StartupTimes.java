@@ -2,10 +2,10 @@ package io.nyala.benchmarks.startup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nyala.benchmarks.machine.ExitHook;
+import io.nyala.benchmarks.machine.ProcessCpu;
 import io.nyala.benchmarks.peer.JdbcRows;
 import io.nyala.benchmarks.sidebyside.BenchmarkQuery;
-import io.nyala.benchmarks.sidebyside.ExitHook;
-import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import io.nyala.benchmarks.sidebyside.SandboxWarmUp;
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.ManagedProcess;

@@ -1,11 +1,11 @@
 package io.nyala.benchmarks.throughput;
 
+import io.nyala.benchmarks.machine.ProcessCpu;
 import io.nyala.benchmarks.peer.AnswerFile;
 import io.nyala.benchmarks.peer.JdbcRows;
 import io.nyala.benchmarks.sidebyside.AnswerComparison;
 import io.nyala.benchmarks.sidebyside.Connector;
 import io.nyala.benchmarks.sidebyside.PeerEngine;
-import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,8 +1,8 @@
 package io.nyala.benchmarks.throughput;
 
+import io.nyala.benchmarks.machine.ProcessCpu;
 import io.nyala.benchmarks.sidebyside.BenchmarkQuery;
 import io.nyala.benchmarks.sidebyside.PeerEngine;
-import io.nyala.benchmarks.sidebyside.ProcessCpu;
 import io.nyala.benchmarks.suite.QueryDialect;
 import io.nyala.benchmarks.suite.SuiteFiles;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.nyala.benchmarks.sidebyside;
+package io.nyala.benchmarks.machine;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ public final class ProcessCpu {
   private ProcessCpu() {}
 
   /** Groups of JVM threads that do not run queries, identified by the prefixes of their names. */
-  enum JvmThreadGroup {
+  public enum JvmThreadGroup {
     JIT_COMPILER("C1 Compiler", "C2 Compiler"),
     GARBAGE_COLLECTOR("GC Thread", "G1 ", "VM Thread");
 
@@ -49,7 +49,7 @@ public final class ProcessCpu {
    * Returns the CPU nanoseconds of one thread group in these processes. Threads that have ended are
    * not counted.
    */
-  static long nanos(List<Long> processIds, JvmThreadGroup group) throws IOException {
+  public static long nanos(List<Long> processIds, JvmThreadGroup group) throws IOException {
     long ticks = 0;
     for (long process : processIds) {
       try (Stream<Path> threads = Files.list(Path.of("/proc/" + process + "/task"))) {

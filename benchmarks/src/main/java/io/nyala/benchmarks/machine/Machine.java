@@ -1,4 +1,4 @@
-package io.nyala.benchmarks.sidebyside;
+package io.nyala.benchmarks.machine;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

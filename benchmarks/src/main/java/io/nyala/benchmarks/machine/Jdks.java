@@ -1,4 +1,4 @@
-package io.nyala.benchmarks.sidebyside;
+package io.nyala.benchmarks.machine;
 
 import java.io.IOException;
 import java.io.Reader;
@@ -11,14 +11,14 @@ import java.util.Properties;
 import java.util.stream.Stream;
 
 /** Finds other JDKs that are installed on this machine. */
-final class Jdks {
+public final class Jdks {
   private Jdks() {}
 
   /**
    * Returns the {@code java} command of a JDK of at least this major version. Searches the parent
    * directory of the running JDK and the usual system directories.
    */
-  static Optional<Path> findAtLeast(int minMajorVersion) throws IOException {
+  public static Optional<Path> findAtLeast(int minMajorVersion) throws IOException {
     List<Path> parents = new ArrayList<>();
     Path currentHome = Path.of(System.getProperty("java.home")).toRealPath();
     if (currentHome.getParent() != null) {
