@@ -24,8 +24,7 @@ public enum PerformanceTarget {
   POINT_MEDIAN("point queries, one connection, p50 in ms", Direction.AT_MOST, 4.0, 2.0),
   POINT_P99("point queries, one connection, p99 in ms", Direction.AT_MOST, 12.0, 5.0),
   PLANNING("planning TPC-DS, hot, CPU ms per query", Direction.AT_MOST, 15.0, 8.0),
-  /** The stored figure is the mean CPU time at one scale. The summary divides two such figures. */
-  SCALE_GROWTH("TPC-H, no file cache, scale 10 ÷ scale 1", Direction.AT_MOST, 10.0, 9.0);
+  SCALE_RATIO("TPC-H, no file cache, scale 10 ÷ scale 1", Direction.AT_MOST, 10.0, 9.0);
 
   private enum Direction {
     AT_MOST,

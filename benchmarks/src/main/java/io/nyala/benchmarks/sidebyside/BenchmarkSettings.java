@@ -46,6 +46,19 @@ public record BenchmarkSettings(
     return versions;
   }
 
+  BenchmarkSettings withScale(double otherScale) {
+    return new BenchmarkSettings(
+        sourceRoot,
+        directory,
+        suite,
+        otherScale,
+        threads,
+        heapSize,
+        executorSettings,
+        sessionSettings,
+        versions);
+  }
+
   public String version(String engineName) {
     return versions.getProperty(engineName);
   }

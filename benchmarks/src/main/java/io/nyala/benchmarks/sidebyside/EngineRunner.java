@@ -86,10 +86,11 @@ final class EngineRunner {
     printProgress(engine.name() + ": starting");
     engine.start();
     printProgress(engine.name() + ": " + engine.description());
+    BenchmarkSettings own = engine.effectiveSettings(settings);
     if (engine instanceof NyalaPeer nyala) {
-      OrcExport.exportIfMissing(settings, nyala);
+      OrcExport.exportIfMissing(own, nyala);
     }
-    QueryRounds rounds = new QueryRounds(engine, texts, settings, csvWriter);
+    QueryRounds rounds = new QueryRounds(engine, texts, own, csvWriter);
     rounds.warmUp(warmUpLimit);
     return rounds;
   }

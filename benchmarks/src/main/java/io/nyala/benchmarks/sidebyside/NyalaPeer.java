@@ -37,6 +37,7 @@ public final class NyalaPeer implements PeerEngine {
   private final NyalaSetup setup;
   private final StartupProgress progress;
   private final Sandbox sandbox;
+  private final Path loadedMarker;
   private final ExitHook exitHook;
   private @Nullable Connection connection;
 
@@ -47,11 +48,20 @@ public final class NyalaPeer implements PeerEngine {
   private int queryRunCount;
 
   public NyalaPeer(BenchmarkSettings settings, NyalaSetup setup, StartupProgress progress) {
+    this(settings, setup, 1, progress);
+  }
+
+  /** Creates an engine. Engines that run together at one scale need different sandbox numbers. */
+  NyalaPeer(
+      BenchmarkSettings settings, NyalaSetup setup, int sandboxNumber, StartupProgress progress) {
+    String suffix = sandboxNumber == 1 ? "" : "-" + sandboxNumber;
+    this.loadedMarker = settings.dataDirectory("loaded" + suffix);
     this.settings = settings;
     this.setup = setup;
     this.progress = progress;
     this.sandbox =
-        new Sandbox(new SandboxLayout(settings.dataDirectory("sandbox")), Installation.current());
+        new Sandbox(
+            new SandboxLayout(settings.dataDirectory("sandbox" + suffix)), Installation.current());
     this.exitHook = new ExitHook(sandbox::stopPermanently);
   }
 
@@ -74,6 +84,11 @@ public final class NyalaPeer implements PeerEngine {
         + " of heap, ORC (zstd) files written by Nyala"
         + (settings.executorSettings().isEmpty() ? "" : ", " + settings.executorSettings())
         + (settings.sessionSettings().isEmpty() ? "" : ", " + settings.sessionSettings());
+  }
+
+  @Override
+  public BenchmarkSettings effectiveSettings(BenchmarkSettings runSettings) {
+    return settings;
   }
 
   private Set<String> services() {
@@ -105,7 +120,7 @@ public final class NyalaPeer implements PeerEngine {
     boolean wasRunning = sandbox.isRunning();
     SandboxWarmUp.configure(sandbox, Duration.ofSeconds(30));
     sandbox.start(options, progress);
-    if (SuiteLoader.loadIfMissing(settings, sandbox, progress)) {
+    if (SuiteLoader.loadIfMissing(settings, sandbox, loadedMarker, progress)) {
       sandbox.stop();
       // Only the first Nyala setup of a benchmark loads the data, and loading warms up the JIT
       // compiler. Restart the processes, so that this setup has no advantage over later setups.

@@ -10,6 +10,9 @@ public enum NyalaSetup {
   DEFAULT("nyala", "", Map.of()),
   /** Turns the file cache off by limiting its size to one byte. */
   UNCACHED("nyala-uncached", "no file cache", Map.of("nyala.storage.cache.bytes", "1")),
+  /** The baseline for {@link #UNCACHED} at a larger scale. */
+  SCALE_ONE(
+      "nyala-scale-1", "no file cache, and scale 1", Map.of("nyala.storage.cache.bytes", "1")),
   /** Uses HDFS short-circuit reads, without the file cache. */
   LOCAL_READS(
       "nyala-local-reads",

@@ -20,6 +20,11 @@ public interface PeerEngine extends AutoCloseable {
    */
   String description();
 
+  /** Returns the settings of this engine. Its scale factor can differ from that of the run. */
+  default BenchmarkSettings effectiveSettings(BenchmarkSettings runSettings) {
+    return runSettings;
+  }
+
   /** Returns the dialect in which the engine needs its queries. */
   default QueryDialect dialect() {
     return QueryDialect.HIVE;

@@ -8,7 +8,6 @@ import io.nyala.benchmarks.figures.TargetFigure;
 import io.nyala.benchmarks.machine.Machine;
 import io.nyala.benchmarks.suite.QueryDialect;
 import io.nyala.benchmarks.suite.Suite;
-import io.nyala.sandbox.control.StartupProgress;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,10 +32,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs a suite of queries on several engines, one at a time, and writes a table of the median
- * times. Each engine first runs all queries once, and its results are compared with DuckDB's.
- * Several warm-up runs follow, and then the measured runs. The CPU time covers all processes of an
- * engine. For Nyala and Trino, the JDBC client is not counted.
+ * Runs a suite of queries on several engines, and writes a table of the median times. Each engine
+ * first runs all queries once, and its results are compared with DuckDB's. Several warm-up runs
+ * follow, and then the measured runs. The CPU time covers all processes of an engine. For Nyala and
+ * Trino, the JDBC client is not counted.
  */
 @Command(
     name = "run",
@@ -70,7 +69,8 @@ public final class SideBySide implements Callable<Integer> {
               + " are"
               + " duckdb (Parquet), duckdb-native, nyala, trino and spark. These variants of Nyala"
               + " change one setting: nyala-uncached, nyala-local-reads, nyala-two-executors,"
-              + " nyala-new-texts, nyala-fixed-heaps, nyala-interpreted."
+              + " nyala-new-texts, nyala-fixed-heaps, nyala-interpreted, nyala-scale-1."
+              + " Engines that are joined by +, as in duckdb+nyala, alternate their measured rounds."
               + " Unavailable engines are skipped and listed in the report.")
   private List<String> engineNames = List.of();
 
@@ -106,13 +106,6 @@ public final class SideBySide implements Callable<Integer> {
       paramLabel = "<seconds>",
       description = "Begin no further measured run after this time (default: no limit).")
   private int measuredSeconds;
-
-  @Option(
-      names = "--alternate",
-      description =
-          "Keep all engines running, and alternate their measured rounds."
-              + " Use it on a machine whose speed varies.")
-  private boolean alternates;
 
   @Option(
       names = "--queries",
@@ -178,16 +171,14 @@ public final class SideBySide implements Callable<Integer> {
             BenchmarkSettings.readVersions());
     List<String> names =
         loadQueries(settings, QueryDialect.HIVE).stream().map(BenchmarkQuery::name).toList();
-    List<String> selected = engineNames.equals(List.of("all")) ? allEngineNames() : engineNames;
-    List<PeerEngine> engines = selected.stream().map(name -> createEngine(name, settings)).toList();
-    if (alternates && engines.stream().filter(NyalaPeer.class::isInstance).count() > 1) {
-      throw new ParameterException(
-          new CommandLine(this),
-          "--alternate allows only one variant of Nyala in --peers, because all use one sandbox");
-    }
-    Files.createDirectories(settings.dataDirectory("answers"));
-    if (selected.indexOf("duckdb") != 0) {
-      writeMissingAnswers(settings, names);
+    List<List<PeerEngine>> groups = createEngineGroups(settings);
+    boolean isDuckDbFirst = !groups.isEmpty() && groups.get(0).get(0).name().equals("duckdb");
+    for (PeerEngine engine : groups.stream().flatMap(List::stream).toList()) {
+      BenchmarkSettings own = engine.effectiveSettings(settings);
+      Files.createDirectories(own.dataDirectory("answers"));
+      if (!isDuckDbFirst || !own.equals(settings)) {
+        writeMissingAnswers(own, names);
+      }
     }
     Instant startTime = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Path csvFile = settings.dataDirectory("runs-" + startTime.toString().replace(":", "") + ".csv");
@@ -196,12 +187,8 @@ public final class SideBySide implements Callable<Integer> {
             settings, dialect -> loadQueries(settings, dialect), warmUpLimit(), measurementLimit());
     try (BufferedWriter csvWriter = Files.newBufferedWriter(csvFile)) {
       csvWriter.write("peer,query,run,wall seconds,cpu seconds\n");
-      if (alternates) {
-        runner.measure(engines, csvWriter);
-      } else {
-        for (PeerEngine engine : engines) {
-          runner.measure(List.of(engine), csvWriter);
-        }
+      for (List<PeerEngine> group : groups) {
+        runner.measure(group, csvWriter);
       }
     }
     Report report =
@@ -211,8 +198,13 @@ public final class SideBySide implements Callable<Integer> {
             names,
             runner.results(),
             runner.skipReasonByEngine());
-    storeFigures(
-        SuiteFigures.calculate(settings.suite(), names, selected, runner.results()), commit);
+    Map<PerformanceTarget, TargetFigure> figures = new EnumMap<>(PerformanceTarget.class);
+    for (List<PeerEngine> group : groups) {
+      List<String> alternating = group.stream().map(PeerEngine::name).toList();
+      figures.putAll(
+          SuiteFigures.calculate(settings.suite(), names, alternating, runner.results()));
+    }
+    storeFigures(figures, commit);
     Path reportFile = paths.reportFile();
     GeneratedSection.write(reportFile, report.sectionName(scale), report.toMarkdown(scale));
     System.out.println(report.toMarkdown(scale));
@@ -252,7 +244,7 @@ public final class SideBySide implements Callable<Integer> {
             && heapSize.equals(DEFAULT_HEAP)
             && executorSettings.isEmpty()
             && sessionSettings.isEmpty();
-    if (!queryNames.isEmpty() || alternates || !hasDefaultSettings) {
+    if (!queryNames.isEmpty() || !hasDefaultSettings) {
       printProgress("No figures are stored: the targets need all queries and default settings");
       return;
     }
@@ -304,36 +296,12 @@ public final class SideBySide implements Callable<Integer> {
     }
   }
 
-  private static List<String> allEngineNames() {
-    List<String> all = new ArrayList<>(List.of("duckdb", "duckdb-native"));
-    for (NyalaSetup setup : NyalaSetup.values()) {
-      all.add(setup.engineName());
+  private List<List<PeerEngine>> createEngineGroups(BenchmarkSettings settings) {
+    try {
+      return EngineGroups.create(engineNames, settings);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(new CommandLine(this), e.getMessage(), e);
     }
-    all.addAll(List.of("trino", "spark"));
-    return all;
-  }
-
-  private PeerEngine createEngine(String name, BenchmarkSettings settings) {
-    StartupProgress progress =
-        (what, took) ->
-            printProgress(
-                String.format(Locale.ROOT, "  %-60s %5.1f s", what, took.toMillis() / 1e3));
-    return switch (name) {
-      case "duckdb" -> new DuckDbPeer(settings, false);
-      case "duckdb-native" -> new DuckDbPeer(settings, true);
-      case "spark" -> new SparkPeer(settings);
-      case "trino" -> new TrinoPeer(settings);
-      default ->
-          Arrays.stream(NyalaSetup.values())
-              .filter(setup -> setup.engineName().equals(name))
-              .findFirst()
-              .map(setup -> new NyalaPeer(settings, setup, progress))
-              .orElseThrow(
-                  () ->
-                      new ParameterException(
-                          new CommandLine(this),
-                          "Unknown engine '" + name + "' in --peers; see --help"));
-    };
   }
 
   private List<String> describeConditions(String commit, Instant startTime) throws IOException {
@@ -343,7 +311,9 @@ public final class SideBySide implements Callable<Integer> {
             Locale.ROOT,
             "scale %s, medians; %s. Warm-up: %s. Measurement: %s",
             scale,
-            alternates ? "the engines alternate by round" : "one engine runs at a time",
+            engineNames.stream().anyMatch(group -> group.contains("+"))
+                ? "engines joined by + alternate their measured rounds"
+                : "one engine runs at a time",
             warmUpLimit().describe(),
             measurementLimit().describe()));
     lines.add(

@@ -47,7 +47,7 @@ final class SuiteFigures {
       addRatio(PerformanceTarget.TPCH_TO_TRINO, UNCACHED, "trino", cpu);
       addRatio(PerformanceTarget.TWO_EXECUTORS, NyalaSetup.TWO_EXECUTORS.engineName(), CACHED, cpu);
       add(PerformanceTarget.FIRST_RUN, List.of(CACHED), peers -> firstRunRatio(peers.get(0)));
-      add(PerformanceTarget.SCALE_GROWTH, List.of(UNCACHED), peers -> meanCpuSeconds(peers.get(0)));
+      addRatio(PerformanceTarget.SCALE_RATIO, UNCACHED, NyalaSetup.SCALE_ONE.engineName(), cpu);
     } else if (suite.equals(Suite.TPCDS)) {
       addRatio(PerformanceTarget.TPCDS_TO_DUCKDB, UNCACHED, "duckdb", cpu);
       addRatio(PerformanceTarget.TPCDS_TO_TRINO, UNCACHED, "trino", cpu);
@@ -103,11 +103,6 @@ final class SuiteFigures {
   private TargetFigure firstRunRatio(PeerResult nyala) {
     double hotSeconds = nyala.totalSeconds(queries, Measurement::cpuNanos);
     return new TargetFigure(nyala.firstRunCpuSeconds() / hotSeconds, "0+1 / " + nyala.rounds(), "");
-  }
-
-  private TargetFigure meanCpuSeconds(PeerResult nyala) {
-    double seconds = nyala.geometricMeanSeconds(queries, Measurement::cpuNanos).orElseThrow();
-    return new TargetFigure(seconds, nyala.rounds(), "");
   }
 
   private List<String> answeredBy(PeerResult peer) {

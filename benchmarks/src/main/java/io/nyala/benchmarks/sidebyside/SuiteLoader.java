@@ -25,19 +25,19 @@ final class SuiteLoader {
 
   /**
    * Creates the benchmark's tables in Nyala and fills them with rows. Does nothing if an earlier
-   * benchmark run has done so in the same work directory.
+   * benchmark run has done so in the same sandbox.
    *
+   * @param marker file that exists after a suite other than TPC-H was loaded into this sandbox
    * @return whether anything was loaded
    */
   static boolean loadIfMissing(
-      BenchmarkSettings settings, Sandbox sandbox, StartupProgress progress)
+      BenchmarkSettings settings, Sandbox sandbox, Path marker, StartupProgress progress)
       throws IOException, InterruptedException, SQLException {
     Suite suite = settings.suite();
     SampleData sampleData = new SampleData(sandbox);
     if (suite.equals(Suite.TPCH)) {
       return sampleData.load(settings.scale(), progress);
     }
-    Path marker = settings.dataDirectory("loaded");
     if (Files.exists(marker)) {
       return false;
     }

@@ -26,11 +26,11 @@ public final class TargetSummary implements Callable<Integer> {
   private static final String METHOD =
       """
       - Ratios compare the CPU time of all processes of an engine at scale 1, unless the row names another measure.
-      - One engine runs at a time, with two threads. Answers of the suites and written tables are checked against DuckDB.
+      - Each engine has two threads. Answers of the suites and written tables are checked against DuckDB.
       - Suites compare geometric means of each query's median time. The first run is compared by total time. It follows
         Nyala's built-in warm-up on made-up tables, whose CPU time is not counted.
-      - All engines have the same limits of rounds and seconds, which the sections below state. A slower engine therefore
-        runs fewer rounds. "Rounds" shows warm-up + measured rounds for both sides of a ratio.
+      - In suites, the compared engines alternate their measured rounds. JIT and GC work between an engine's rounds is not
+        counted. "Rounds" shows warm-up + measured rounds of both sides. A time limit gives slow engines fewer warm-up rounds.
       - Fetching and writing use all of `lineitem`. Writing shows the worst of INSERT and CREATE TABLE AS in both formats.
       - Point queries show the worse of two series: one repeats a text, and the other changes a constant.
       """;
@@ -115,30 +115,7 @@ public final class TargetSummary implements Callable<Integer> {
 
   private static Optional<StoredFigure> findFigure(Path workDirectory, PerformanceTarget target)
       throws IOException {
-    Optional<StoredFigure> atScaleOne = new FigureStore(workDirectory, 1).read(target);
-    if (target != PerformanceTarget.SCALE_GROWTH) {
-      return atScaleOne;
-    }
-    return new FigureStore(workDirectory, 10)
-        .read(target)
-        .map(large -> new StoredFigure(divideScales(large, atScaleOne), large.commit()));
-  }
-
-  private static TargetFigure divideScales(
-      StoredFigure atScaleTen, Optional<StoredFigure> atScaleOne) {
-    TargetFigure large = atScaleTen.figure();
-    if (!large.isMeasured()) {
-      return large;
-    }
-    return atScaleOne
-        .filter(stored -> stored.commit().equals(atScaleTen.commit()))
-        .map(StoredFigure::figure)
-        .filter(TargetFigure::isMeasured)
-        .map(
-            small ->
-                new TargetFigure(
-                    large.value() / small.value(), large.rounds() + " / " + small.rounds(), ""))
-        .orElseGet(
-            () -> TargetFigure.missing("Scale 1 has no figure of the same commit as scale 10."));
+    int scale = target == PerformanceTarget.SCALE_RATIO ? 10 : 1;
+    return new FigureStore(workDirectory, scale).read(target);
   }
 }

@@ -47,6 +47,17 @@ class SuiteFiguresTest {
   }
 
   @Test
+  void growthIsTheRatioToScaleOne() {
+    Map<PerformanceTarget, TargetFigure> figures =
+        SuiteFigures.calculate(
+            Suite.TPCH,
+            QUERIES,
+            List.of("nyala-uncached", "nyala-scale-1"),
+            List.of(result("nyala-uncached", 4, 32, 8, 8), result("nyala-scale-1", 1, 2, 1, 1)));
+    assertThat(figures.get(PerformanceTarget.SCALE_RATIO).value()).isCloseTo(8, within(1e-9));
+  }
+
+  @Test
   void nyalaAloneGivesOnlyTheFirstRun() {
     PeerResult nyala = result("nyala", 1, 2, 3, 4);
     nyala.setFirstRunCpuSeconds(30);

@@ -37,7 +37,7 @@ class TargetSummaryTest {
   void figuresOfOtherScalesAreNotShown() throws IOException {
     for (PerformanceTarget target : PerformanceTarget.values()) {
       store(target, 0.01, 1, "head");
-      store(target, 10, 1, "head");
+      store(target, target == PerformanceTarget.SCALE_RATIO ? 1 : 10, 1, "head");
       assertThat(row(target)).contains("| – | not measured");
     }
   }
@@ -60,12 +60,9 @@ class TargetSummaryTest {
   }
 
   @Test
-  void scalesAreDividedOnlyWithinOneCommit() throws IOException {
-    store(PerformanceTarget.SCALE_GROWTH, 1, 0.5, "older");
-    store(PerformanceTarget.SCALE_GROWTH, 10, 4, "head");
-    assertThat(row(PerformanceTarget.SCALE_GROWTH)).contains("not measured (1)");
-    store(PerformanceTarget.SCALE_GROWTH, 1, 0.5, "head");
-    assertThat(row(PerformanceTarget.SCALE_GROWTH)).contains("| 8.00 | met |");
+  void growthComesFromTheRunAtScaleTen() throws IOException {
+    store(PerformanceTarget.SCALE_RATIO, 10, 8, "head");
+    assertThat(row(PerformanceTarget.SCALE_RATIO)).contains("| 8.00 | met |");
   }
 
   @Test
