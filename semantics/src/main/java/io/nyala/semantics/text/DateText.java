@@ -106,17 +106,26 @@ public final class DateText {
     long year = packed >> 9;
     if (year < 0 || year > 9999) {
       result.append((byte) (year < 0 ? '-' : '+'));
+      year = Math.abs(year);
+      if (year > 9999) {
+        result.appendLong(year / 10_000);
+        year %= 10_000;
+      }
     }
-    long magnitude = Math.abs(year);
-    if (magnitude > 9999) {
-      result.appendLong(magnitude);
-    } else {
-      result.appendDigits(magnitude, 4);
-    }
-    result.append((byte) '-');
-    result.appendDigits(packed >> 5 & 15, 2);
-    result.append((byte) '-');
-    result.appendDigits(packed & 31, 2);
+    byte[] target = result.reserve(10);
+    int at = result.size();
+    putTwoDigits((int) year / 100, target, at);
+    putTwoDigits((int) year % 100, target, at + 2);
+    target[at + 4] = '-';
+    putTwoDigits((int) packed >> 5 & 15, target, at + 5);
+    target[at + 7] = '-';
+    putTwoDigits((int) packed & 31, target, at + 8);
+    result.advance(10);
+  }
+
+  private static void putTwoDigits(int value, byte[] target, int at) {
+    target[at] = (byte) ('0' + value / 10);
+    target[at + 1] = (byte) ('0' + value % 10);
   }
 
   /**

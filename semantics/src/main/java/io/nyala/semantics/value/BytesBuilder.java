@@ -127,23 +127,27 @@ public final class BytesBuilder {
    * @throws NyalaException BATCH_TOO_LARGE if the builder would exceed {@link #MAX_BYTES}
    */
   public byte[] reserve(int additionalBytes) {
-    long needed = (long) size + additionalBytes;
-    if (needed > data.length) {
-      if (needed > MAX_BYTES) {
-        throw new NyalaException(
-            ErrorCode.BATCH_TOO_LARGE,
-            "String results are too large: the texts that one expression creates for one batch of"
-                + " rows exceed the limit of "
-                + MAX_BYTES
-                + " bytes. Shorten the values");
-      }
-      long capacity = Math.max(needed, Math.min(MAX_BYTES, 2L * data.length));
-      if (group != null) {
-        group.accountForGrowth(capacity - data.length);
-      }
-      data = Arrays.copyOf(data, (int) capacity);
+    if (additionalBytes > data.length - size) {
+      grow((long) size + additionalBytes);
     }
     return data;
+  }
+
+  /** Enlarges the array. A separate method keeps {@link #reserve} small enough for inlining. */
+  private void grow(long needed) {
+    if (needed > MAX_BYTES) {
+      throw new NyalaException(
+          ErrorCode.BATCH_TOO_LARGE,
+          "String results are too large: the texts that one expression creates for one batch of"
+              + " rows exceed the limit of "
+              + MAX_BYTES
+              + " bytes. Shorten the values");
+    }
+    long capacity = Math.max(needed, Math.min(MAX_BYTES, 2L * data.length));
+    if (group != null) {
+      group.accountForGrowth(capacity - data.length);
+    }
+    data = Arrays.copyOf(data, (int) capacity);
   }
 
   /**

@@ -38,12 +38,16 @@ final class ReplyBuffer extends TTransport {
   /** Makes room for {@code count} more bytes. */
   void ensureCapacity(int count) {
     if (bytes.length - length < count) {
-      long newCapacity = Math.max((long) length + count + INITIAL_BYTES, 2L * bytes.length);
-      if (newCapacity > Integer.MAX_VALUE - 64) {
-        newCapacity = Math.addExact(length, count);
-      }
-      bytes = Arrays.copyOf(bytes, Math.toIntExact(newCapacity));
+      grow(count);
     }
+  }
+
+  private void grow(int count) {
+    long newCapacity = Math.max((long) length + count + INITIAL_BYTES, 2L * bytes.length);
+    if (newCapacity > Integer.MAX_VALUE - 64) {
+      newCapacity = Math.addExact(length, count);
+    }
+    bytes = Arrays.copyOf(bytes, Math.toIntExact(newCapacity));
   }
 
   void putByte(int value) {
