@@ -754,10 +754,8 @@ public final class QueryExecution {
     public void close() {
       endQuery(
           QueryState.CANCELED,
-          new NyalaException(
-              ErrorCode.CANCELED,
-              "The query was cancelled, because its result was closed before all rows"
-                  + " were read."));
+          NyalaException.cancelledByClose(
+              "The query was cancelled, because its result was closed before all rows were read."));
     }
   }
 }

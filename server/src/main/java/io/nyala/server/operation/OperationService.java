@@ -723,7 +723,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       // Another coordinator may still finish the operation for the client.
       operation.setFailureInterceptor(failure -> failure);
     }
-    stopper.stop(operation, new NyalaException(ErrorCode.CANCELED, "The operation was closed"));
+    stopper.stop(operation, NyalaException.cancelledByClose("The operation was closed"));
     operation.stateMachine().advanceTo(OperationState.CLOSED);
     operation.attachment(OperationAttachment.class).ifPresent(state -> state.close(isFinal));
     operation.resultSpool().ifPresent(ResultSpool::close);

@@ -29,6 +29,20 @@ public final class NyalaException extends RuntimeException {
     this.origin = requireNonNull(origin);
   }
 
+  private NyalaException(String message) {
+    super(requireNonNull(message), null, true, false);
+    this.code = ErrorCode.CANCELED;
+    this.origin = "";
+  }
+
+  /**
+   * Returns the reason for cancelling work whose owner was closed. The error has no stack trace,
+   * because it is created for every statement and is rarely thrown.
+   */
+  public static NyalaException cancelledByClose(String message) {
+    return new NyalaException(message);
+  }
+
   /**
    * Returns the same error, marked as coming from an expression in the text of a view or a policy.
    *

@@ -6,7 +6,6 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.config.FileSystemConfig;
-import io.nyala.storage.cost.StorageCounters;
 import io.nyala.storage.filesystem.FileSystemKind;
 import io.nyala.storage.filesystem.KnownFileSystems;
 import io.nyala.storage.filesystem.PendingUploads;
@@ -67,6 +66,7 @@ public final class HdfsAccess {
 
   private final Configuration hadoopConfiguration;
   private final KnownFileSystems fileSystems;
+  private final ServiceFileSystems serviceFileSystems;
   private final @Nullable ImpersonatedClientCache userFileSystems;
 
   /** The impersonated user; empty for the process's own user. */
@@ -89,6 +89,7 @@ public final class HdfsAccess {
         withConnectorDefaults(
             withArrayAesCodec(withFastFileClose(requireNonNull(hadoopConfiguration))));
     this.fileSystems = new KnownFileSystems(hadoopConfiguration, config);
+    this.serviceFileSystems = new ServiceFileSystems(this.hadoopConfiguration);
     this.userFileSystems =
         hadoopConfiguration.getBoolean(IMPERSONATION_KEY, false)
             ? new ImpersonatedClientCache(this.hadoopConfiguration)
@@ -99,6 +100,7 @@ public final class HdfsAccess {
   private HdfsAccess(HdfsAccess service, ImpersonatedClientCache userFileSystems, String user) {
     this.hadoopConfiguration = service.hadoopConfiguration;
     this.fileSystems = service.fileSystems;
+    this.serviceFileSystems = service.serviceFileSystems;
     this.userFileSystems = userFileSystems;
     this.user = user;
   }
@@ -255,7 +257,7 @@ public final class HdfsAccess {
 
   private FileSystem connect(Path path) throws IOException {
     if (userFileSystems == null || user.isEmpty()) {
-      return StorageCounters.trackBytesOf(path.getFileSystem(hadoopConfiguration));
+      return serviceFileSystems.fileSystemOf(path);
     }
     if (!fileSystems.kindOf(path).isObjectStore()) {
       return userFileSystems.fileSystemFor(user, path);
@@ -271,7 +273,7 @@ public final class HdfsAccess {
               + "administrator can add the store to "
               + FileSystemConfig.SHARED_CREDENTIALS_KEY_NAME);
     }
-    return StorageCounters.trackBytesOf(path.getFileSystem(hadoopConfiguration));
+    return serviceFileSystems.fileSystemOf(path);
   }
 
   /**
