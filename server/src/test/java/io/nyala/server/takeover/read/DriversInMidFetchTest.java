@@ -90,7 +90,10 @@ final class DriversInMidFetchTest {
               hive.run(
                   version,
                   hive.keytabLogin("alice"),
-                  "jdbc:hive2://" + overHttp + ";transportMode=http;httpPath=cliservice" + more,
+                  "jdbc:hive2://"
+                      + overHttp
+                      + ";transportMode=http;httpPath=cliservice;fetchSize=1000"
+                      + more,
                   "select " + ROWS);
           List<String> lines = output.lines().toList();
           assertThat(lines.stream().filter(line -> !line.contains("|")))
