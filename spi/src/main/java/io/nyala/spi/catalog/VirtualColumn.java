@@ -48,7 +48,15 @@ public enum VirtualColumn {
               new Field("bucketid", DataType.INT),
               new Field("rowid", DataType.BIGINT)));
 
+  private static final List<Column> COLUMNS =
+      Arrays.stream(values()).map(VirtualColumn::createColumn).toList();
+
+  @SuppressWarnings("EnumOrdinal") // COLUMNS has the order of values().
   public Column column() {
+    return COLUMNS.get(ordinal());
+  }
+
+  private Column createColumn() {
     DataType type =
         switch (this) {
           case INPUT__FILE__NAME, FILE__PATH -> DataType.STRING;

@@ -1,8 +1,11 @@
 package io.nyala.planner.logical;
 
+import io.nyala.spi.type.DataType;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.type.SqlTypeFactoryImpl;
 import org.apache.calcite.sql.type.SqlTypeMappingRule;
@@ -12,8 +15,26 @@ import org.jspecify.annotations.Nullable;
  * Creates Calcite types that follow the rules of {@link HiveTypeSystem}. Character types use UTF-8.
  */
 public final class HiveTypeFactory extends SqlTypeFactoryImpl {
+  private static final int MAX_CACHED_TYPES = 4096;
+
+  private final Map<DataType, RelDataType> nullableTypes = new ConcurrentHashMap<>();
+
   public HiveTypeFactory() {
     super(HiveTypeSystem.INSTANCE);
+  }
+
+  /**
+   * Returns the nullable Calcite type. Creating one is slow, because Calcite builds its text first.
+   * Nested types are not cached, because equal structs can differ in the case of their field names.
+   */
+  RelDataType cachedNullableType(DataType type) {
+    if (type.isNested()) {
+      return RelTypes.createNullable(this, type);
+    }
+    if (nullableTypes.size() >= MAX_CACHED_TYPES) {
+      nullableTypes.clear();
+    }
+    return nullableTypes.computeIfAbsent(type, key -> RelTypes.createNullable(this, key));
   }
 
   @Override

@@ -26,6 +26,12 @@ public final class RelTypes {
    * expressions have nullable types.
    */
   public static RelDataType nullable(RelDataTypeFactory factory, DataType type) {
+    return factory instanceof HiveTypeFactory hiveFactory
+        ? hiveFactory.cachedNullableType(type)
+        : createNullable(factory, type);
+  }
+
+  static RelDataType createNullable(RelDataTypeFactory factory, DataType type) {
     return factory.createTypeWithNullability(notNull(factory, type), true);
   }
 

@@ -58,28 +58,28 @@ public final class SecureScanBuilder {
         readsForPolicy ? NO_POLICY : analysisContext.accessTracker().rowFilterAndMasksOf(table);
     Optional<TableUse> firstPassUse =
         analysisContext.accessTracker().firstPassUse(tableReferenceKey);
-    Set<String> output = outputColumnNames(table, firstPassUse);
+    List<Column> scannable = table.scannableColumns();
+    Set<String> output = outputColumnNames(table, scannable, firstPassUse);
     if (firstPassUse.isPresent()) {
       requireVirtualColumnsReadable(table, output);
     }
     Set<String> scannedNames = new LinkedHashSet<>(output);
     firstPassUse.ifPresent(first -> scannedNames.addAll(first.columnsReadByPolicy()));
     if (firstPassUse.isEmpty()) {
-      columnsWithSupportedTypes(table).forEach(column -> scannedNames.add(column.name()));
+      columnsWithSupportedTypes(scannable).forEach(column -> scannedNames.add(column.name()));
     }
-    List<Integer> positions = columnPositions(table, scannedNames);
+    List<Integer> positions = columnPositions(scannable, scannedNames);
     RawTableScan scan = RawTableScan.create(analysisContext.cluster(), table, positions);
     TableUse policyReads = TableUse.forPolicyReads(table.name());
-    List<Field> stored = unmaskedFields(table, positions, policyReads);
+    List<Field> stored = unmaskedFields(table, scannable, positions, policyReads);
     PolicyExpressions expressions =
         new PolicyExpressions(analysisContext, table.name(), tableReferenceKey, policy);
     RelNode filtered = expressions.applyRowFilter(scan, stored);
     Map<String, RexNode> masks =
-        expressions.analyzeMasks(filtered, stored, columnTypesByName(table, output));
+        expressions.analyzeMasks(filtered, stored, columnTypesByName(scannable, output));
     use.columnsReadByPolicy().addAll(policyReads.referencedColumns());
-    RelNode inner = applyMasks(filtered, table, output, positions, masks);
+    RelNode inner = applyMasks(filtered, scannable, output, positions, masks);
     Set<String> maskedColumns = expressions.maskedColumns(output);
-    List<Column> scannable = table.scannableColumns();
     List<String> readColumns = positions.stream().map(i -> scannable.get(i).name()).toList();
     AccessDecision unsignedDecision =
         AccessDecisions.ofScan(analysisContext, table.name(), readColumns, policy, maskedColumns);
@@ -95,7 +95,7 @@ public final class SecureScanBuilder {
             decision,
             policy.rowFilter().isPresent(),
             maskedColumns);
-    return new AnalyzedQuery(secureScan, outputFields(table, output));
+    return new AnalyzedQuery(secureScan, outputFields(table, scannable, output));
   }
 
   /**
@@ -130,11 +130,9 @@ public final class SecureScanBuilder {
     }
   }
 
-  /** Returns the table's stored and virtual columns, except those whose type Nyala cannot read. */
-  private static List<Column> columnsWithSupportedTypes(TableSnapshot table) {
-    return table.scannableColumns().stream()
-        .filter(column -> column.type().kind() != TypeKind.UNSUPPORTED)
-        .toList();
+  /** Returns the columns, except those whose type Nyala cannot read. */
+  private static List<Column> columnsWithSupportedTypes(List<Column> columns) {
+    return columns.stream().filter(column -> column.type().kind() != TypeKind.UNSUPPORTED).toList();
   }
 
   /**
@@ -142,9 +140,9 @@ public final class SecureScanBuilder {
    * at least one column, because plans cannot represent rows without columns.
    */
   private static Set<String> outputColumnNames(
-      TableSnapshot table, Optional<TableUse> firstPassUse) {
+      TableSnapshot table, List<Column> scannable, Optional<TableUse> firstPassUse) {
     Set<String> output = new LinkedHashSet<>();
-    for (Column column : columnsWithSupportedTypes(table)) {
+    for (Column column : columnsWithSupportedTypes(scannable)) {
       if (firstPassUse.isEmpty()
           || firstPassUse.get().referencedColumns().contains(column.name())) {
         output.add(column.name());
@@ -191,20 +189,20 @@ public final class SecureScanBuilder {
     };
   }
 
-  private static List<Integer> columnPositions(TableSnapshot table, Set<String> names) {
+  private static List<Integer> columnPositions(List<Column> scannable, Set<String> names) {
     List<Integer> positions = new ArrayList<>();
-    List<Column> all = table.scannableColumns();
-    for (int i = 0; i < all.size(); i++) {
-      if (names.contains(all.get(i).name())) {
+    for (int i = 0; i < scannable.size(); i++) {
+      if (names.contains(scannable.get(i).name())) {
         positions.add(i);
       }
     }
     return positions;
   }
 
-  private static Map<String, DataType> columnTypesByName(TableSnapshot table, Set<String> names) {
+  private static Map<String, DataType> columnTypesByName(
+      List<Column> scannable, Set<String> names) {
     Map<String, DataType> types = new LinkedHashMap<>();
-    for (Column column : table.scannableColumns()) {
+    for (Column column : scannable) {
       if (names.contains(column.name())) {
         types.put(column.name(), column.type());
       }
@@ -217,13 +215,12 @@ public final class SecureScanBuilder {
    * masks.
    */
   private static List<Field> unmaskedFields(
-      TableSnapshot table, List<Integer> positions, TableUse reads) {
+      TableSnapshot table, List<Column> scannable, List<Integer> positions, TableUse reads) {
     List<Field> fields = new ArrayList<>();
     IndexedList<Integer> row = new IndexedList<>();
     positions.forEach(row::append);
-    List<Column> all = table.scannableColumns();
-    for (int i = 0; i < all.size(); i++) {
-      Column column = all.get(i);
+    for (int i = 0; i < scannable.size(); i++) {
+      Column column = scannable.get(i);
       fields.add(
           new Field(
               table.name().table(),
@@ -239,7 +236,7 @@ public final class SecureScanBuilder {
 
   private static RelNode applyMasks(
       RelNode filtered,
-      TableSnapshot table,
+      List<Column> scannable,
       Set<String> output,
       List<Integer> positions,
       Map<String, RexNode> masks) {
@@ -248,9 +245,8 @@ public final class SecureScanBuilder {
     }
     List<RexNode> columns = new ArrayList<>();
     List<String> names = new ArrayList<>();
-    List<Column> all = table.scannableColumns();
     for (int i = 0; i < positions.size(); i++) {
-      String name = all.get(positions.get(i)).name();
+      String name = scannable.get(positions.get(i)).name();
       if (output.contains(name)) {
         RexNode mask = masks.get(name);
         columns.add(mask != null ? mask : RexInputRef.of(i, filtered.getRowType()));
@@ -264,12 +260,13 @@ public final class SecureScanBuilder {
    * Returns a field for every column of the table, including virtual columns. A column that the
    * scan does not produce gets the position −1.
    */
-  private static List<Field> outputFields(TableSnapshot table, Set<String> output) {
+  private static List<Field> outputFields(
+      TableSnapshot table, List<Column> scannable, Set<String> output) {
     IndexedList<String> outputNames = new IndexedList<>();
     output.forEach(outputNames::append);
     int stored = table.allColumns().size();
     List<Field> fields = new ArrayList<>();
-    for (Column column : table.scannableColumns()) {
+    for (Column column : scannable) {
       fields.add(
           new Field(
               "",

@@ -1,0 +1,35 @@
+package io.nyala.planner.logical;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.DataType.StructType;
+import io.nyala.spi.type.DataType.VarcharType;
+import java.util.List;
+import org.apache.calcite.rel.type.RelDataType;
+import org.junit.jupiter.api.Test;
+
+class RelTypesTest {
+  private final HiveTypeFactory factory = new HiveTypeFactory();
+
+  @Test
+  void equalStructsKeepTheCaseOfTheirFieldNames() {
+    for (String name : List.of("zipCode", "ZIPCODE")) {
+      DataType struct = new StructType(List.of(new StructType.Field(name, DataType.INT)));
+      StructType converted = (StructType) RelTypes.toDataType(RelTypes.nullable(factory, struct));
+      assertThat(converted.fields().get(0).name()).isEqualTo(name);
+    }
+  }
+
+  @Test
+  void convertsMoreTypesThanTheCacheHolds() {
+    RelDataType date = RelTypes.nullable(factory, DataType.DATE);
+    for (int length = 1; length <= 5000; length++) {
+      RelDataType type = RelTypes.nullable(factory, new VarcharType(length));
+      assertThat(type.isNullable()).isTrue();
+      assertThat(RelTypes.toDataType(type)).isEqualTo(new VarcharType(length));
+    }
+    // Calcite compares types by identity in some places.
+    assertThat(RelTypes.nullable(factory, DataType.DATE)).isSameAs(date);
+  }
+}
