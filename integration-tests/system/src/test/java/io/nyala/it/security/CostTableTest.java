@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.it.TestClient;
 import io.nyala.it.TestSandbox;
 import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -20,8 +21,21 @@ class CostTableTest {
             .formatted(column, condition));
   }
 
+  /**
+   * Waits until a sum exceeds a value. An executor's thread can charge its work after the query has
+   * ended, and the ledger collects such late costs only once a minute.
+   */
+  private static void awaitSumAbove(TestClient client, String column, String condition, long value)
+      throws SQLException, InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
+    while (sum(client, column, condition) <= value && System.nanoTime() < deadline) {
+      Thread.sleep(500);
+    }
+    assertThat(sum(client, column, condition)).as(column).isGreaterThan(value);
+  }
+
   @Test
-  void writesAndFailedStatementsAreChargedToTheirUser() throws SQLException {
+  void writesAndFailedStatementsAreChargedToTheirUser() throws Exception {
     try (TestClient admin = TestClient.of(ADMINISTRATOR);
         TestClient etl = TestClient.of(ETL)) {
       String own = "user_name = 'etl' AND NOT protected";
@@ -34,8 +48,8 @@ class CostTableTest {
       assertThat(etl.failure("SELECT missing FROM tpch.no_such_table").getMessage()).isNotEmpty();
       etl.execute("DROP TABLE costly");
       assertThat(sum(admin, "statements", own) - statements).isGreaterThanOrEqualTo(2);
-      assertThat(sum(admin, "written_bytes", own) - bytes).isGreaterThan(50_000);
-      assertThat(sum(admin, "namenode_calls", own) - nameNodeCalls).isGreaterThan(3);
+      awaitSumAbove(admin, "written_bytes", own, bytes + 50_000);
+      awaitSumAbove(admin, "namenode_calls", own, nameNodeCalls + 3);
       assertThat(sum(admin, "metastore_calls", own)).isGreaterThanOrEqualTo(metastoreCalls);
     }
   }
