@@ -24,8 +24,11 @@ public final class HiveTypeFactory extends SqlTypeFactoryImpl {
   }
 
   /**
-   * Returns the nullable Calcite type. Creating one is slow, because Calcite builds its text first.
-   * Nested types are not cached, because equal structs can differ in the case of their field names.
+   * Converts a Nyala type to a nullable Calcite type. The result is cached, because Calcite formats
+   * the SQL name of each type that it creates, which is slow.
+   *
+   * <p>Nested types are not cached. Struct types count as equal if their field names differ only in
+   * letter case, so a cache could return the wrong spelling.
    */
   RelDataType cachedNullableType(DataType type) {
     if (type.isNested()) {

@@ -29,7 +29,7 @@ class RelTypesTest {
       assertThat(type.isNullable()).isTrue();
       assertThat(RelTypes.toDataType(type)).isEqualTo(new VarcharType(length));
     }
-    // Calcite compares types by identity in some places.
+    // Calcite compares some types with ==, so clearing the cache must not create a second object.
     assertThat(RelTypes.nullable(factory, DataType.DATE)).isSameAs(date);
   }
 }
