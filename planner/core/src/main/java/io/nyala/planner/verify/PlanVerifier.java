@@ -19,7 +19,6 @@ import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.rules.MultiJoin;
 import org.apache.calcite.rel.type.RelDataType;
-import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
@@ -116,28 +115,25 @@ public final class PlanVerifier {
 
   private static void verifyReferences(String phase, RelNode rel) {
     if (rel instanceof Project project) {
-      List<RelDataTypeField> inputFields = project.getInput().getRowType().getFieldList();
-      project.getProjects().forEach(expression -> verifyReferences(phase, expression, inputFields));
+      List<DataType> inputTypes = fieldTypesOf(project.getInput().getRowType());
+      project.getProjects().forEach(expression -> verifyReferences(phase, expression, inputTypes));
     } else if (rel instanceof Filter filter) {
-      verifyReferences(phase, filter.getCondition(), filter.getInput().getRowType().getFieldList());
+      verifyReferences(phase, filter.getCondition(), fieldTypesOf(filter.getInput().getRowType()));
     } else if (rel instanceof Join join) {
-      List<RelDataTypeField> inputFields =
-          new ArrayList<>(join.getLeft().getRowType().getFieldList());
-      inputFields.addAll(join.getRight().getRowType().getFieldList());
-      verifyReferences(phase, join.getCondition(), inputFields);
+      List<DataType> inputTypes = new ArrayList<>(fieldTypesOf(join.getLeft().getRowType()));
+      inputTypes.addAll(fieldTypesOf(join.getRight().getRowType()));
+      verifyReferences(phase, join.getCondition(), inputTypes);
     }
   }
 
-  private static void verifyReferences(
-      String phase, RexNode rex, List<RelDataTypeField> inputFields) {
+  private static void verifyReferences(String phase, RexNode rex, List<DataType> inputTypes) {
     rex.accept(
         new RexShuttle() {
           @Override
           public RexNode visitInputRef(RexInputRef reference) {
             int index = reference.getIndex();
-            if (index >= inputFields.size()
-                || !RelTypes.toDataType(inputFields.get(index).getType())
-                    .equals(RelTypes.toDataType(reference.getType()))) {
+            if (index >= inputTypes.size()
+                || !inputTypes.get(index).equals(RelTypes.toDataType(reference.getType()))) {
               throw violationError(
                   phase, "the index or type of a column reference does not match the input row");
             }
