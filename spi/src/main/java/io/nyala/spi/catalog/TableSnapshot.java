@@ -6,8 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * One table as one query sees it. The query's first look-up of the table fixes this metadata. Every
@@ -190,14 +188,24 @@ public record TableSnapshot(
         && !isRemote()
         && !SystemDatabase.isSystemDatabase(name.database())
         && !InformationSchema.contains(name)) {
-      Set<String> taken = all.stream().map(Column::name).collect(Collectors.toSet());
+      boolean isIceberg = isIceberg();
       for (VirtualColumn virtual : VirtualColumn.values()) {
-        if (!taken.contains(virtual.column().name()) && (isIceberg() || !virtual.isIcebergOnly())) {
+        if ((isIceberg || !virtual.isIcebergOnly())
+            && !containsName(all, virtual.column().name())) {
           all.add(virtual.column());
         }
       }
     }
     return all;
+  }
+
+  private static boolean containsName(List<Column> columns, String name) {
+    for (Column column : columns) {
+      if (column.name().equals(name)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -208,7 +216,7 @@ public record TableSnapshot(
    */
   public void requireVirtualColumnsNotHidden(List<Column> virtualColumns) {
     for (Column virtual : virtualColumns) {
-      if (allColumns().stream().anyMatch(column -> column.name().equals(virtual.name()))) {
+      if (containsName(allColumns(), virtual.name())) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "The rows of "

@@ -1,11 +1,13 @@
 package io.nyala.planner.logical;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TypeKind;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.type.SqlTypeFactoryImpl;
 import org.apache.calcite.sql.type.SqlTypeMappingRule;
@@ -17,27 +19,33 @@ import org.jspecify.annotations.Nullable;
 public final class HiveTypeFactory extends SqlTypeFactoryImpl {
   private static final int MAX_CACHED_TYPES = 4096;
 
-  private final Map<DataType, RelDataType> nullableTypes = new ConcurrentHashMap<>();
+  private record TypeKey(DataType type, boolean isNullable) {}
+
+  private final LoadingCache<TypeKey, RelDataType> convertedTypes =
+      CacheBuilder.newBuilder()
+          .maximumSize(MAX_CACHED_TYPES)
+          .build(CacheLoader.from(key -> RelTypes.create(this, key.type(), key.isNullable())));
 
   public HiveTypeFactory() {
     super(HiveTypeSystem.INSTANCE);
   }
 
   /**
-   * Converts a Nyala type to a nullable Calcite type. The result is cached, because Calcite formats
-   * the SQL name of each type that it creates, which is slow.
+   * Converts a Nyala type to a Calcite type. The result is cached, because Calcite formats the SQL
+   * name of each type that it creates, which is slow.
    *
    * <p>Nested types are not cached. Struct types count as equal if their field names differ only in
    * letter case, so a cache could return the wrong spelling.
    */
-  RelDataType cachedNullableType(DataType type) {
+  RelDataType cachedType(DataType type, boolean isNullable) {
     if (type.isNested()) {
-      return RelTypes.createNullable(this, type);
+      return new NestedRelType(type, isNullable);
     }
-    if (nullableTypes.size() >= MAX_CACHED_TYPES) {
-      nullableTypes.clear();
+    if (type.kind() == TypeKind.UNSUPPORTED) {
+      // This call throws a NyalaException, which the cache would wrap in another exception.
+      return RelTypes.create(this, type, isNullable);
     }
-    return nullableTypes.computeIfAbsent(type, key -> RelTypes.createNullable(this, key));
+    return convertedTypes.getUnchecked(new TypeKey(type, isNullable));
   }
 
   @Override

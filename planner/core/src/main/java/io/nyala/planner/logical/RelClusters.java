@@ -31,7 +31,7 @@ public final class RelClusters {
 
   /**
    * The expression builder that all statements share. Sharing is safe, because the builder and its
-   * type factory are stateless. Sharing also saves time: creating a builder and a type factory
+   * type factory are thread-safe. Sharing also saves time: creating a builder and a type factory
    * takes longer than building the expressions of a statement.
    */
   private static final HiveRexBuilder REX_BUILDER = new HiveRexBuilder(new HiveTypeFactory());

@@ -26,17 +26,27 @@ public final class RelTypes {
    * expressions have nullable types.
    */
   public static RelDataType nullable(RelDataTypeFactory factory, DataType type) {
-    return factory instanceof HiveTypeFactory hiveFactory
-        ? hiveFactory.cachedNullableType(type)
-        : createNullable(factory, type);
-  }
-
-  static RelDataType createNullable(RelDataTypeFactory factory, DataType type) {
-    return factory.createTypeWithNullability(notNull(factory, type), true);
+    return convert(factory, type, true);
   }
 
   /** Returns the Calcite type, declared NOT NULL. */
   public static RelDataType notNull(RelDataTypeFactory factory, DataType type) {
+    return convert(factory, type, false);
+  }
+
+  private static RelDataType convert(
+      RelDataTypeFactory factory, DataType type, boolean isNullable) {
+    return factory instanceof HiveTypeFactory hiveFactory
+        ? hiveFactory.cachedType(type, isNullable)
+        : create(factory, type, isNullable);
+  }
+
+  static RelDataType create(RelDataTypeFactory factory, DataType type, boolean isNullable) {
+    RelDataType notNull = createNotNull(factory, type);
+    return isNullable ? factory.createTypeWithNullability(notNull, true) : notNull;
+  }
+
+  private static RelDataType createNotNull(RelDataTypeFactory factory, DataType type) {
     return switch (type.kind()) {
       case VOID -> factory.createSqlType(SqlTypeName.NULL);
       case BOOLEAN -> factory.createSqlType(SqlTypeName.BOOLEAN);

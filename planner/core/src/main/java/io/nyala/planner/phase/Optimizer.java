@@ -1,5 +1,6 @@
 package io.nyala.planner.phase;
 
+import io.nyala.planner.logical.RawTableScan;
 import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.materialized.MaterializedViewRewriter;
 import io.nyala.planner.rule.EmptyPropagation;
@@ -166,6 +167,9 @@ public final class Optimizer {
 
   private RelNode optimizeProtectedScans(RelNode rel) {
     if (rel instanceof SecureScan scan) {
+      if (scan.innerTree() instanceof RawTableScan) {
+        return scan; // Without a row filter or mask, there is nothing to optimize.
+      }
       RelNode inner = run(phases, scan.innerTree(), true);
       return inner == scan.innerTree() ? scan : scan.withInner(inner);
     }

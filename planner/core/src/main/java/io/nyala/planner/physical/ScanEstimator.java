@@ -19,6 +19,7 @@ import io.nyala.spi.catalog.TableStatistics;
 import io.nyala.spi.expression.Expression;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +44,8 @@ final class ScanEstimator implements TableEstimates {
   private final CatalogSnapshot catalog;
   private final PartitionPruning pruning;
   private final Map<List<Object>, TableStatistics> statisticsCache = new HashMap<>();
+  private final IdentityHashMap<TableSnapshot, Set<String>> storedColumnNames =
+      new IdentityHashMap<>();
   private final Map<List<Object>, List<PartitionSnapshot>> prunedPartitionsCache = new HashMap<>();
 
   ScanEstimator(CatalogSnapshot catalog, UnaryOperator<Expression> constantEvaluator) {
@@ -180,7 +183,9 @@ final class ScanEstimator implements TableEstimates {
 
   private TableStatistics statistics(
       TableSnapshot table, List<PartitionSnapshot> partitions, List<String> names) {
-    Set<String> columns = table.columns().stream().map(Column::name).collect(Collectors.toSet());
+    Set<String> columns =
+        storedColumnNames.computeIfAbsent(
+            table, key -> key.columns().stream().map(Column::name).collect(Collectors.toSet()));
     List<String> storedColumns = names.stream().filter(columns::contains).toList();
     return statisticsCache.computeIfAbsent(
         List.of(

@@ -1,16 +1,18 @@
 package io.nyala.planner.verify;
 
 import io.nyala.planner.logical.RawTableScan;
+import io.nyala.planner.logical.ReadOnlyShuttle;
 import io.nyala.planner.logical.ReferencedFields;
 import io.nyala.planner.logical.RelTypes;
 import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.rule.Leakproof;
-import io.nyala.planner.rule.subquery.SubqueryRemoval;
+import io.nyala.planner.rule.subquery.SubquerySearch;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
@@ -19,6 +21,7 @@ import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.rules.MultiJoin;
 import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
@@ -38,8 +41,14 @@ import org.apache.calcite.rex.RexSubQuery;
  *       reads no masked column. A leakproof conjunct cannot reveal a hidden row through an error or
  *       its running time.
  * </ul>
+ *
+ * <p>Not thread-safe. Use one instance per statement.
  */
 public final class PlanVerifier {
+  /** Converted row types. Most nodes keep their row type from one phase to the next. */
+  private final IdentityHashMap<RelDataType, List<DataType>> fieldTypesByRowType =
+      new IdentityHashMap<>();
+
   /**
    * Checks the tree that an optimizer phase has produced.
    *
@@ -65,13 +74,14 @@ public final class PlanVerifier {
               + " to "
               + fieldTypesOf(rel.getRowType()));
     }
-    if (forbidsSubqueries && SubqueryRemoval.containsSubQuery(rel)) {
+    SubquerySearch search = SubquerySearch.in(rel);
+    if (forbidsSubqueries && search.hasSubquery()) {
       throw unsupportedSubqueryError("This form of subquery");
     }
-    if (forbidsSubqueries && SubqueryRemoval.containsCorrelation(rel)) {
+    if (forbidsSubqueries && search.hasCorrelation()) {
       throw unsupportedSubqueryError("This form of correlated subquery");
     }
-    verifyNode(phase, rel, isInsideProtectedScan, forbidsSubqueries);
+    verifyNode(phase, rel, isInsideProtectedScan, search.hasSubquery());
   }
 
   private static NyalaException unsupportedSubqueryError(String description) {
@@ -79,14 +89,20 @@ public final class PlanVerifier {
         ErrorCode.NOT_SUPPORTED, description + " is not supported. Rewrite the subquery as a join");
   }
 
-  private static List<DataType> fieldTypesOf(RelDataType rowType) {
-    return rowType.getFieldList().stream()
-        .map(field -> RelTypes.toDataType(field.getType()))
-        .toList();
+  private List<DataType> fieldTypesOf(RelDataType rowType) {
+    return fieldTypesByRowType.computeIfAbsent(rowType, PlanVerifier::convertFieldTypes);
+  }
+
+  private static List<DataType> convertFieldTypes(RelDataType rowType) {
+    List<DataType> types = new ArrayList<>(rowType.getFieldCount());
+    for (RelDataTypeField field : rowType.getFieldList()) {
+      types.add(RelTypes.toDataType(field.getType()));
+    }
+    return types;
   }
 
   private void verifyNode(
-      String phase, RelNode rel, boolean insideProtectedScan, boolean forbidsSubqueries) {
+      String phase, RelNode rel, boolean insideProtectedScan, boolean canHaveSubqueries) {
     if (rel instanceof RawTableScan && !insideProtectedScan) {
       throw violationError(phase, "a table scan is outside a protected scan");
     }
@@ -98,22 +114,22 @@ public final class PlanVerifier {
       return;
     }
     verifyReferences(phase, rel);
-    if (!forbidsSubqueries) {
+    if (canHaveSubqueries) {
       rel.accept(
           new RexShuttle() {
             @Override
             public RexNode visitSubQuery(RexSubQuery subQuery) {
-              verifyNode(phase, subQuery.rel, insideProtectedScan, false);
+              verifyNode(phase, subQuery.rel, insideProtectedScan, true);
               return subQuery;
             }
           });
     }
     for (RelNode input : rel.getInputs()) {
-      verifyNode(phase, input, insideProtectedScan, forbidsSubqueries);
+      verifyNode(phase, input, insideProtectedScan, canHaveSubqueries);
     }
   }
 
-  private static void verifyReferences(String phase, RelNode rel) {
+  private void verifyReferences(String phase, RelNode rel) {
     if (rel instanceof Project project) {
       List<DataType> inputTypes = fieldTypesOf(project.getInput().getRowType());
       project.getProjects().forEach(expression -> verifyReferences(phase, expression, inputTypes));
@@ -128,7 +144,7 @@ public final class PlanVerifier {
 
   private static void verifyReferences(String phase, RexNode rex, List<DataType> inputTypes) {
     rex.accept(
-        new RexShuttle() {
+        new ReadOnlyShuttle() {
           @Override
           public RexNode visitInputRef(RexInputRef reference) {
             int index = reference.getIndex();

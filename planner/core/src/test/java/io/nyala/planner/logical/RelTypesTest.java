@@ -1,7 +1,9 @@
 package io.nyala.planner.logical;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.DataType.VarcharType;
@@ -22,6 +24,19 @@ class RelTypesTest {
   }
 
   @Test
+  void cachesNullableAndNotNullTypesSeparately() {
+    assertThat(RelTypes.nullable(factory, DataType.STRING).isNullable()).isTrue();
+    assertThat(RelTypes.notNull(factory, DataType.STRING).isNullable()).isFalse();
+  }
+
+  @Test
+  void reportsAnUnsupportedTypeAsAUserError() {
+    DataType type = new DataType.UnsupportedType("variant");
+    assertThatThrownBy(() -> RelTypes.nullable(factory, type)).isInstanceOf(NyalaException.class);
+    assertThatThrownBy(() -> RelTypes.notNull(factory, type)).isInstanceOf(NyalaException.class);
+  }
+
+  @Test
   void convertsMoreTypesThanTheCacheHolds() {
     RelDataType date = RelTypes.nullable(factory, DataType.DATE);
     for (int length = 1; length <= 5000; length++) {
@@ -29,7 +44,8 @@ class RelTypesTest {
       assertThat(type.isNullable()).isTrue();
       assertThat(RelTypes.toDataType(type)).isEqualTo(new VarcharType(length));
     }
-    // Calcite compares some types with ==, so clearing the cache must not create a second object.
+    // Calcite compares some types with ==, so eviction from the cache must not create a second
+    // object.
     assertThat(RelTypes.nullable(factory, DataType.DATE)).isSameAs(date);
   }
 }

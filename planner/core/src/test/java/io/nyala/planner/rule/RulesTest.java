@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.planner.rule.function.NondeterministicCallExtraction;
 import io.nyala.planner.rule.subquery.SubqueryRemoval;
+import io.nyala.planner.rule.subquery.SubquerySearch;
 import io.nyala.planner.rule.subquery.SubqueryToJoin;
 import io.nyala.planner.testing.PlannerFixture;
 import io.nyala.planner.testing.TestAccessControl;
@@ -165,8 +166,8 @@ class RulesTest {
           "select a from t where a in (select c from u where u.a = t.a limit 1)"
         }) {
       RelNode removed = SubqueryRemoval.apply(SubqueryToJoin.apply(tree(query)));
-      assertThat(SubqueryRemoval.containsSubQuery(removed)).as(query).isFalse();
-      assertThat(SubqueryRemoval.containsCorrelation(removed)).as(query).isFalse();
+      assertThat(SubquerySearch.in(removed).hasSubquery()).as(query).isFalse();
+      assertThat(SubquerySearch.in(removed).hasCorrelation()).as(query).isFalse();
     }
   }
 

@@ -2,6 +2,7 @@ package io.nyala.planner.analyzer.scope;
 
 import io.nyala.planner.logical.HiveRexBuilder;
 import io.nyala.planner.logical.RelClusters;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * blocks. A name that is found in an enclosing block becomes a correlated reference.
  */
 public final class Scope {
+  /**
+   * Up to this size, fields are searched linearly. Most scopes resolve too few names to gain from
+   * an index.
+   */
+  private static final int MAX_FIELDS_WITHOUT_INDEX = 128;
+
   private final RelNode rel;
   private final List<Field> fields;
   private final @Nullable Scope outerScope;
@@ -61,6 +68,15 @@ public final class Scope {
 
   /** Returns all fields that have the given name, in input order. */
   List<Field> fields(String name) {
+    if (fields.size() <= MAX_FIELDS_WITHOUT_INDEX) {
+      List<Field> matches = new ArrayList<>(1);
+      for (Field field : fields) {
+        if (field.name().equals(name)) {
+          matches.add(field);
+        }
+      }
+      return matches;
+    }
     if (fieldsByName == null) {
       fieldsByName = fields.stream().collect(Collectors.groupingBy(Field::name));
     }

@@ -82,7 +82,8 @@ final class PolicyExpressions {
   /**
    * Returns the expressions that replace the masked columns, by column name.
    *
-   * @param columns the columns that the statement reads, with their types
+   * @param columns the columns that the statement reads, with their types. Columns without a mask
+   *     can be left out
    */
   Map<String, RexNode> analyzeMasks(
       RelNode rows, List<Field> fields, Map<String, DataType> columns) {

@@ -1,5 +1,6 @@
 package io.nyala.planner.analyzer.table;
 
+import com.google.common.collect.Sets;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
@@ -63,23 +64,23 @@ public final class SecureScanBuilder {
     if (firstPassUse.isPresent()) {
       requireVirtualColumnsReadable(table, output);
     }
-    Set<String> scannedNames = new LinkedHashSet<>(output);
-    firstPassUse.ifPresent(first -> scannedNames.addAll(first.columnsReadByPolicy()));
-    if (firstPassUse.isEmpty()) {
-      columnsWithSupportedTypes(scannable).forEach(column -> scannedNames.add(column.name()));
-    }
+    // In the first pass, the output already has every column that a policy can read.
+    Set<String> scannedNames =
+        Sets.union(output, firstPassUse.map(TableUse::columnsReadByPolicy).orElse(Set.of()));
     List<Integer> positions = columnPositions(scannable, scannedNames);
     RawTableScan scan = RawTableScan.create(analysisContext.cluster(), table, positions);
     TableUse policyReads = TableUse.forPolicyReads(table.name());
-    List<Field> stored = unmaskedFields(table, scannable, positions, policyReads);
+    boolean hasPolicy = policy.rowFilter().isPresent() || !policy.masks().isEmpty();
+    List<Field> stored =
+        hasPolicy ? unmaskedFields(table, scannable, positions, policyReads) : List.of();
     PolicyExpressions expressions =
         new PolicyExpressions(analysisContext, table.name(), tableReferenceKey, policy);
     RelNode filtered = expressions.applyRowFilter(scan, stored);
+    Set<String> maskedColumns = expressions.maskedColumns(output);
     Map<String, RexNode> masks =
-        expressions.analyzeMasks(filtered, stored, columnTypesByName(scannable, output));
+        expressions.analyzeMasks(filtered, stored, columnTypesByName(scannable, maskedColumns));
     use.columnsReadByPolicy().addAll(policyReads.referencedColumns());
     RelNode inner = applyMasks(filtered, scannable, output, positions, masks);
-    Set<String> maskedColumns = expressions.maskedColumns(output);
     List<String> readColumns = positions.stream().map(i -> scannable.get(i).name()).toList();
     AccessDecision unsignedDecision =
         AccessDecisions.ofScan(analysisContext, table.name(), readColumns, policy, maskedColumns);
@@ -130,11 +131,6 @@ public final class SecureScanBuilder {
     }
   }
 
-  /** Returns the columns, except those whose type Nyala cannot read. */
-  private static List<Column> columnsWithSupportedTypes(List<Column> columns) {
-    return columns.stream().filter(column -> column.type().kind() != TypeKind.UNSUPPORTED).toList();
-  }
-
   /**
    * Returns the names of the columns that the scan produces, in the table's column order. There is
    * at least one column, because plans cannot represent rows without columns.
@@ -142,9 +138,10 @@ public final class SecureScanBuilder {
   private static Set<String> outputColumnNames(
       TableSnapshot table, List<Column> scannable, Optional<TableUse> firstPassUse) {
     Set<String> output = new LinkedHashSet<>();
-    for (Column column : columnsWithSupportedTypes(scannable)) {
-      if (firstPassUse.isEmpty()
-          || firstPassUse.get().referencedColumns().contains(column.name())) {
+    for (Column column : scannable) {
+      boolean isNeeded =
+          firstPassUse.isEmpty() || firstPassUse.get().referencedColumns().contains(column.name());
+      if (isNeeded && column.type().kind() != TypeKind.UNSUPPORTED) {
         output.add(column.name());
       }
     }

@@ -78,8 +78,11 @@ public final class TableExpander {
     List<Field> fields = new ArrayList<>();
     for (Field field : rows.fields()) {
       ColumnUse column = new ColumnUse(use, field.name());
-      Set<ColumnUse> uses = new LinkedHashSet<>(field.sourceTableColumns());
-      uses.add(column);
+      Set<ColumnUse> uses = Set.of(column);
+      if (!field.sourceTableColumns().isEmpty()) {
+        uses = new LinkedHashSet<>(field.sourceTableColumns());
+        uses.add(column);
+      }
       fields.add(
           new Field(
               alias,

@@ -35,6 +35,7 @@ final class JoinGraph {
   /** The estimates for the concatenated fields of all inputs. */
   private final List<ColumnEstimate> columnEstimates = new ArrayList<>();
 
+  private final double[] rowBytesByLeaf;
   private final int[] leafIndexByField;
   private final List<List<Integer>> equivalenceClasses = new ArrayList<>();
 
@@ -67,6 +68,7 @@ final class JoinGraph {
         leafByField.add(leaf);
       }
     }
+    rowBytesByLeaf = leafEstimates.stream().mapToDouble(RelEstimate::rowBytes).toArray();
     leafIndexByField = leafByField.stream().mapToInt(Integer::intValue).toArray();
     for (RexNode conjunct : conjuncts) {
       if (!tryAddToEquivalenceClass(conjunct)) {
@@ -173,7 +175,7 @@ final class JoinGraph {
     double width = 0;
     for (int leaf = 0; leaf < leaves.size(); leaf++) {
       if ((inputSet >> leaf & 1) != 0) {
-        width += leafEstimates.get(leaf).rowBytes();
+        width += rowBytesByLeaf[leaf];
       }
     }
     return estimatedRows(inputSet) * width;

@@ -118,7 +118,7 @@ final class StableDecorrelation {
   }
 
   private RelNode markIfUnstable(RelNode rel) {
-    if (!UnstableRows.isUnstable(rel) || SubqueryRemoval.containsCorrelation(rel)) {
+    if (!UnstableRows.isUnstable(rel) || SubquerySearch.in(rel).hasCorrelation()) {
       return rel;
     }
     SharedRows shared = new SharedRows(rel);

@@ -50,14 +50,14 @@ public final class SubqueryRemoval {
   private SubqueryRemoval() {}
 
   public static RelNode apply(RelNode rel) {
-    if (!containsSubQuery(rel) && !containsCorrelation(rel)) {
+    if (!SubquerySearch.in(rel).hasSubqueryOrCorrelation()) {
       return rel;
     }
     RelNode filtered = BottomUpRewriter.rewrite(rel, StableDecorrelation::filterBeforeSubqueries);
     RelNode prepared =
         CorrelatedEqualities.apply(CorrelatedOperands.apply(withoutNullComparisons(filtered)));
     RelNode withMarkJoins = decorrelateTopDown(applyRules(prepared, subqueryToMarkJoinRules()));
-    boolean isComplete = !containsCorrelation(withMarkJoins) && !containsSubQuery(withMarkJoins);
+    boolean isComplete = !SubquerySearch.in(withMarkJoins).hasSubqueryOrCorrelation();
     if (isComplete || containsWindowFunction(rel)) {
       return toSupportedConditions(withMarkJoins);
     }
@@ -117,7 +117,7 @@ public final class SubqueryRemoval {
    * because a single run would mix up the correlation variables of sibling Correlate nodes.
    */
   private static RelNode decorrelateTopDown(RelNode rel) {
-    if (!containsCorrelateNode(rel)) {
+    if (!SubquerySearch.in(rel).hasCorrelateNode()) {
       return rel;
     }
     List<RelNode> inputs = new ArrayList<>();
@@ -174,30 +174,6 @@ public final class SubqueryRemoval {
             .config
             .withRelBuilderFactory(REL_BUILDER_FACTORY)
             .toRule());
-  }
-
-  /** Returns whether the tree still contains a subquery expression. */
-  public static boolean containsSubQuery(RelNode rel) {
-    boolean[] found = {false};
-    rel.accept(
-        new RexShuttle() {
-          @Override
-          public org.apache.calcite.rex.RexNode visitSubQuery(RexSubQuery subQuery) {
-            found[0] = true;
-            return subQuery;
-          }
-        });
-    return found[0] || rel.getInputs().stream().anyMatch(SubqueryRemoval::containsSubQuery);
-  }
-
-  /** Returns whether the tree still contains a Correlate or a reference to an outer row. */
-  public static boolean containsCorrelation(RelNode rel) {
-    return containsCorrelateNode(rel) || !RelOptUtil.getVariablesUsed(rel).isEmpty();
-  }
-
-  private static boolean containsCorrelateNode(RelNode rel) {
-    return rel instanceof Correlate
-        || rel.getInputs().stream().anyMatch(SubqueryRemoval::containsCorrelateNode);
   }
 
   private static boolean containsWindowFunction(RelNode rel) {
