@@ -154,7 +154,15 @@ final class IntegerRunsV2 extends IntegerRunDecoder {
       runBitWidth = BIT_WIDTHS[header >>> 1 & 31];
       return position + 2 + ((runLength * runBitWidth + 7) >>> 3);
     }
-    // A long repeat is a delta run with the width code 0: a varint with the value, and a zero byte.
+    return parseLongRepeat(data, position, header);
+  }
+
+  /**
+   * Continues {@link #parseSimpleRun}, which must stay small enough to be inlined, and has the same
+   * result. A long repeat is a delta run with the width code 0: a varint with the value, and a zero
+   * byte.
+   */
+  private int parseLongRepeat(byte[] data, int position, int header) {
     long word = (long) ByteWindow.LITTLE_ENDIAN_LONGS.get(data, position + 2);
     int valueBits = Long.numberOfTrailingZeros(~word & CONTINUATION_BITS) + 1;
     if (header >>> 1 != DELTA << 5 || valueBits >= Long.SIZE || (word >>> valueBits & 0xff) != 0) {
