@@ -28,6 +28,11 @@
       <groupId>io.nyala</groupId><artifactId>nyala-policy-admin</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <!-- DirectoryEntry, whose test needs a real NameNode -->
+      <groupId>io.nyala</groupId><artifactId>nyala-storage</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- the protocol itself, for clients that no driver would be -->
     <dependency><groupId>org.apache.hive</groupId><artifactId>hive-service-rpc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.thrift</groupId><artifactId>libthrift</artifactId><scope>test</scope></dependency>

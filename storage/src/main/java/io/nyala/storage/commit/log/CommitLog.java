@@ -6,6 +6,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.commit.log.CommitRecordReader.RecordFile;
 import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.hdfs.DirectoryEntry;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.HdfsOutput;
 import io.nyala.storage.partition.PartitionNames;
@@ -116,15 +117,14 @@ public final class CommitLog {
   }
 
   /** Returns the files of records in a listing, ordered by name. */
-  private static List<RecordFile> recordFiles(FileStatus[] files) {
+  private static List<RecordFile> recordFiles(List<DirectoryEntry> files) {
     SortedMap<String, RecordFile> filesByName = new TreeMap<>();
-    for (FileStatus file : files) {
-      String name = file.getPath().getName();
+    for (DirectoryEntry file : files) {
+      String name = file.name();
       CommitState state = stateOf(name);
       if (state != null) {
         String stem = name.substring(0, name.length() - state.suffix().length());
-        filesByName.put(
-            name, new RecordFile(stem, state, file.getLen(), file.getModificationTime()));
+        filesByName.put(name, new RecordFile(stem, state, file.length(), file.modificationTime()));
       }
     }
     return List.copyOf(filesByName.values());
@@ -174,7 +174,7 @@ public final class CommitLog {
 
   /** Returns the pending commits of all writes except the given one. */
   public PendingCommits pendingCommitsExcept(CommitRecord excluded) {
-    FileStatus[] files = listCommitDirectory();
+    List<DirectoryEntry> files = listCommitDirectory();
     List<Entry> others =
         read(
                 recordFiles(files),
@@ -187,7 +187,7 @@ public final class CommitLog {
 
   private Listing createListing(long number) {
     try {
-      FileStatus[] files = listCommitDirectory();
+      List<DirectoryEntry> files = listCommitDirectory();
       List<Entry> entries = entriesForReaders(recordFiles(files));
       List<DirectoryMove> moves = unfinishedMovesWithoutOwnerNames(files);
       boolean isEmpty = entries.isEmpty() && moves.isEmpty();
@@ -198,10 +198,17 @@ public final class CommitLog {
     }
   }
 
-  private FileStatus[] listCommitDirectory() {
-    return list(directory);
+  private List<DirectoryEntry> listCommitDirectory() {
+    try {
+      return DirectoryEntry.list(hdfs.fileSystem(directory), directory);
+    } catch (FileNotFoundException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw HdfsAccess.storageError("list the commit records in", directory, e);
+    }
   }
 
+  /** Lists files with their paths. A missing directory has no files. */
   FileStatus[] list(Path recordDirectory) {
     try {
       return hdfs.fileSystem(recordDirectory).listStatus(recordDirectory);
@@ -250,7 +257,7 @@ public final class CommitLog {
    * @throws NyalaException STALE_SNAPSHOT if the directory of a table or partition is being moved
    */
   public void begin(CommitRecord intent) {
-    FileStatus[] present = listCommitDirectory();
+    List<DirectoryEntry> present = listCommitDirectory();
     for (DirectoryMove.OwnedMove entry : unfinishedMoves(present)) {
       if (intent.tables().stream().anyMatch(entry.move()::affects)) {
         throw entry.move().moveInProgressError();
@@ -336,10 +343,10 @@ public final class CommitLog {
    * NameNode call, whereas {@link #isDecided} takes three. The result is valid only if no other
    * process is changing the record.
    */
-  private static boolean isListedAsDecided(CommitRecord record, FileStatus[] files) {
+  private static boolean isListedAsDecided(CommitRecord record, List<DirectoryEntry> files) {
     Set<String> present = new HashSet<>();
-    for (FileStatus file : files) {
-      present.add(file.getPath().getName());
+    for (DirectoryEntry file : files) {
+      present.add(file.name());
     }
     return present.contains(fileName(record, CommitState.COMMIT))
         || present.contains(fileName(record, CommitState.APPLIED))
@@ -389,7 +396,7 @@ public final class CommitLog {
    */
   public void deleteAbandonedTemporaryFiles() {
     List<FileStatus> temporaryFiles =
-        Arrays.stream(listCommitDirectory())
+        Arrays.stream(list(directory))
             .filter(file -> file.isFile() && file.getPath().getName().startsWith(TEMPORARY_PREFIX))
             .toList();
     abandonedFiles.findAbandoned(temporaryFiles).stream()
@@ -472,11 +479,11 @@ public final class CommitLog {
     return unfinishedMoves(listCommitDirectory());
   }
 
-  private List<DirectoryMove> unfinishedMovesWithoutOwnerNames(FileStatus[] files) {
+  private List<DirectoryMove> unfinishedMovesWithoutOwnerNames(List<DirectoryEntry> files) {
     return unfinishedMoves(files).stream().map(DirectoryMove.OwnedMove::move).toList();
   }
 
-  private List<DirectoryMove.OwnedMove> unfinishedMoves(FileStatus[] files) {
+  private List<DirectoryMove.OwnedMove> unfinishedMoves(List<DirectoryEntry> files) {
     List<Path> notes = filesWithSuffix(files, MOVE_SUFFIX);
     cachedMoves.keySet().retainAll(notes);
     List<DirectoryMove.OwnedMove> moves = new ArrayList<>();
@@ -517,11 +524,10 @@ public final class CommitLog {
     return filesWithSuffix(listCommitDirectory(), suffix);
   }
 
-  private static List<Path> filesWithSuffix(FileStatus[] files, String suffix) {
-    return Arrays.stream(files)
-        .map(FileStatus::getPath)
-        .filter(file -> file.getName().endsWith(suffix))
-        .filter(file -> !file.getName().startsWith(TEMPORARY_PREFIX))
+  private List<Path> filesWithSuffix(List<DirectoryEntry> files, String suffix) {
+    return files.stream()
+        .filter(file -> file.name().endsWith(suffix) && !file.name().startsWith(TEMPORARY_PREFIX))
+        .map(file -> new Path(directory, file.name()))
         .toList();
   }
 
