@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The session settings that have an effect in Nyala, with their defaults and documentation. */
 public enum SessionSetting {
@@ -262,6 +263,9 @@ public enum SessionSetting {
   private static final Set<String> FILE_FORMATS =
       Set.of("textfile", "sequencefile", "orc", "parquet");
 
+  private static final Map<String, SessionSetting> BY_KEY =
+      Arrays.stream(values()).collect(Collectors.toMap(setting -> setting.key, setting -> setting));
+
   private final String key;
   private final String defaultValue;
   private final String documentation;
@@ -307,7 +311,7 @@ public enum SessionSetting {
   }
 
   public static Optional<SessionSetting> find(String key) {
-    return Arrays.stream(values()).filter(setting -> setting.key.equals(key)).findFirst();
+    return Optional.ofNullable(BY_KEY.get(key));
   }
 
   /**

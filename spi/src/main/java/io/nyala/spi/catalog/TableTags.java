@@ -88,9 +88,11 @@ public record TableTags(Map<String, String> parameters) {
 
   private Set<String> tagsOfParameter(String parameterName) {
     Set<String> tags = new LinkedHashSet<>();
-    parameters.keySet().stream()
-        .filter(key -> key.equalsIgnoreCase(parameterName))
-        .forEach(key -> tags.addAll(parseTags(key)));
+    for (String key : parameters.keySet()) {
+      if (key.equalsIgnoreCase(parameterName)) {
+        tags.addAll(parseTags(key));
+      }
+    }
     return tags;
   }
 
