@@ -13,6 +13,7 @@ import io.nyala.benchmarks.sidebyside.NyalaSetup;
 import io.nyala.benchmarks.sidebyside.OrcExport;
 import io.nyala.benchmarks.sidebyside.PathOptions;
 import io.nyala.benchmarks.sidebyside.PeerEngine;
+import io.nyala.benchmarks.sidebyside.SandboxHdfs;
 import io.nyala.benchmarks.sidebyside.TrinoPeer;
 import io.nyala.benchmarks.sidebyside.UnavailablePeerException;
 import io.nyala.benchmarks.suite.Suite;
@@ -24,6 +25,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
@@ -37,6 +39,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.ToDoubleFunction;
+import org.apache.hadoop.fs.FileSystem;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -58,6 +61,7 @@ import picocli.CommandLine.ParameterException;
         "Measures latency and CPU time of point queries on a local test cluster with sample data,"
             + " and the CPU time of fetching a whole table.")
 public final class PointQueries implements Callable<Integer> {
+  private static final String NYALA_TABLE = "travel.flights";
   private static final String FETCH_QUERY = "SELECT * FROM lineitem";
   private static final String NYALA_WITH_HIVE_JDBC = "nyala, hive-jdbc";
   private static final String HIVE = "hive, hive-jdbc";
@@ -135,6 +139,7 @@ public final class PointQueries implements Callable<Integer> {
   private final List<PointQueryResult> results = new ArrayList<>();
   private final Map<String, RowFetchMeasurement.Result> fetchResults = new LinkedHashMap<>();
   private final List<String> failures = new ArrayList<>();
+  private String fixedCostReport = "";
   private boolean hasFailed;
 
   private PointQueries() {}
@@ -229,6 +234,7 @@ public final class PointQueries implements Callable<Integer> {
     text.append(GeneratedSection.listItem(Machine.describe()))
         .append("- commit " + commit + "\n\n")
         .append(PointQueryResult.formatTable(results))
+        .append(fixedCostReport)
         .append("\nThe 16 columns of `lineitem`, fetched over one connection with `getObject`,")
         .append(" after a warm-up of " + measurementSeconds + " s:\n\n")
         .append(RowFetchMeasurement.TABLE_HEADER);
@@ -286,7 +292,8 @@ public final class PointQueries implements Callable<Integer> {
       OrcExport.exportIfMissing(settings, engine);
       KerberosUser user = KerberosUser.login(engine.sandbox(), SandboxPrincipals.ADMINISTRATOR);
       Connector connector = () -> user.connect("tpch");
-      measure(engine, connector, "travel.flights");
+      measure(engine, connector, NYALA_TABLE);
+      fixedCostReport = measureFixedCosts(engine, connector);
       long rows = countRows(connector);
       fetchResults.put("nyala", fetch.measure(engine.processIds(), connector, FETCH_QUERY, rows));
       HiveJdbcConnections hiveJdbc = new HiveJdbcConnections();
@@ -295,6 +302,26 @@ public final class PointQueries implements Callable<Integer> {
           NYALA_WITH_HIVE_JDBC,
           fetch.measure(
               engine.processIds(), () -> hiveJdbc.connectAs(user, url), FETCH_QUERY, rows));
+    }
+  }
+
+  /**
+   * Compares a point query with the work that every query of a table needs before it reads data.
+   */
+  private String measureFixedCosts(NyalaPeer engine, Connector connector) throws Exception {
+    try (Connection connection = connector.connect();
+        FileSystem hdfs = new SandboxHdfs(engine.sandbox()).open()) {
+      var root = new org.apache.hadoop.fs.Path("/");
+      AlternatingCalls calls = new AlternatingCalls();
+      calls.add(
+          "point query", 0, () -> runQuery(connection, SqlVariation.SAME.query(NYALA_TABLE, 0)));
+      calls.add("`SELECT 1`", minWarmUpQueryCount, () -> runQuery(connection, "SELECT 1"));
+      calls.add(
+          "one NameNode call of Hadoop's client",
+          minWarmUpQueryCount,
+          () -> hdfs.getFileStatus(root));
+      return "\nNyala's point query and its fixed costs, in alternating calls of one client:\n\n"
+          + calls.measure(Duration.ofSeconds(3L * measurementSeconds));
     }
   }
 
@@ -389,25 +416,21 @@ public final class PointQueries implements Callable<Integer> {
       }
       double took = (System.nanoTime() - begin) / 1e9;
       long usedCpuNanos = ProcessCpu.nanos(engine.processIds()) - startCpuNanos;
-      long[] sorted = latencyNanos.stream().mapToLong(Long::longValue).sorted().toArray();
+      Latencies latencies = Latencies.ofNanos(latencyNanos);
       return new PointQueryResult(
           engine.name(),
           clients,
           sameSql,
-          quantileMillis(sorted, 0.5),
-          quantileMillis(sorted, 0.99),
-          sorted.length / took,
-          usedCpuNanos / 1e6 / sorted.length);
+          latencies.medianMillis(),
+          latencies.p99Millis(),
+          latencyNanos.size() / took,
+          usedCpuNanos / 1e6 / latencyNanos.size());
     } finally {
       threads.shutdownNow();
       for (Connection connection : connections) {
         connection.close();
       }
     }
-  }
-
-  private static double quantileMillis(long[] sorted, double quantile) {
-    return sorted[(int) Math.min(sorted.length - 1, Math.round(quantile * sorted.length))] / 1e6;
   }
 
   private static List<Long> runQueriesUntil(

@@ -16,14 +16,14 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.UserGroupInformation;
 
-/** Copies files between the local disk and the HDFS of a sandbox, as the superuser of HDFS. */
-final class SandboxHdfs {
+/** Accesses the HDFS of a sandbox as the superuser of HDFS. */
+public final class SandboxHdfs {
   private static final FsPermission READABLE_BY_ALL = new FsPermission("755");
 
   private final Configuration conf = new Configuration();
   private final UserGroupInformation superuser;
 
-  SandboxHdfs(Sandbox sandbox) throws IOException {
+  public SandboxHdfs(Sandbox sandbox) throws IOException {
     for (String file : List.of("core-site.xml", "hdfs-site.xml")) {
       conf.addResource(
           new Path(sandbox.layout().clientConfigurationDirectory().resolve(file).toUri()));
@@ -72,7 +72,8 @@ final class SandboxHdfs {
     }
   }
 
-  private FileSystem open() throws IOException, InterruptedException {
+  /** Returns a new client, which the caller must close. */
+  public FileSystem open() throws IOException, InterruptedException {
     return superuser.doAs(
         (PrivilegedExceptionAction<FileSystem>) () -> FileSystem.newInstance(conf));
   }
