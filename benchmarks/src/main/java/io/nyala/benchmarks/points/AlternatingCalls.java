@@ -21,7 +21,9 @@ final class AlternatingCalls {
 
   private final List<Series> allSeries = new ArrayList<>();
 
-  /** Warms up a call and adds it to the comparison. */
+  /**
+   * Runs a call {@code warmUpCount} times without timing it, and registers it for {@link #measure}.
+   */
   void add(String label, int warmUpCount, Call call) throws IOException, SQLException {
     for (int i = 0; i < warmUpCount; i++) {
       call.run();
@@ -29,7 +31,10 @@ final class AlternatingCalls {
     allSeries.add(new Series(label, call, new ArrayList<>()));
   }
 
-  /** Runs each call at least once, and returns a Markdown table of the latencies. */
+  /**
+   * Runs the registered calls in turn for the given time, and at least once each. Returns a
+   * Markdown table of their latencies.
+   */
   String measure(Duration duration) throws IOException, SQLException {
     long deadlineNanos = System.nanoTime() + duration.toNanos();
     do {

@@ -2,9 +2,9 @@ package io.nyala.benchmarks.points;
 
 import java.util.List;
 
-/** The median and the 99th percentile of a series of calls, in milliseconds. */
+/** The median and the 99th percentile of measured latencies, in milliseconds. */
 record Latencies(double medianMillis, double p99Millis) {
-  /** Summarizes at least one latency. */
+  /** Computes both percentiles from latencies in nanoseconds. The list must not be empty. */
   static Latencies ofNanos(List<Long> latencyNanos) {
     long[] sorted = latencyNanos.stream().mapToLong(Long::longValue).sorted().toArray();
     return new Latencies(quantileMillis(sorted, 0.5), quantileMillis(sorted, 0.99));

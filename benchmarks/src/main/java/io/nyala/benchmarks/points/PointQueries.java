@@ -306,7 +306,9 @@ public final class PointQueries implements Callable<Integer> {
   }
 
   /**
-   * Compares a point query with the work that every query of a table needs before it reads data.
+   * Measures the latencies of a point query, of {@code SELECT 1} and of one NameNode call, and
+   * returns them as Markdown. The last two estimate the part of the latency that does not depend on
+   * the data.
    */
   private String measureFixedCosts(NyalaPeer engine, Connector connector) throws Exception {
     try (Connection connection = connector.connect();
@@ -320,7 +322,7 @@ public final class PointQueries implements Callable<Integer> {
           "one NameNode call of Hadoop's client",
           minWarmUpQueryCount,
           () -> hdfs.getFileStatus(root));
-      return "\nNyala's point query and its fixed costs, in alternating calls of one client:\n\n"
+      return "\nOne client makes these calls in turn. The last two show a query's fixed costs:\n\n"
           + calls.measure(Duration.ofSeconds(3L * measurementSeconds));
     }
   }

@@ -72,7 +72,7 @@ public final class SandboxHdfs {
     }
   }
 
-  /** Returns a new client, which the caller must close. */
+  /** Returns a new HDFS client of the superuser, which the caller must close. */
   public FileSystem open() throws IOException, InterruptedException {
     return superuser.doAs(
         (PrivilegedExceptionAction<FileSystem>) () -> FileSystem.newInstance(conf));

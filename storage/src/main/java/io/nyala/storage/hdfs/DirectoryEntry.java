@@ -28,7 +28,8 @@ public record DirectoryEntry(String name, long length, long modificationTime) {
    */
   public static List<DirectoryEntry> list(FileSystem fileSystem, Path directory)
       throws IOException {
-    // A subclass such as ViewDistributedFileSystem can map the path to another NameNode.
+    // Subclasses must use listStatus. ViewDistributedFileSystem, for example, resolves mount
+    // points there, so a direct call could reach the wrong NameNode.
     if (fileSystem.getClass() == DistributedFileSystem.class) {
       return listInHdfs(((DistributedFileSystem) fileSystem).getClient(), directory);
     }

@@ -17,7 +17,10 @@ import org.apache.hadoop.hdfs.DistributedFileSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Compares Nyala's listing of a real HDFS with Hadoop's. */
+/**
+ * Checks on a real HDFS that {@link DirectoryEntry#list} finds the same files as {@code
+ * listStatus}.
+ */
 @ExtendWith(TestSandbox.class)
 class DirectoryEntryTest {
   /** The default of {@code dfs.ls.limit} in Hadoop's hdfs-default.xml. */

@@ -38,11 +38,9 @@ public final class HiveTypeFactory extends SqlTypeFactoryImpl {
    * letter case, so a cache could return the wrong spelling.
    */
   RelDataType cachedType(DataType type, boolean isNullable) {
-    if (type.isNested()) {
-      return new NestedRelType(type, isNullable);
-    }
-    if (type.kind() == TypeKind.UNSUPPORTED) {
-      // This call throws a NyalaException, which the cache would wrap in another exception.
+    // An unsupported type bypasses the cache too. Its conversion fails with an error for the user,
+    // which Guava's cache would wrap in an UncheckedExecutionException.
+    if (type.isNested() || type.kind() == TypeKind.UNSUPPORTED) {
       return RelTypes.create(this, type, isNullable);
     }
     return convertedTypes.getUnchecked(new TypeKey(type, isNullable));

@@ -24,7 +24,6 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
 
 /**
@@ -45,7 +44,10 @@ import org.apache.calcite.rex.RexSubQuery;
  * <p>Not thread-safe. Use one instance per statement.
  */
 public final class PlanVerifier {
-  /** Converted row types. Most nodes keep their row type from one phase to the next. */
+  /**
+   * Caches the Nyala types of the fields of each Calcite row type. Most row types recur after every
+   * optimizer phase.
+   */
   private final IdentityHashMap<RelDataType, List<DataType>> fieldTypesByRowType =
       new IdentityHashMap<>();
 
@@ -116,7 +118,7 @@ public final class PlanVerifier {
     verifyReferences(phase, rel);
     if (canHaveSubqueries) {
       rel.accept(
-          new RexShuttle() {
+          new ReadOnlyShuttle() {
             @Override
             public RexNode visitSubQuery(RexSubQuery subQuery) {
               verifyNode(phase, subQuery.rel, insideProtectedScan, true);

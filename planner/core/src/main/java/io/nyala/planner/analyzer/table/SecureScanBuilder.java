@@ -64,7 +64,8 @@ public final class SecureScanBuilder {
     if (firstPassUse.isPresent()) {
       requireVirtualColumnsReadable(table, output);
     }
-    // In the first pass, the output already has every column that a policy can read.
+    // The scan also reads the columns that the row filter and masks need. The first analysis pass
+    // does not know them yet, but it scans all columns of supported types.
     Set<String> scannedNames =
         Sets.union(output, firstPassUse.map(TableUse::columnsReadByPolicy).orElse(Set.of()));
     List<Integer> positions = columnPositions(scannable, scannedNames);

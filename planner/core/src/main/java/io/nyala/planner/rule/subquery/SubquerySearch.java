@@ -8,7 +8,9 @@ import org.apache.calcite.rex.RexCorrelVariable;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexSubQuery;
 
-/** Finds subqueries and correlation in one walk over a relational tree. */
+/**
+ * Determines whether a logical plan contains subqueries or references to rows of an outer query.
+ */
 public final class SubquerySearch {
   private final RelNode root;
   private boolean hasSubquery;
@@ -31,7 +33,7 @@ public final class SubquerySearch {
 
   /** Returns whether the tree contains a Correlate or refers to a row outside the tree. */
   public boolean hasCorrelation() {
-    // The walk does not enter subqueries, so any subquery can contain a variable.
+    // The search skips the plans of subqueries, which may contain correlation variables.
     boolean canHaveVariables = hasCorrelationVariable || hasSubquery;
     return hasCorrelateNode || (canHaveVariables && !RelOptUtil.getVariablesUsed(root).isEmpty());
   }
