@@ -78,6 +78,34 @@ public record TableSnapshot(
     return kind == TableKind.MATERIALIZED_VIEW;
   }
 
+  /** Returns whether the table has a capability. */
+  public boolean has(TableCapability capability) {
+    return switch (capability) {
+      case FILES -> !isRemote();
+      case HIVE_PARTITIONS -> !isRemote() && !isIceberg();
+      case PLAIN_DIRECTORIES ->
+          has(TableCapability.HIVE_PARTITIONS) && transactionalType() == TransactionalType.NONE;
+      case METASTORE_TRANSACTIONS -> transactionalType() != TransactionalType.NONE;
+      case ROW_CHANGES -> isIceberg() || transactionalType() == TransactionalType.FULL;
+      case TIME_TRAVEL, PARTITION_TRANSFORMS -> isIceberg();
+    };
+  }
+
+  /**
+   * Refuses a statement if the table lacks a capability.
+   *
+   * @param statement the name of the statement, which begins the message
+   * @throws NyalaException NOT_SUPPORTED
+   */
+  public void require(TableCapability capability, String statement) {
+    if (!has(capability)) {
+      requireNotIceberg(statement);
+      requireNotRemote(statement);
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED, statement + " is not supported for table " + name);
+    }
+  }
+
   /** Returns the table's level of transaction support: none, insert-only or full ACID. */
   public TransactionalType transactionalType() {
     return isIceberg() || isRemote() ? TransactionalType.NONE : TransactionalType.of(parameters);

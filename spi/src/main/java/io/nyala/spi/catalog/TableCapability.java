@@ -1,0 +1,31 @@
+package io.nyala.spi.catalog;
+
+/**
+ * What a table can do, or how it stores its rows. Code outside the table formats asks for these
+ * with {@link TableSnapshot#has}, and never for the kind of a table.
+ */
+public enum TableCapability {
+  /** The rows are in files, and not in another server. */
+  FILES,
+
+  /**
+   * The metastore holds the partitions and their directories, and listing a directory finds its
+   * files.
+   */
+  HIVE_PARTITIONS,
+
+  /** Every file in a partition's directory holds current rows, so files can be moved by path. */
+  PLAIN_DIRECTORIES,
+
+  /** Reads and writes run in transactions of the metastore. */
+  METASTORE_TRANSACTIONS,
+
+  /** UPDATE, DELETE and MERGE can change rows. */
+  ROW_CHANGES,
+
+  /** Earlier versions of the table can be read. */
+  TIME_TRAVEL,
+
+  /** Functions of ordinary columns give the partitions, which only the table's metadata lists. */
+  PARTITION_TRANSFORMS
+}
