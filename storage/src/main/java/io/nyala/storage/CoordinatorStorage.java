@@ -1,6 +1,7 @@
 package io.nyala.storage;
 
 import io.nyala.spi.fault.FaultPoints;
+import io.nyala.storage.acid.table.AcidFormat;
 import io.nyala.storage.commit.AcidWriter;
 import io.nyala.storage.commit.CommitSteps;
 import io.nyala.storage.commit.DeferredDeletions;
@@ -27,6 +28,7 @@ import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.iceberg.MetastoreCommits;
 import io.nyala.storage.iceberg.rest.RestCatalogs;
 import io.nyala.storage.iceberg.rest.RestTables;
+import io.nyala.storage.iceberg.table.IcebergFormat;
 import io.nyala.storage.iceberg.write.IcebergWriter;
 import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.load.UploadDirectories;
@@ -53,9 +55,12 @@ import io.nyala.storage.metastore.edit.StatisticsWriter;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.edit.WriteEvents;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
+import io.nyala.storage.plain.PlainFormat;
+import io.nyala.storage.remote.table.RemoteFormat;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.FileListings;
 import io.nyala.storage.split.SplitPlanner;
+import io.nyala.storage.table.TableFormats;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -77,6 +82,7 @@ public final class CoordinatorStorage implements AutoCloseable {
   private final MetastoreClient metastoreClient;
   private final TemporaryMetastore temporaryMetastore;
   private final SystemTables systemTables = new SystemTables();
+  private final TableFormats formats = new TableFormats();
   private final MetastoreLocks locks;
   private final MetastoreTransactions metastoreTransactions;
   private final Catalog catalog;
@@ -269,6 +275,15 @@ public final class CoordinatorStorage implements AutoCloseable {
             acidWriterTransactions,
             new AbandonedLockSweeper(metastoreClient, locks, user, coordinator),
             commitLog);
+    formats.register(new PlainFormat());
+    formats.register(new AcidFormat());
+    formats.register(new RemoteFormat());
+    formats.register(new IcebergFormat());
+  }
+
+  /** Returns the registry of the kinds of tables. */
+  public TableFormats formats() {
+    return formats;
   }
 
   /**

@@ -61,6 +61,7 @@ import io.nyala.server.session.takeover.TakeoverConfig;
 import io.nyala.server.session.takeover.TakeoverLogin;
 import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.system.SystemCatalog;
+import io.nyala.server.system.SystemFormat;
 import io.nyala.server.takeover.SharedStore;
 import io.nyala.server.takeover.change.ChangeHousekeeping;
 import io.nyala.server.takeover.change.ChangeTakeover;
@@ -242,6 +243,7 @@ public final class Coordinator implements AutoCloseable {
                 name,
                 ServicePrincipal.parse(login.principal()).primary(),
                 FaultConfig.from(configuration)));
+    storage.formats().register(new SystemFormat(storage.systemTables()));
     impersonatesHdfsUsers = storage.hdfs().isImpersonating();
     Optional<HdfsAuditCopier> audit =
         storage

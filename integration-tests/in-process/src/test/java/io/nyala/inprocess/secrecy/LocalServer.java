@@ -28,6 +28,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.QueryProgress;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.system.SystemFormat;
 import io.nyala.server.testing.LocalMetastore;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.spi.catalog.Column;
@@ -231,6 +232,7 @@ public final class LocalServer implements AutoCloseable {
     StorageConfig config = StorageConfig.from(new SiteConfiguration(site));
     this.storage =
         new CoordinatorStorage(hadoop, config, hadoop.get(NAME_KEY, "local"), "nyala", this::reach);
+    storage.formats().register(new SystemFormat(storage.systemTables()));
     this.secondStorage =
         () -> new CoordinatorStorage(hadoop, config, "second", "nyala", point -> {});
     this.pools = new IoPools(4, 4);
