@@ -40,7 +40,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.FileSystem;
@@ -85,18 +84,8 @@ class BloomFilterTest {
   private Path write(StorageFormat format, Map<String, String> properties) throws IOException {
     String home = directory.toUri().toString();
     WriteSpec write =
-        new WriteSpec(
-            new TableName("db", "t"),
-            home,
-            home,
-            format,
-            COLUMNS,
-            "",
-            List.of(),
-            Optional.empty(),
-            properties,
-            100,
-            false);
+        WriteSpec.ofUnpartitioned(
+            new TableName("db", "t"), home, home, format, COLUMNS, properties);
     Path file = directory.resolve(format.kind() + "-" + properties.size());
     var path = new org.apache.hadoop.fs.Path(file.toUri());
     FileSystem files = FileSystem.getLocal(hadoop()).getRaw();

@@ -20,6 +20,7 @@ import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.BatchSink;
 import io.nyala.spi.source.BatchSource;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
@@ -139,7 +140,8 @@ class LiveMetastoreTest {
             100,
             overwrite,
             new StatisticsSpec(true, 0, false),
-            Optional.empty());
+            Optional.empty(),
+            KindDetails.PLAIN);
     TestMemory memory = new TestMemory(1 << 30);
     BatchSink sink =
         new HdfsBatchSinkFactory(hadoop, config(), Runnable::run)

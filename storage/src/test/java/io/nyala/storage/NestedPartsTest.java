@@ -69,18 +69,13 @@ class NestedPartsTest {
 
   private Path write(StorageFormat format) {
     WriteSpec write =
-        new WriteSpec(
+        WriteSpec.ofUnpartitioned(
             new TableName("db", "t"),
             directory.toUri().toString(),
             directory.resolve("staging").toUri().toString(),
             format,
             COLUMNS,
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of(),
-            1,
-            false);
+            Map.of());
     Random random = new Random(5);
     List<List<Object>> rows = new ArrayList<>();
     for (int i = 0; i < ROWS; i++) {

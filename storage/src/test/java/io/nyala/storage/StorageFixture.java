@@ -11,6 +11,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.source.BatchSource;
 import io.nyala.spi.source.BatchSourceFactory;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
@@ -125,7 +126,8 @@ public final class StorageFixture {
         List.of(),
         List.of(),
         List.of(),
-        OptionalInt.empty());
+        OptionalInt.empty(),
+        KindDetails.PLAIN);
   }
 
   /** The same of a file that HDFS knows by a number, so that it may be cached. */
@@ -142,7 +144,8 @@ public final class StorageFixture {
         split.hosts(),
         split.racks(),
         split.partitionValues(),
-        split.bucket());
+        split.bucket(),
+        KindDetails.PLAIN);
   }
 
   public static Split whole(Path file, StorageFormat storage) {

@@ -34,7 +34,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -152,18 +151,13 @@ public class ScanBenchmark {
 
   private void writeFile(HdfsBatchSinkFactory sinks, StorageFormat storage) {
     WriteSpec write =
-        new WriteSpec(
+        WriteSpec.ofUnpartitioned(
             new TableName("tpch", "lineitem"),
             directory.toUri().toString(),
             directory.resolve("staging").toUri().toString(),
             storage,
             COLUMNS,
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of(),
-            1,
-            false);
+            Map.of());
     BatchSink sink = sinks.open(write, "1", OperatorHarness.createSourceContext(memory));
     List<String> all = Columns.ALL.names;
     for (VectorBatch batch : LineitemRows.generateBatches(SCALE, all)) {
@@ -201,19 +195,13 @@ public class ScanBenchmark {
               .orElseThrow();
     }
     long length = Files.size(file);
-    return new Split(
-        0,
+    // A file with id 0 is never cached.
+    return Split.ofWholeFile(
         file.toUri().toString(),
-        kept ? 1 : 0, // The file id. A file with id 0 is never cached.
+        /* fileId= */ kept ? 1 : 0,
         length,
         Files.getLastModifiedTime(file).toMillis(),
-        0,
-        length,
-        storage,
-        List.of(),
-        List.of(),
-        List.of(),
-        OptionalInt.empty());
+        storage);
   }
 
   @Benchmark

@@ -11,6 +11,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.source.BatchSink;
 import io.nyala.spi.source.BatchSource;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
@@ -160,7 +161,8 @@ final class LocalTables {
         List.of("localhost"),
         List.of("/rack"),
         List.of(),
-        OptionalInt.empty());
+        OptionalInt.empty(),
+        KindDetails.PLAIN);
   }
 
   private void write(String table, List<Column> columns, int part, int parts, Path tableDirectory)
@@ -192,18 +194,13 @@ final class LocalTables {
             new CancellationToken(),
             FaultPoints.NONE);
     WriteSpec write =
-        new WriteSpec(
+        WriteSpec.ofUnpartitioned(
             new TableName("default", table),
             tableDirectory.toUri().toString(),
             staging.toUri().toString(),
             ORC,
             columns,
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of(),
-            1,
-            false);
+            Map.of());
     List<ScanColumn> scanColumns = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
       scanColumns.add(new ScanColumn(columns.get(i).name(), columns.get(i).type(), false, i));

@@ -124,12 +124,12 @@ public final class RuntimeSplitFilter {
         return false;
       }
     }
-    return split.icebergFile().isEmpty() || mayMatch(split.icebergFile().get().partitionValues());
+    return mayMatch(split.details().partitionValues());
   }
 
   /**
-   * Returns whether the partition values of an Iceberg file pass the filters in {@code
-   * dataColumnTargets}.
+   * Returns whether the values that stored columns have in all rows of a split pass the filters in
+   * {@code dataColumnTargets}.
    */
   private boolean mayMatch(Map<Integer, Literal> valuesByColumn) {
     for (RuntimeRowFilter.Target target : dataColumnTargets) {

@@ -63,7 +63,7 @@ public final class SeenPartitions {
       Literal value =
           column.isPartitionKey()
               ? split.partitionValues().get(column.ordinal())
-              : split.icebergFile().map(file -> file.partitionValues().get(position)).orElse(null);
+              : split.details().partitionValues().get(position);
       if (value == null) {
         return Optional.empty();
       }

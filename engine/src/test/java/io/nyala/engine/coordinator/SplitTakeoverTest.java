@@ -12,6 +12,7 @@ import io.nyala.spi.plan.DistributedPlan;
 import io.nyala.spi.plan.Distribution;
 import io.nyala.spi.plan.OutputRouting;
 import io.nyala.spi.plan.PlanFragment;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
@@ -65,7 +66,8 @@ class SplitTakeoverTest {
         split.hosts(),
         split.racks(),
         split.partitionValues(),
-        split.bucket());
+        split.bucket(),
+        KindDetails.PLAIN);
   }
 
   @Test

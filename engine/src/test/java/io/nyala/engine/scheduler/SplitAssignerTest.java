@@ -7,6 +7,7 @@ import io.nyala.engine.plan.AssignedSplit;
 import io.nyala.engine.plan.Locality;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.rpc.RpcAddress;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.Split;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,8 @@ final class SplitAssignerTest {
         List.of(host),
         List.of(rack),
         List.of(),
-        OptionalInt.empty());
+        OptionalInt.empty(),
+        KindDetails.PLAIN);
   }
 
   private static List<Locality> localities(List<AssignedSplit> splits) {

@@ -11,6 +11,7 @@ import io.nyala.spi.plan.PlanNode.TableScan;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.source.BatchSource;
 import io.nyala.spi.source.BatchSourceFactory;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
@@ -231,7 +232,8 @@ public final class FakeTables implements BatchSourceFactory {
               List.of(i % 2 == 0 ? "host0" : "host1"),
               List.of("/rack1"),
               file.partitionValues(),
-              file.bucket()));
+              file.bucket(),
+              KindDetails.PLAIN));
     }
     return splits;
   }

@@ -55,17 +55,12 @@ public final class TestPlans {
 
   /** For sinks that do not look at the table. */
   public static WriteSpec anyTable() {
-    return new WriteSpec(
+    return WriteSpec.ofUnpartitioned(
         new TableName("db", "u"),
         "/u",
         "/u/staging",
         new StorageFormat(StorageFormat.Kind.ORC, "", "", "", Map.of()),
         List.of(),
-        "",
-        List.of(),
-        Optional.empty(),
-        Map.of(),
-        10,
-        false);
+        Map.of());
   }
 }

@@ -18,6 +18,7 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.GatheredStatistics;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
@@ -329,7 +330,8 @@ final class StatisticsStatements {
             table.isIceberg() ? 0 : InsertRunner.histogramSketchAccuracy(task.source().settings()),
             /* writesNoFiles= */ true,
             /* gathersThetaSketches= */ table.isIceberg()),
-        Optional.empty());
+        Optional.empty(),
+        KindDetails.PLAIN);
   }
 
   private void storeStatistics(

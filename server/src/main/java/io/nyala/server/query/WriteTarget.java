@@ -8,6 +8,7 @@ import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.source.AcidWrite;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.commit.AcidWriter;
@@ -137,7 +138,6 @@ record WriteTarget(
         new StatisticsSpec(
             gathersColumnStatistics, InsertRunner.histogramSketchAccuracy(settings), false),
         decision,
-        keys,
-        Optional.empty());
+        keys.isPresent() ? keys.get() : KindDetails.PLAIN);
   }
 }

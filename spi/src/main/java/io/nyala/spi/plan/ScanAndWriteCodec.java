@@ -11,25 +11,64 @@ import io.nyala.spi.source.AcidRowVisibility;
 import io.nyala.spi.source.AcidWrite;
 import io.nyala.spi.source.AuthorizedRead;
 import io.nyala.spi.source.FileReference;
+import io.nyala.spi.source.IcebergFile;
 import io.nyala.spi.source.IcebergWrite;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.RemoteWork;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
+import io.nyala.spi.source.SplitDetails;
 import io.nyala.spi.source.StatisticsSpec;
+import io.nyala.spi.source.WriteDetails;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.wire.WireReader;
 import io.nyala.spi.wire.WireWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Encodes and decodes the parts of plans that scans and writes need: specifications, splits and
  * access decisions.
  */
 final class ScanAndWriteCodec {
+  /** The place in the encoded form for details that have an encoding of their own. */
+  private record Slot<T>(
+      Class<T> type, BiConsumer<WireWriter, T> writer, Function<WireReader, T> reader) {
+    void write(WireWriter out, Object details) {
+      out.writeOptional(Optional.of(details).filter(type::isInstance).map(type::cast), writer);
+    }
+  }
+
+  private static final Slot<RemoteWork> REMOTE_WORK =
+      new Slot<>(
+          RemoteWork.class, ScanAndWriteCodec::writeRemoteWork, ScanAndWriteCodec::readRemoteWork);
+  private static final List<Slot<? extends SplitDetails>> SPLIT_DETAILS =
+      List.of(
+          new Slot<>(
+              AcidRowVisibility.class,
+              ScanAndWriteCodec::writeAcidRowVisibility,
+              ScanAndWriteCodec::readAcidRowVisibility),
+          new Slot<>(IcebergFile.class, IcebergFileCodec::write, IcebergFileCodec::read),
+          REMOTE_WORK);
+  private static final List<Slot<? extends WriteDetails>> WRITE_DETAILS =
+      List.of(
+          new Slot<>(
+              AcidWrite.class, ScanAndWriteCodec::writeAcidWrite, ScanAndWriteCodec::readAcidWrite),
+          new Slot<>(
+              IcebergWrite.class,
+              ScanAndWriteCodec::writeIcebergWrite,
+              ScanAndWriteCodec::readIcebergWrite),
+          REMOTE_WORK);
+
+  /** Stands instead of the slots before {@link KindDetails}, which further kinds use. */
+  private static final int KIND_DETAILS_TAG = 2;
+
   private ScanAndWriteCodec() {}
 
   static void writeScanSpec(WireWriter out, ScanSpec scan) {
@@ -186,9 +225,37 @@ final class ScanAndWriteCodec {
     out.writeStrings(split.racks());
     out.writeList(split.partitionValues(), ExpressionCodec::writeLiteral);
     out.writeOptionalInt(split.bucket());
-    out.writeOptional(split.rowVersions(), ScanAndWriteCodec::writeAcidRowVisibility);
-    out.writeOptional(split.icebergFile(), IcebergFileCodec::write);
-    out.writeOptional(split.remote(), ScanAndWriteCodec::writeRemoteWork);
+    writeDetails(out, split.details(), SPLIT_DETAILS);
+  }
+
+  /**
+   * Writes one flag for each slot. The details follow the flag of their slot, and plain details set
+   * no flag.
+   */
+  private static <D> void writeDetails(WireWriter out, D details, List<Slot<? extends D>> slots) {
+    if (details instanceof KindDetails general && !general.equals(KindDetails.PLAIN)) {
+      out.writeByte(KIND_DETAILS_TAG);
+      out.writeString(general.kind());
+      out.writeMap(general.values());
+    } else {
+      slots.forEach(slot -> slot.write(out, details));
+    }
+  }
+
+  private static <D> D readDetails(WireReader in, Class<D> type, List<Slot<? extends D>> slots) {
+    D details = null;
+    for (Slot<? extends D> slot : slots) {
+      int flag = in.readByte();
+      if (flag == KIND_DETAILS_TAG && slot.equals(slots.get(0))) {
+        return type.cast(new KindDetails(in.readString(), in.readMap()));
+      } else if (flag == 1 && details == null) {
+        details = slot.reader().apply(in);
+      } else if (flag != 0) {
+        throw WireReader.malformedMessageError(
+            "the details of a split or a write have the unexpected flag " + flag);
+      }
+    }
+    return details == null ? type.cast(KindDetails.PLAIN) : details;
   }
 
   private static void writeRemoteWork(WireWriter out, RemoteWork work) {
@@ -227,9 +294,7 @@ final class ScanAndWriteCodec {
         in.readStrings(),
         in.readList(ExpressionCodec::readLiteral),
         in.readOptionalInt(),
-        in.readOptional(ScanAndWriteCodec::readAcidRowVisibility),
-        in.readOptional(IcebergFileCodec::read),
-        in.readOptional(ScanAndWriteCodec::readRemoteWork));
+        readDetails(in, SplitDetails.class, SPLIT_DETAILS));
   }
 
   private static void writeAcidRowVisibility(WireWriter out, AcidRowVisibility versions) {
@@ -279,9 +344,7 @@ final class ScanAndWriteCodec {
     out.writeBoolean(write.statistics().writesNoFiles());
     out.writeBoolean(write.statistics().gathersThetaSketches());
     out.writeOptional(write.decision(), ScanAndWriteCodec::writeDecision);
-    out.writeOptional(write.acidWrite(), ScanAndWriteCodec::writeAcidWrite);
-    out.writeOptional(write.icebergWrite(), ScanAndWriteCodec::writeIcebergWrite);
-    out.writeOptional(write.remoteWrite(), ScanAndWriteCodec::writeRemoteWork);
+    writeDetails(out, write.details(), WRITE_DETAILS);
   }
 
   private static void writeIcebergWrite(WireWriter out, IcebergWrite write) {
@@ -304,7 +367,7 @@ final class ScanAndWriteCodec {
         in.readString(),
         in.readList(
             from ->
-                new IcebergWrite.PartitionFunction(
+                new WriteDetails.PartitionFunction(
                     from.readSignedInt(), from.readString(), from.readSignedInt())),
         in.readEnum(IcebergWrite.RowOrigin.values()),
         in.readSignedLong());
@@ -338,8 +401,6 @@ final class ScanAndWriteCodec {
         new StatisticsSpec(
             in.readBoolean(), in.readNonNegativeInt(), in.readBoolean(), in.readBoolean()),
         in.readOptional(ScanAndWriteCodec::readDecision),
-        in.readOptional(ScanAndWriteCodec::readAcidWrite),
-        in.readOptional(ScanAndWriteCodec::readIcebergWrite),
-        in.readOptional(ScanAndWriteCodec::readRemoteWork));
+        readDetails(in, WriteDetails.class, WRITE_DETAILS));
   }
 }

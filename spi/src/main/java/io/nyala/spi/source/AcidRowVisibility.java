@@ -24,8 +24,21 @@ public record AcidRowVisibility(
     int encodedBucketId,
     long firstRowNumber,
     String visibleWriteIds,
-    List<FileReference> deleteFiles) {
+    List<FileReference> deleteFiles)
+    implements SplitDetails {
+  public static final String KIND = "acid";
+
   public AcidRowVisibility {
     deleteFiles = List.copyOf(deleteFiles);
+  }
+
+  @Override
+  public String kind() {
+    return KIND;
+  }
+
+  @Override
+  public boolean hasDeleteFiles() {
+    return !deleteFiles.isEmpty();
   }
 }

@@ -20,8 +20,8 @@ import java.util.List;
  *     buckets, new rows get this index as their bucket number. Different tasks thus generate
  *     different ROW__IDs
  */
-public record AcidWrite(
-    long writeId, int statementId, boolean isUpdateDeleteOrMerge, int taskIndex) {
+public record AcidWrite(long writeId, int statementId, boolean isUpdateDeleteOrMerge, int taskIndex)
+    implements WriteDetails {
   /**
    * Number of statement ids that an UPDATE, DELETE or MERGE uses: one each for deleted rows,
    * updated rows and inserted rows.
@@ -59,4 +59,29 @@ public record AcidWrite(
 
   /** Position of {@code writeid}, the first field of ROW__ID, in {@link #CHANGE_COLUMNS}. */
   public static final int FIRST_ROW_ID_COLUMN = 2;
+
+  @Override
+  public String kind() {
+    return AcidRowVisibility.KIND;
+  }
+
+  @Override
+  public List<Column> changeColumns() {
+    return isUpdateDeleteOrMerge ? CHANGE_COLUMNS : List.of();
+  }
+
+  @Override
+  public Routing routing() {
+    return isUpdateDeleteOrMerge ? Routing.BY_ROW_ID : Routing.BY_PARTITION;
+  }
+
+  @Override
+  public boolean writesOneFilePerBucket() {
+    return true;
+  }
+
+  @Override
+  public AcidWrite forTask(int index) {
+    return new AcidWrite(writeId, statementId, isUpdateDeleteOrMerge, index);
+  }
 }

@@ -31,7 +31,10 @@ public record IcebergFile(
     Map<Integer, Literal> constantsByFieldId,
     List<Delete> deletes,
     Optional<Lineage> lineage,
-    Map<Integer, Literal> partitionValues) {
+    Map<Integer, Literal> partitionValues)
+    implements SplitDetails {
+  public static final String KIND = "iceberg";
+
   public IcebergFile {
     fieldIds = List.copyOf(fieldIds);
     constantsByFieldId = Map.copyOf(constantsByFieldId);
@@ -48,6 +51,22 @@ public record IcebergFile(
       List<Delete> deletes,
       Optional<Lineage> lineage) {
     this(recordedPath, columns, hasNameMapping, constants, deletes, lineage, Map.of());
+  }
+
+  @Override
+  public String kind() {
+    return KIND;
+  }
+
+  @Override
+  public boolean hasDeleteFiles() {
+    return !deletes.isEmpty();
+  }
+
+  /** Iceberg's readers and writers never convert between calendars. */
+  @Override
+  public boolean usesProlepticGregorianCalendar() {
+    return true;
   }
 
   /**

@@ -24,7 +24,8 @@ public record IcebergWrite(
     String partitionSpecJson,
     List<PartitionFunction> partitionFunctions,
     RowOrigin rowOrigin,
-    long targetFileBytes) {
+    long targetFileBytes)
+    implements WriteDetails {
   /**
    * The trailing columns of an input row of UPDATE, DELETE or MERGE. They contain the operation
    * code (a constant of {@link AcidWrite}), and the data file and position of the existing row.
@@ -63,21 +64,32 @@ public record IcebergWrite(
     COPIED_BY_ONE_TASK
   }
 
-  /**
-   * Describes how the value of a partition field is computed from a column.
-   *
-   * @param column position of the source column; -1 if the value is always NULL
-   * @param name name of the built-in function that implements the partition transform; empty if the
-   *     column value is used unchanged
-   * @param size the function's second argument, such as the number of buckets or the truncation
-   *     width; 0 if the function has no second argument
-   */
-  public record PartitionFunction(int column, String name, int size) {
-    public static final PartitionFunction ALWAYS_NULL = new PartitionFunction(-1, "", 0);
-  }
-
   /** Returns whether the rows come from UPDATE, DELETE or MERGE. */
   public boolean isUpdateDeleteOrMerge() {
     return rowOrigin == RowOrigin.CHANGED || rowOrigin == RowOrigin.DELETED;
+  }
+
+  @Override
+  public String kind() {
+    return IcebergFile.KIND;
+  }
+
+  @Override
+  public List<Column> changeColumns() {
+    return isUpdateDeleteOrMerge() ? CHANGE_COLUMNS : List.of();
+  }
+
+  @Override
+  public boolean derivesColumns() {
+    return true;
+  }
+
+  @Override
+  public Routing routing() {
+    return switch (rowOrigin) {
+      case NEW, CHANGED, COPIED -> Routing.BY_PARTITION;
+      case DELETED -> Routing.NONE;
+      case COPIED_BY_ONE_TASK -> Routing.TO_ONE_TASK;
+    };
   }
 }

@@ -9,8 +9,16 @@ import java.util.Map;
  * @param details the part of the table to read, or the destination of a write. The Kafka or JDBC
  *     implementation defines the keys of this map
  */
-public record RemoteWork(RemoteTable table, Map<String, String> details) {
+public record RemoteWork(RemoteTable table, Map<String, String> details)
+    implements SplitDetails, WriteDetails {
+  public static final String KIND = "remote";
+
   public RemoteWork {
     details = Map.copyOf(details);
+  }
+
+  @Override
+  public String kind() {
+    return KIND;
   }
 }

@@ -4,7 +4,6 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.expression.Expression.Literal;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -23,12 +22,8 @@ import java.util.OptionalInt;
  * @param partitionValues one literal per partition column
  * @param bucket bucket number, if it can be derived reliably from the file name and the table's
  *     bucketing
- * @param rowVersions which rows are visible, if the file belongs to a transactional table whose
- *     rows can be updated and deleted
- * @param icebergFile the field ids, delete files and other Iceberg metadata, if the file belongs to
- *     an Iceberg table
- * @param remote present if the split is a part of a remote table instead of a file. {@code path}
- *     then only names the part in messages, and {@code length} estimates its size
+ * @param details what only the kind of the table needs. If the table has no files, {@code path}
+ *     only names the split in messages, and {@code length} estimates its size
  */
 public record Split(
     int ordinal,
@@ -43,9 +38,7 @@ public record Split(
     List<String> racks,
     List<Literal> partitionValues,
     OptionalInt bucket,
-    Optional<AcidRowVisibility> rowVersions,
-    Optional<IcebergFile> icebergFile,
-    Optional<RemoteWork> remote) {
+    SplitDetails details) {
   /** The value of {@code modificationTime} for a file to which other processes may still append. */
   public static final long GROWING_FILE_MODIFICATION_TIME = -1;
 
@@ -55,70 +48,23 @@ public record Split(
     partitionValues = List.copyOf(partitionValues);
   }
 
-  /** Creates a split of a non-Iceberg table. */
-  public Split(
-      int ordinal,
-      String path,
-      long fileId,
-      long fileLength,
-      long modificationTime,
-      long start,
-      long length,
-      StorageFormat storage,
-      List<String> hosts,
-      List<String> racks,
-      List<Literal> partitionValues,
-      OptionalInt bucket,
-      Optional<AcidRowVisibility> versions) {
-    this(
-        ordinal,
+  /** Creates a split for all rows of one file, without hosts, partition values or a bucket. */
+  public static Split ofWholeFile(
+      String path, long fileId, long length, long modificationTime, StorageFormat storage) {
+    return new Split(
+        0,
         path,
         fileId,
-        fileLength,
+        length,
         modificationTime,
-        start,
+        0,
         length,
         storage,
-        hosts,
-        racks,
-        partitionValues,
-        bucket,
-        versions,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /**
-   * Creates a split without row visibility information, for a table whose rows cannot be updated or
-   * deleted.
-   */
-  public Split(
-      int ordinal,
-      String path,
-      long fileId,
-      long fileLength,
-      long modificationTime,
-      long start,
-      long length,
-      StorageFormat storage,
-      List<String> hosts,
-      List<String> racks,
-      List<Literal> partitionValues,
-      OptionalInt bucket) {
-    this(
-        ordinal,
-        path,
-        fileId,
-        fileLength,
-        modificationTime,
-        start,
-        length,
-        storage,
-        hosts,
-        racks,
-        partitionValues,
-        bucket,
-        Optional.empty());
+        List.of(),
+        List.of(),
+        List.of(),
+        OptionalInt.empty(),
+        KindDetails.PLAIN);
   }
 
   /** Creates a split of a remote table. */
@@ -137,15 +83,10 @@ public record Split(
         List.of(),
         List.of(),
         OptionalInt.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(work));
+        work);
   }
 
-  /**
-   * Returns a copy with the information that tells which rows of a transactional table are visible.
-   */
-  public Split with(AcidRowVisibility rowVersions) {
+  public Split with(SplitDetails newDetails) {
     return new Split(
         ordinal,
         path,
@@ -159,37 +100,6 @@ public record Split(
         racks,
         partitionValues,
         bucket,
-        Optional.of(rowVersions),
-        icebergFile,
-        remote);
-  }
-
-  /** Returns a copy with the given Iceberg metadata. */
-  public Split with(IcebergFile file) {
-    return new Split(
-        ordinal,
-        path,
-        fileId,
-        fileLength,
-        modificationTime,
-        start,
-        length,
-        storage,
-        hosts,
-        racks,
-        partitionValues,
-        bucket,
-        rowVersions,
-        Optional.of(file),
-        remote);
-  }
-
-  /**
-   * Returns whether dates and timestamps are read in the proleptic Gregorian calendar, regardless
-   * of the calendar recorded in the file's metadata. This applies to Iceberg tables, whose readers
-   * and writers never convert between calendars.
-   */
-  public boolean usesProlepticGregorianCalendar() {
-    return icebergFile.isPresent();
+        newDetails);
   }
 }

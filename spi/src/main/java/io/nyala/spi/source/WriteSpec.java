@@ -15,7 +15,8 @@ import java.util.Optional;
  *
  * @param tableLocation base directory of the table
  * @param stagingLocation directory of this query's staging files, beside the table's data and
- *     invisible to readers
+ *     invisible to readers. A kind that does not stage its files names its data directory here, and
+ *     a kind without files a placeholder. The signed {@code decision} refers to this location
  * @param columns the columns that are stored in the data files
  * @param staticPartition the leading partition columns that have fixed values, as a directory path
  *     of {@code key=value} parts; empty if there are no such columns
@@ -24,12 +25,6 @@ import java.util.Optional;
  *     setting {@code hive.exec.max.dynamic.partitions.pernode}
  * @param decision signed access decision with the HDFS user that writes the files; if it is absent,
  *     the server's own account writes them
- * @param acidWrite the write id and related details; present only if the table is a full ACID table
- * @param icebergWrite present if the table is an Iceberg table. Iceberg files are not staged:
- *     {@code stagingLocation} is then the table's data directory, and the files are written
- *     directly below it
- * @param remoteWrite present if the table is a remote table. {@code stagingLocation} is then not a
- *     directory, but a placeholder that the signed {@code decision} refers to
  */
 public record WriteSpec(
     TableName table,
@@ -45,49 +40,39 @@ public record WriteSpec(
     boolean overwrite,
     StatisticsSpec statistics,
     Optional<AccessDecision> decision,
-    Optional<AcidWrite> acidWrite,
-    Optional<IcebergWrite> icebergWrite,
-    Optional<RemoteWork> remoteWrite) {
+    WriteDetails details) {
   public WriteSpec {
     columns = List.copyOf(columns);
     dynamicPartitionColumns = List.copyOf(dynamicPartitionColumns);
     tableParameters = Map.copyOf(tableParameters);
   }
 
-  /** Creates a write to a table whose rows are stored in files. */
-  public WriteSpec(
+  /**
+   * Creates a write of plain files without partitions or buckets. It runs under the server's own
+   * account and gathers no column statistics.
+   */
+  public static WriteSpec ofUnpartitioned(
       TableName table,
       String tableLocation,
       String stagingLocation,
       StorageFormat storage,
       List<Column> columns,
-      String staticPartition,
-      List<Column> dynamicPartitionColumns,
-      Optional<BucketSpec> buckets,
-      Map<String, String> tableParameters,
-      int maxPartitionsPerTask,
-      boolean overwrite,
-      StatisticsSpec statistics,
-      Optional<AccessDecision> decision,
-      Optional<AcidWrite> acidWrite,
-      Optional<IcebergWrite> icebergWrite) {
-    this(
+      Map<String, String> tableParameters) {
+    return new WriteSpec(
         table,
         tableLocation,
         stagingLocation,
         storage,
         columns,
-        staticPartition,
-        dynamicPartitionColumns,
-        buckets,
+        "",
+        List.of(),
+        Optional.empty(),
         tableParameters,
-        maxPartitionsPerTask,
-        overwrite,
-        statistics,
-        decision,
-        acidWrite,
-        icebergWrite,
-        Optional.empty());
+        1,
+        false,
+        StatisticsSpec.NONE,
+        Optional.empty(),
+        KindDetails.PLAIN);
   }
 
   /**
@@ -116,85 +101,10 @@ public record WriteSpec(
         false,
         StatisticsSpec.NONE,
         Optional.of(decision),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(work));
+        work);
   }
 
-  /** Creates a write to a table that is neither a full ACID table nor an Iceberg table. */
-  public WriteSpec(
-      TableName table,
-      String tableLocation,
-      String stagingLocation,
-      StorageFormat storage,
-      List<Column> columns,
-      String staticPartition,
-      List<Column> dynamicPartitionColumns,
-      Optional<BucketSpec> buckets,
-      Map<String, String> tableParameters,
-      int maxPartitionsPerTask,
-      boolean overwrite,
-      StatisticsSpec statistics,
-      Optional<AccessDecision> decision) {
-    this(
-        table,
-        tableLocation,
-        stagingLocation,
-        storage,
-        columns,
-        staticPartition,
-        dynamicPartitionColumns,
-        buckets,
-        tableParameters,
-        maxPartitionsPerTask,
-        overwrite,
-        statistics,
-        decision,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /** Creates a write that runs under the server's own account and gathers no column statistics. */
-  public WriteSpec(
-      TableName table,
-      String tableLocation,
-      String stagingLocation,
-      StorageFormat storage,
-      List<Column> columns,
-      String staticPartition,
-      List<Column> dynamicPartitionColumns,
-      Optional<BucketSpec> buckets,
-      Map<String, String> tableParameters,
-      int maxPartitionsPerTask,
-      boolean overwrite) {
-    this(
-        table,
-        tableLocation,
-        stagingLocation,
-        storage,
-        columns,
-        staticPartition,
-        dynamicPartitionColumns,
-        buckets,
-        tableParameters,
-        maxPartitionsPerTask,
-        overwrite,
-        StatisticsSpec.NONE,
-        Optional.empty());
-  }
-
-  /**
-   * Returns whether this is an UPDATE, DELETE or MERGE on a full ACID table, see {@link AcidWrite}.
-   * For Iceberg tables, see {@link IcebergWrite#isUpdateDeleteOrMerge}.
-   */
-  public boolean isAcidUpdateDeleteOrMerge() {
-    return acidWrite.filter(AcidWrite::isUpdateDeleteOrMerge).isPresent();
-  }
-
-  /**
-   * Returns a copy for one task of the write, with {@link AcidWrite#taskIndex} set to the given
-   * index.
-   */
+  /** Returns a copy for the task with the given index among the tasks of the write. */
   public WriteSpec forTask(int taskIndex) {
     return new WriteSpec(
         table,
@@ -210,14 +120,6 @@ public record WriteSpec(
         overwrite,
         statistics,
         decision,
-        acidWrite.map(
-            write ->
-                new AcidWrite(
-                    write.writeId(),
-                    write.statementId(),
-                    write.isUpdateDeleteOrMerge(),
-                    taskIndex)),
-        icebergWrite,
-        remoteWrite);
+        details.forTask(taskIndex));
   }
 }

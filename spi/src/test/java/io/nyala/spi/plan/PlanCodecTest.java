@@ -19,6 +19,7 @@ import io.nyala.spi.plan.PlanNode.AggregateStep;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.source.GatheredStatistics;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SinkReport;
@@ -173,7 +174,8 @@ final class PlanCodecTest {
                 new StatisticsSpec(true, 2, false),
                 Optional.of(
                     AccessDecision.ofWrite("alice", "q1", "hdfs://x/u/.staging", "alice", 7, 8)
-                        .withMac("00"))));
+                        .withMac("00")),
+                KindDetails.PLAIN));
     return new DistributedPlan(
         new QueryConstants(
             "q1",

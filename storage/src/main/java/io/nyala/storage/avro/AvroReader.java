@@ -76,7 +76,7 @@ public final class AvroReader implements FileReader {
       AvroBlockReader file = new AvroBlockReader(new Input(stream, split.fileLength()), decoder);
       requireSupportedCodec(file.getMetaString(DataFileConstants.CODEC), split);
       requireConvertibleColumns(file.getSchema(), columns, split, decoder);
-      if (!split.usesProlepticGregorianCalendar()) {
+      if (!split.details().usesProlepticGregorianCalendar()) {
         applyTimeMetadata(file, decoder);
       }
       file.sync(split.start());

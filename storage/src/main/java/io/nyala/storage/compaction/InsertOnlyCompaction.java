@@ -144,18 +144,13 @@ final class InsertOnlyCompaction {
    */
   private List<WrittenFile> copyRows(List<Split> inputs) {
     WriteSpec write =
-        new WriteSpec(
+        WriteSpec.ofUnpartitioned(
             table.name(),
             plan.directory().toString(),
             output.newScratchPath().toString(),
             context.storageFormat(),
             table.columns(),
-            "",
-            List.of(),
-            Optional.empty(),
-            context.nonTransactionalParameters(),
-            1,
-            false);
+            context.nonTransactionalParameters());
     BatchSink sink =
         new HdfsBatchSinkFactory(context.hdfs(), context.config(), Runnable::run)
             .open(write, "0", reader.sourceContext());

@@ -19,8 +19,6 @@ import io.nyala.storage.hdfs.IoPools;
 import io.nyala.storage.split.HdfsBatchSourceFactory;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -58,19 +56,7 @@ public final class WholeFileReader {
    */
   public static Split wholeFileSplit(
       String path, long length, long modificationTime, StorageFormat storage) {
-    return new Split(
-        0,
-        path,
-        0,
-        length,
-        modificationTime,
-        0,
-        length,
-        storage,
-        List.of(),
-        List.of(),
-        List.of(),
-        OptionalInt.empty());
+    return Split.ofWholeFile(path, 0, length, modificationTime, storage);
   }
 
   SourceContext sourceContext() {

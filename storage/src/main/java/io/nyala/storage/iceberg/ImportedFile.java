@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import org.apache.avro.file.DataFileStream;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.hadoop.fs.FileSystem;
@@ -103,18 +102,7 @@ record ImportedFile(FileFormat format, long rowCount, FileSchema schema) {
   }
 
   private static Split wholeFileSplit(DataFile file, StorageFormat storage) {
-    return new Split(
-        0,
-        file.path(),
-        file.fileId(),
-        file.length(),
-        file.modificationTime(),
-        0,
-        file.length(),
-        storage,
-        List.of(),
-        List.of(),
-        List.of(),
-        OptionalInt.empty());
+    return Split.ofWholeFile(
+        file.path(), file.fileId(), file.length(), file.modificationTime(), storage);
   }
 }

@@ -124,7 +124,7 @@ public final class OrcReaders {
       ScanSpec scan = scanForFile.choose(() -> OrcFields.of(file.getSchema()));
       List<ScanColumn> rowNumberColumns =
           RowNumbers.isRequestedBy(scan) ? List.of(RowNumbers.COLUMN) : List.of();
-      return split.rowVersions().isEmpty()
+      return !(split.details() instanceof AcidRowVisibility)
           ? open(file, fileSystem, config, scan, split, rowNumberColumns, batchSize, memory)
           : openTransactional(
               file,
@@ -132,7 +132,7 @@ public final class OrcReaders {
               config,
               scan,
               split,
-              split.rowVersions().get(),
+              (AcidRowVisibility) split.details(),
               deletes,
               batchSize,
               memory);
@@ -199,7 +199,7 @@ public final class OrcReaders {
   private static ReaderImpl createReader(Split split, OrcFile.ReaderOptions options)
       throws IOException {
     Path path = new Path(split.path());
-    return split.usesProlepticGregorianCalendar()
+    return split.details().usesProlepticGregorianCalendar()
         ? CountingRecordReader.openFileAsProlepticGregorian(path, options)
         : CountingRecordReader.openFile(path, options);
   }

@@ -149,7 +149,7 @@ public final class ParquetReaders {
     ScanSpec scan =
         scanForFile.choose(() -> ParquetColumnResolver.describeFields(metadata.getSchema(), 0));
     WriterTimeRules timeRules =
-        split.usesProlepticGregorianCalendar()
+        split.details().usesProlepticGregorianCalendar()
             ? WriterTimeRules.of(metadata).withGregorianCalendar()
             : WriterTimeRules.of(metadata);
     List<FileColumn> columns =

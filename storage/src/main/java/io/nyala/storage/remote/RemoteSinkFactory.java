@@ -34,10 +34,10 @@ public final class RemoteSinkFactory implements BatchSinkFactory {
 
   @Override
   public BatchSink open(WriteSpec write, String taskAttempt, SourceContext context) {
-    if (write.remoteWrite().isEmpty()) {
+    if (!(write.details() instanceof RemoteWork)) {
       return fileSinkFactory.open(write, taskAttempt, context);
     }
-    RemoteWork work = write.remoteWrite().get();
+    RemoteWork work = (RemoteWork) write.details();
     // The access decision is the coordinator's signed authorization. The engine has verified the
     // signature, so this method only checks that a decision exists and allows this write.
     String location = WriteSpec.remoteLocation(work.table().name());

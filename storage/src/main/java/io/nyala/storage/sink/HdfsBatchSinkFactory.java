@@ -5,8 +5,10 @@ import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessDecision;
+import io.nyala.spi.source.AcidWrite;
 import io.nyala.spi.source.BatchSink;
 import io.nyala.spi.source.BatchSinkFactory;
+import io.nyala.spi.source.IcebergWrite;
 import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.TypeKind;
@@ -78,11 +80,11 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
     boolean isInsertOnly =
         TransactionalType.of(write.tableParameters()) == TransactionalType.INSERT_ONLY;
     Optional<UploadingFileSystem> uploads =
-        write.icebergWrite().isPresent() || isInsertOnly
+        write.details() instanceof IcebergWrite || isInsertOnly
             ? Optional.empty()
             : uploadingFileSystem(new Path(write.stagingLocation()));
     FileLayout layout =
-        write.icebergWrite().isPresent()
+        write.details() instanceof IcebergWrite
             ? new IcebergFileLayout(
                 write, new IcebergFileFactory(hdfs, config, write), context.constants().queryId())
             : hiveLayout(
@@ -141,10 +143,10 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
                       + write.storage().serdeLibrary()
                       + ", which Nyala does not support");
         };
-    return write.acidWrite().isPresent()
+    return write.details() instanceof AcidWrite
         ? new AcidFileLayout(
             write,
-            write.acidWrite().get(),
+            (AcidWrite) write.details(),
             (path, events) ->
                 OrcFileWriter.create(
                     fileSystemForPath.apply(path),

@@ -64,7 +64,7 @@ final class IcebergFileLayout implements FileLayout {
   @Override
   public List<int[]> assignSlots(ColumnView[] columns, int[] partitionOf, int size) {
     int[] slots = new int[size];
-    if (writeSpec.icebergWrite().orElseThrow().isUpdateDeleteOrMerge()) {
+    if (((IcebergWrite) writeSpec.details()).isUpdateDeleteOrMerge()) {
       ColumnView[] changes =
           Arrays.copyOfRange(
               columns, columns.length - IcebergWrite.CHANGE_COLUMNS.size(), columns.length);

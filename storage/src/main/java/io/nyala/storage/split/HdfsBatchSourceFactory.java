@@ -6,8 +6,10 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.security.AccessDecision;
+import io.nyala.spi.source.AcidRowVisibility;
 import io.nyala.spi.source.BatchSource;
 import io.nyala.spi.source.BatchSourceFactory;
+import io.nyala.spi.source.IcebergFile;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
@@ -138,7 +140,8 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
   public BatchSource open(ScanSpec scan, Split split, SourceContext context) {
     for (ScanColumn column : scan.outputColumns()) {
       if (column.type().kind() == TypeKind.UNSUPPORTED
-          || (split.icebergFile().isEmpty() && !split.storage().kind().supports(column.type()))) {
+          || (!(split.details() instanceof IcebergFile)
+              && !split.storage().kind().supports(column.type()))) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "Column "
@@ -150,7 +153,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
       }
     }
     requireOffsetsSupported(scan, split);
-    if (split.icebergFile().isEmpty()
+    if (!(split.details() instanceof IcebergFile)
         && scan.outputColumns().stream().anyMatch(ScanColumn::dependsOnRowPosition)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
@@ -202,7 +205,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
                       + split.storage().serdeLibrary()
                       + " cannot be read, because Nyala does not support this format");
         };
-    if (split.icebergFile().isPresent()) {
+    if (split.details() instanceof IcebergFile) {
       opener = icebergOpener(scan, split, context, cachedBytes, memory);
     }
     Executor executor =
@@ -233,12 +236,12 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
    */
   private DeletedRows loadDeletedRows(Split split, SourceContext context, MemoryContext account)
       throws IOException {
-    if (split.rowVersions().isEmpty() || split.rowVersions().get().deleteFiles().isEmpty()) {
+    if (!split.details().hasDeleteFiles()) {
       return DeletedRows.NONE;
     }
     return deletedRowsCache.get(
         hdfsUser,
-        split.rowVersions().get(),
+        (AcidRowVisibility) split.details(),
         account,
         (file, visibleWrites, into) -> {
           DeleteDeltaReader.read(
@@ -330,10 +333,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
         && split.storage().kind() != StorageFormat.Kind.PARQUET) {
       return false;
     }
-    if (split.rowVersions().isPresent() && !split.rowVersions().get().deleteFiles().isEmpty()) {
-      return false;
-    }
-    if (split.icebergFile().isPresent() && !split.icebergFile().get().deletes().isEmpty()) {
+    if (split.details().hasDeleteFiles()) {
       return false;
     }
     FileVersion version = fileVersion(new Path(split.path()), split);
@@ -395,6 +395,6 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
         split.fileLength(),
         split.modificationTime(),
         hdfsUser,
-        split.usesProlepticGregorianCalendar());
+        split.details().usesProlepticGregorianCalendar());
   }
 }

@@ -5,6 +5,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.Split;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,7 +95,8 @@ final class InlineRowSplits {
         List.of(),
         List.of(),
         partition.values(),
-        OptionalInt.empty());
+        OptionalInt.empty(),
+        KindDetails.PLAIN);
   }
 
   /** Returns the lines of a split, or null if the split refers to a file. */

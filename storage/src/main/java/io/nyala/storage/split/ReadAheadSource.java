@@ -11,6 +11,7 @@ import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.source.BatchSource;
 import io.nyala.spi.source.IcebergFile;
+import io.nyala.spi.source.RemoteWork;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
@@ -134,7 +135,7 @@ final class ReadAheadSource implements BatchSource {
       problem = staleSplitError("was removed", e);
     } catch (IOException e) {
       problem =
-          split.remote().isPresent()
+          split.details() instanceof RemoteWork
               ? new NyalaException(
                   ErrorCode.REMOTE_SERVER_ERROR,
                   "Cannot read " + split.path() + ": " + HdfsAccess.firstLineOfMessage(e),
@@ -147,7 +148,7 @@ final class ReadAheadSource implements BatchSource {
       problem =
           new NyalaException(
               ErrorCode.CORRUPT_FILE,
-              (split.remote().isPresent() ? "" : "File ")
+              (split.details() instanceof RemoteWork ? "" : "File ")
                   + split.path()
                   + " cannot be decoded: "
                   + HdfsAccess.firstLineOfMessage(e),
@@ -260,7 +261,8 @@ final class ReadAheadSource implements BatchSource {
           case INPUT__FILE__NAME -> split.path();
           case ROW__IS__DELETED -> false;
           case ROW__ID -> null;
-          case FILE__PATH -> split.icebergFile().map(IcebergFile::recordedPath).orElse(null);
+          case FILE__PATH ->
+              split.details() instanceof IcebergFile file ? file.recordedPath() : null;
           case BLOCK__OFFSET__INSIDE__FILE,
               ROW__POSITION,
               ROW__LINEAGE__ID,

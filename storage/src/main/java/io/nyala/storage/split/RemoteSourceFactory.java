@@ -36,10 +36,10 @@ public final class RemoteSourceFactory implements BatchSourceFactory {
 
   @Override
   public BatchSource open(ScanSpec scan, Split split, SourceContext context) {
-    if (split.remote().isEmpty()) {
+    if (!(split.details() instanceof RemoteWork)) {
       return fileSourceFactory.open(scan, split, context);
     }
-    RemoteWork part = split.remote().get();
+    RemoteWork part = (RemoteWork) split.details();
     RemoteHandler handler = remoteTables.handlerFor(part.table());
     ReadAheadSource.ReaderOpener opener = () -> handler.openReader(part, scan, context);
     return new ReadAheadSource(opener, scan, split, context, executor, new AtomicLong()).start();

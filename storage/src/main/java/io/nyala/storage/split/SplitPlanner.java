@@ -8,6 +8,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
@@ -386,7 +387,8 @@ public final class SplitPlanner {
         block == null ? List.of() : block.hosts(),
         block == null ? List.of() : block.racks(),
         partition.values(),
-        bucket);
+        bucket,
+        KindDetails.PLAIN);
   }
 
   private static DataFile.@org.jspecify.annotations.Nullable Block blockAt(

@@ -18,8 +18,10 @@ import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.BatchSink;
 import io.nyala.spi.source.BatchSource;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.Split;
+import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.VectorBatch;
@@ -325,7 +327,10 @@ class S3WriteTest {
             table.buckets(),
             tableParameters,
             100,
-            false);
+            false,
+            StatisticsSpec.NONE,
+            Optional.empty(),
+            KindDetails.PLAIN);
     BatchSink sink =
         new HdfsBatchSinkFactory(storage.hdfs(), settings(), Runnable::run)
             .open(

@@ -17,6 +17,8 @@ import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.BatchSink;
+import io.nyala.spi.source.KindDetails;
+import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.spi.type.DataType;
@@ -146,7 +148,10 @@ class UserWriteTest {
               table.buckets(),
               table.parameters(),
               100,
-              overwrite);
+              overwrite,
+              StatisticsSpec.NONE,
+              Optional.empty(),
+              KindDetails.PLAIN);
       BatchSink sink =
           new HdfsBatchSinkFactory(GuardedFiles.cluster(), settings(), Runnable::run)
               .actingAs(decision)

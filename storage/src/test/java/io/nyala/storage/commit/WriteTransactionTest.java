@@ -22,8 +22,10 @@ import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.BatchSink;
 import io.nyala.spi.source.BatchSource;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.Split;
+import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.spi.type.DataType;
@@ -128,7 +130,10 @@ class WriteTransactionTest {
             table.buckets(),
             table.parameters(),
             100,
-            overwrite);
+            overwrite,
+            StatisticsSpec.NONE,
+            Optional.empty(),
+            KindDetails.PLAIN);
     BatchSink sink =
         new HdfsBatchSinkFactory(hadoop(), settings(), Runnable::run)
             .open(spec, "0", context(queryId, 64, new TestMemory(1 << 30), FaultPoints.NONE));

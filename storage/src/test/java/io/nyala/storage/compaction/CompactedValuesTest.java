@@ -311,18 +311,13 @@ final class CompactedValuesTest {
     List<Column> columns = partition.table().columns();
     Path staging = partition.directory().resolve(".staging");
     WriteSpec write =
-        new WriteSpec(
+        WriteSpec.ofUnpartitioned(
             partition.table().name(),
             partition.table().location(),
             "file:" + staging,
             partition.table().storage(),
             columns,
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of(),
-            1,
-            false);
+            Map.of());
     BatchSink sink =
         new HdfsBatchSinkFactory(LocalPartition.HADOOP, StorageFixture.config(), Runnable::run)
             .open(write, "0", StorageFixture.context(1024, new TestMemory(Long.MAX_VALUE)));

@@ -10,10 +10,12 @@ import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.BatchSourceFactory;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.NestedColumnSelection;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
+import io.nyala.spi.source.SplitDetails;
 import io.nyala.storage.StorageFixture;
 import io.nyala.storage.TestMemory;
 import io.nyala.storage.acid.TransactionalDataFile;
@@ -218,7 +220,7 @@ record LocalPartition(Path directory, TableSnapshot table) {
               List.of(),
               List.of(),
               OptionalInt.empty(),
-              found.rowVisibility());
+              found.rowVisibility().map(SplitDetails.class::cast).orElse(KindDetails.PLAIN));
       if (file.length() > 0) {
         rows.addAll(StorageFixture.read(sources, scan, split, 500, 1));
       }

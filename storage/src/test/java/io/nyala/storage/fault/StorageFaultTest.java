@@ -34,7 +34,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -106,18 +105,13 @@ final class StorageFaultTest {
 
   private BatchSink sink(StorageFormat format, SourceContext context) {
     WriteSpec write =
-        new WriteSpec(
+        WriteSpec.ofUnpartitioned(
             new TableName("db", "t"),
             directory.toUri().toString(),
             directory.resolve("staging").toUri().toString(),
             format,
             COLUMNS,
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of(),
-            1,
-            false);
+            Map.of());
     return new HdfsBatchSinkFactory(hadoop(), config(), IO).open(write, "1", context);
   }
 

@@ -9,6 +9,7 @@ import io.nyala.spi.catalog.TableVersion;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.plan.PlanCodec;
 import io.nyala.spi.source.BatchSourceFactory;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
@@ -111,7 +112,8 @@ final class IcebergLab {
                 List.of(),
                 List.of(),
                 List.of(),
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                KindDetails.PLAIN);
         rows.addAll(
             StorageFixture.read(sources, scan, sent(split.with(scanned.readSpec())), 700, 1));
       }

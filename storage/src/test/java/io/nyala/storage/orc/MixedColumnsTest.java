@@ -30,7 +30,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,18 +92,13 @@ class MixedColumnsTest {
   void write() throws IOException {
     String home = directory.toUri().toString();
     WriteSpec write =
-        new WriteSpec(
+        WriteSpec.ofUnpartitioned(
             new TableName("db", "t"),
             home,
             home,
             ORC,
             COLUMNS,
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of("orc.row.index.stride", "1000", "orc.stripe.size", "100000"),
-            100,
-            false);
+            Map.of("orc.row.index.stride", "1000", "orc.stripe.size", "100000"));
     file = directory.resolve("f.orc");
     OrcFileWriter writer =
         OrcFileWriter.create(

@@ -33,7 +33,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.FileSystem;
@@ -260,18 +259,7 @@ class OwnEncodersTest {
     all.put("orc.row.index.stride", Integer.toString(ROWS_PER_GROUP));
     String home = directory.toUri().toString();
     WriteSpec write =
-        new WriteSpec(
-            new TableName("db", "t"),
-            home,
-            home,
-            ORC,
-            COLUMNS,
-            "",
-            List.of(),
-            Optional.empty(),
-            all,
-            100,
-            false);
+        WriteSpec.ofUnpartitioned(new TableName("db", "t"), home, home, ORC, COLUMNS, all);
     return OrcFileWriter.create(
         FileSystem.getLocal(hadoop()).getRaw(),
         hadoop(),

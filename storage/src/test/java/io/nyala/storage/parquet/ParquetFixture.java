@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.FileSystem;
@@ -102,18 +101,13 @@ final class ParquetFixture {
       Path file, List<Column> columns, List<List<Object>> rows, Map<String, String> properties)
       throws IOException {
     WriteSpec write =
-        new WriteSpec(
+        WriteSpec.ofUnpartitioned(
             new TableName("db", "t"),
             file.getParent().toUri().toString(),
             file.getParent().toUri().toString(),
             PARQUET,
             columns,
-            "",
-            List.of(),
-            Optional.empty(),
-            properties,
-            100,
-            false);
+            properties);
     org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(file.toUri());
     ParquetTableWriter writer =
         ParquetTableWriter.create(FileSystem.getLocal(hadoop()).getRaw(), config(), write, path);

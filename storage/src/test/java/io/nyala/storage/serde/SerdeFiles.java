@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.FileSystem;
 
@@ -78,18 +77,7 @@ final class SerdeFiles {
   static Path write(Path file, StorageFormat format, List<Column> columns, List<VectorBatch> rows)
       throws IOException {
     WriteSpec write =
-        new WriteSpec(
-            new TableName("db", "t"),
-            "",
-            "",
-            format,
-            columns,
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of(),
-            1,
-            false);
+        WriteSpec.ofUnpartitioned(new TableName("db", "t"), "", "", format, columns, Map.of());
     org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(file.toUri());
     FileSystem local = FileSystem.getLocal(hadoop()).getRaw();
     FileWriter writer =

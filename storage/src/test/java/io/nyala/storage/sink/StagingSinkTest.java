@@ -20,6 +20,8 @@ import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.source.BatchSink;
+import io.nyala.spi.source.KindDetails;
+import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.spi.type.DataType;
@@ -175,7 +177,10 @@ class StagingSinkTest {
         buckets,
         Map.of(),
         1000,
-        false);
+        false,
+        StatisticsSpec.NONE,
+        Optional.empty(),
+        KindDetails.PLAIN);
   }
 
   private static List<WrittenFile> write(
@@ -254,18 +259,13 @@ class StagingSinkTest {
             FileFormat.JSONFILE.toStorageFormat(Map.of()))) {
       WriteSpec plain = spec(storage, one, List.of(), Optional.empty());
       WriteSpec write =
-          new WriteSpec(
+          WriteSpec.ofUnpartitioned(
               plain.table(),
               plain.tableLocation(),
               plain.stagingLocation(),
               storage,
               one,
-              "",
-              List.of(),
-              Optional.empty(),
-              parameters,
-              1000,
-              false);
+              parameters);
       VectorBatch batch =
           Rows.batch(types(one), List.of(asList("x"), asList("y"), asList("z"), asList("w")));
       Path file =
@@ -367,7 +367,10 @@ class StagingSinkTest {
             Optional.empty(),
             Map.of(),
             9,
-            false);
+            false,
+            StatisticsSpec.NONE,
+            Optional.empty(),
+            KindDetails.PLAIN);
     assertThatThrownBy(() -> write(few, config(), new TestMemory(1 << 30), batch))
         .hasMessageContaining("hive.exec.max.dynamic.partitions.pernode");
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.source.GatheredStatistics;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
@@ -47,7 +48,8 @@ class StatisticsSinkTest {
             Integer.MAX_VALUE,
             false,
             new StatisticsSpec(true, 200, true),
-            Optional.empty());
+            Optional.empty(),
+            KindDetails.PLAIN);
     StatisticsSink sink = new StatisticsSink(spec, context(64, memory));
     sink.append(Rows.batch(TYPES, rows)).join();
     return sink.finish().join();

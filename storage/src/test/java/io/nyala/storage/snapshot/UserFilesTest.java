@@ -19,6 +19,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.source.BatchSourceFactory;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.GuardedFiles;
@@ -94,7 +95,8 @@ class UserFilesTest {
         local.hosts(),
         local.racks(),
         local.partitionValues(),
-        local.bucket());
+        local.bucket(),
+        KindDetails.PLAIN);
   }
 
   private static void assertDenied(ThrowingCallable call) {

@@ -34,7 +34,6 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.hadoop.fs.FileSystem;
@@ -93,18 +92,8 @@ final class DividedSourceTest {
     Path file = directory.resolve("numbers");
     String location = directory.toUri().toString();
     WriteSpec spec =
-        new WriteSpec(
-            new TableName("db", "t"),
-            location,
-            location,
-            format,
-            STORED,
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of(),
-            100,
-            false);
+        WriteSpec.ofUnpartitioned(
+            new TableName("db", "t"), location, location, format, STORED, Map.of());
     FileSystem local = FileSystem.getLocal(hadoop()).getRaw();
     org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(file.toUri());
     FileWriter writer =

@@ -39,7 +39,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.junit.jupiter.api.Test;
@@ -227,18 +226,7 @@ class LineFormatsTest {
   private static void write(Path file, StorageFormat format, List<List<Object>> rows)
       throws IOException {
     WriteSpec write =
-        new WriteSpec(
-            new TableName("db", "t"),
-            "",
-            "",
-            format,
-            ALL,
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of(),
-            1,
-            false);
+        WriteSpec.ofUnpartitioned(new TableName("db", "t"), "", "", format, ALL, Map.of());
     org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(file.toUri());
     FileSystem local = FileSystem.getLocal(hadoop());
     FileWriter writer =

@@ -33,7 +33,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -112,18 +111,7 @@ class TextPropertiesTest {
       throws IOException {
     String home = directory.toUri().toString();
     WriteSpec write =
-        new WriteSpec(
-            new TableName("db", "t"),
-            home,
-            home,
-            format,
-            TEXT,
-            "",
-            List.of(),
-            Optional.empty(),
-            parameters,
-            100,
-            false);
+        WriteSpec.ofUnpartitioned(new TableName("db", "t"), home, home, format, TEXT, parameters);
     Path file = directory.resolve("w" + written++);
     var path = new org.apache.hadoop.fs.Path(file.toUri());
     FileSystem files = FileSystem.getLocal(hadoop()).getRaw();

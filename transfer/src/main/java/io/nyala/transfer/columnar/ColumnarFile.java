@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.apache.orc.OrcFile;
 import org.jspecify.annotations.Nullable;
@@ -44,19 +43,8 @@ public final class ColumnarFile {
     this.console = console;
     long size = Files.size(file);
     this.split =
-        new Split(
-            0,
-            LocalStorage.location(file),
-            0,
-            size,
-            0,
-            0,
-            size,
-            LocalStorage.storageFormat(format),
-            List.of(),
-            List.of(),
-            List.of(),
-            OptionalInt.empty());
+        Split.ofWholeFile(
+            LocalStorage.location(file), 0, size, 0, LocalStorage.storageFormat(format));
     DataType rowType =
         switch (format) {
           case PARQUET ->

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,18 +47,13 @@ public final class ColumnarWriter implements RowWriter {
     this.columns = columns;
     LocalStorage storage = LocalStorage.create();
     WriteSpec write =
-        new WriteSpec(
+        WriteSpec.ofUnpartitioned(
             new TableName("nyala", "export"),
             "",
             "",
             LocalStorage.storageFormat(format),
             withLowerCaseNames(columns),
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of(OutputCompression.AVRO_CODEC, "deflate"),
-            1,
-            false);
+            Map.of(OutputCompression.AVRO_CODEC, "deflate"));
     org.apache.hadoop.fs.Path path = new org.apache.hadoop.fs.Path(LocalStorage.location(file));
     this.writer =
         switch (format) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.engine.plan.AssignedSplit;
 import io.nyala.engine.plan.Locality;
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.Split;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -40,7 +41,8 @@ final class SplitQueueTest {
             List.of(),
             List.of(),
             List.of(),
-            OptionalInt.empty()),
+            OptionalInt.empty(),
+            KindDetails.PLAIN),
         Locality.OFF_SWITCH);
   }
 

@@ -11,6 +11,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.plan.PlanNode.TableScan;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.session.QueryConstants;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
@@ -50,7 +51,8 @@ class WriteAuthorizationTest {
         1,
         false,
         StatisticsSpec.NONE,
-        Optional.of(decision));
+        Optional.of(decision),
+        KindDetails.PLAIN);
   }
 
   private static AccessDecision decision(String user, String queryId, String staging) {

@@ -12,6 +12,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.source.BatchSink;
 import io.nyala.spi.source.BatchSourceFactory;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.source.WriteSpec;
@@ -32,7 +33,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
@@ -128,18 +128,13 @@ final class WarmUpFiles implements AutoCloseable {
 
   private BatchSink openSink(WarmUpTable table, String location) {
     WriteSpec write =
-        new WriteSpec(
+        WriteSpec.ofUnpartitioned(
             table.tableName(),
             location,
             location,
             formatOf(table),
             table.columns().stream().map(WarmUpColumn::column).toList(),
-            "",
-            List.of(),
-            Optional.empty(),
-            Map.of(),
-            1,
-            false);
+            Map.of());
     SourceContext context =
         new SourceContext(
             new QueryConstants("warm-up", Instant.EPOCH, ZoneOffset.UTC, "warm-up", Set.of(), 1),
@@ -180,7 +175,8 @@ final class WarmUpFiles implements AutoCloseable {
           List.of("localhost"),
           List.of("/rack"),
           List.of(),
-          OptionalInt.empty());
+          OptionalInt.empty(),
+          KindDetails.PLAIN);
     }
   }
 

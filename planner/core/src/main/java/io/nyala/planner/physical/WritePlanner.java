@@ -17,7 +17,8 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.plan.SortKey;
 import io.nyala.spi.source.AcidWrite;
-import io.nyala.spi.source.IcebergWrite;
+import io.nyala.spi.source.WriteDetails.PartitionFunction;
+import io.nyala.spi.source.WriteDetails.Routing;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
@@ -69,15 +70,11 @@ final class WritePlanner {
   PhysicalRel plan(PhysicalRel input, boolean hasExplicitDistribution, WriteSpec write) {
     List<Column> columns = new ArrayList<>(write.columns());
     columns.addAll(write.dynamicPartitionColumns());
-    if (write.isAcidUpdateDeleteOrMerge()) {
-      columns.addAll(AcidWrite.CHANGE_COLUMNS);
-    } else if (write.icebergWrite().filter(IcebergWrite::isUpdateDeleteOrMerge).isPresent()) {
-      columns.addAll(IcebergWrite.CHANGE_COLUMNS);
-    }
+    columns.addAll(write.details().changeColumns());
     List<String> columnNames = columns.stream().map(Column::name).toList();
     checkInputTypes(input, write, columns);
     PhysicalRel routed =
-        write.isAcidUpdateDeleteOrMerge()
+        write.details().routing() == Routing.BY_ROW_ID
             ? routeChangedRows(input, write, columnNames)
             : routeToWriters(input, hasExplicitDistribution, write, columnNames);
     PlanNode node = new PlanNode.TableWrite(fragments.allocateNodeId(), routed.node(), write);
@@ -92,15 +89,13 @@ final class WritePlanner {
    * that mean Hive's default partition by NULL.
    */
   static RelNode withPartitionValues(RelNode rows, WriteSpec write) {
-    return write.icebergWrite().isPresent()
-        ? withIcebergPartitionValues(rows, write)
+    return write.details().derivesColumns()
+        ? withDerivedColumns(rows, write)
         : withNullForDefaultPartition(rows, write);
   }
 
-  /**
-   * Inserts the results of an Iceberg table's partition transforms after the table's own columns.
-   */
-  private static RelNode withIcebergPartitionValues(RelNode rows, WriteSpec write) {
+  /** Inserts the results of the table's partition transforms after the table's own columns. */
+  private static RelNode withDerivedColumns(RelNode rows, WriteSpec write) {
     HiveRexBuilder builder = RelClusters.rexBuilder(rows.getCluster());
     List<RexNode> row = new ArrayList<>(builder.identityProjects(rows.getRowType()));
     for (int i = 0; i < write.columns().size(); i++) {
@@ -111,8 +106,7 @@ final class WritePlanner {
       }
     }
     int position = write.columns().size();
-    for (IcebergWrite.PartitionFunction function :
-        write.icebergWrite().orElseThrow().partitionFunctions()) {
+    for (PartitionFunction function : write.details().partitionFunctions()) {
       row.add(
           position++,
           function.column() < 0
@@ -123,7 +117,7 @@ final class WritePlanner {
   }
 
   private static RexNode applyPartitionTransform(
-      IcebergWrite.PartitionFunction function, RexNode column, HiveRexBuilder builder) {
+      PartitionFunction function, RexNode column, HiveRexBuilder builder) {
     if (function.name().isEmpty()) {
       return column;
     }
@@ -140,13 +134,13 @@ final class WritePlanner {
   }
 
   /**
-   * For a full ACID table, replaces the empty string and {@code __HIVE_DEFAULT_PARTITION__} in
-   * partition columns by NULL. Hive stores rows with either of these values, or with NULL, in its
-   * default partition. Without the replacement, the rows of that partition could be routed to
-   * different writers.
+   * If a writer creates one file per bucket, replaces the empty string and {@code
+   * __HIVE_DEFAULT_PARTITION__} in partition columns by NULL. Hive stores rows with either of these
+   * values, or with NULL, in its default partition. Without the replacement, the rows of that
+   * partition could be routed to different writers.
    */
   private static RelNode withNullForDefaultPartition(RelNode rows, WriteSpec write) {
-    if (write.acidWrite().isEmpty() || write.dynamicPartitionColumns().isEmpty()) {
+    if (!write.details().writesOneFilePerBucket() || write.dynamicPartitionColumns().isEmpty()) {
       return rows;
     }
     HiveRexBuilder builder = RelClusters.rexBuilder(rows.getCluster());
@@ -201,18 +195,11 @@ final class WritePlanner {
       boolean hasExplicitDistribution,
       WriteSpec write,
       List<String> columnNames) {
-    if (write.statistics().writesNoFiles()
-        || write
-            .icebergWrite()
-            .filter(iceberg -> iceberg.rowOrigin() == IcebergWrite.RowOrigin.DELETED)
-            .isPresent()) {
+    Routing routing = write.details().routing();
+    if (write.statistics().writesNoFiles() || routing == Routing.NONE) {
       return input;
     }
-    if (write
-            .icebergWrite()
-            .filter(iceberg -> iceberg.rowOrigin() == IcebergWrite.RowOrigin.COPIED_BY_ONE_TASK)
-            .isPresent()
-        && write.dynamicPartitionColumns().isEmpty()) {
+    if (routing == Routing.TO_ONE_TASK && write.dynamicPartitionColumns().isEmpty()) {
       return input.isInSingleTask() ? input : fragments.gather(input, List.of());
     }
     if (write.buckets().isPresent()) {
@@ -231,7 +218,7 @@ final class WritePlanner {
       return sortForWriter(routed, order, columnNames);
     }
     if (write.dynamicPartitionColumns().isEmpty()
-        || (hasExplicitDistribution && write.acidWrite().isEmpty())) {
+        || (hasExplicitDistribution && !write.details().writesOneFilePerBucket())) {
       return input;
     }
     List<Integer> keys = new ArrayList<>();
@@ -282,7 +269,9 @@ final class WritePlanner {
     }
     boolean hasFewPartitions =
         write.maxPartitionsPerTask() <= MAX_OPEN_PARTITIONS || partitions <= MAX_OPEN_PARTITIONS;
-    return hasFewPartitions && write.acidWrite().isEmpty() ? new ArrayList<>() : order;
+    return hasFewPartitions && !write.details().writesOneFilePerBucket()
+        ? new ArrayList<>()
+        : order;
   }
 
   /** Sorts the rows for a writer. The writer keeps this order within each file. */

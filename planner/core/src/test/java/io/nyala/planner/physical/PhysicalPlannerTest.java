@@ -18,6 +18,8 @@ import io.nyala.spi.plan.OutputRouting;
 import io.nyala.spi.plan.PlanFragment;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.plan.SortKey;
+import io.nyala.spi.source.KindDetails;
+import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
@@ -98,7 +100,10 @@ class PhysicalPlannerTest {
             Optional.empty(),
             Map.of(),
             maxPartitions,
-            false);
+            false,
+            StatisticsSpec.NONE,
+            Optional.empty(),
+            KindDetails.PLAIN);
     OptimizerContext context =
         new OptimizerContext(
             catalog,

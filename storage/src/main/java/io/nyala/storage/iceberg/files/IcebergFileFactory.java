@@ -65,7 +65,7 @@ public final class IcebergFileFactory {
    * @param writeSpec must contain an {@link IcebergWrite}
    */
   public IcebergFileFactory(HdfsAccess hdfs, StorageConfig config, WriteSpec writeSpec) {
-    IcebergWrite iceberg = writeSpec.icebergWrite().orElseThrow();
+    IcebergWrite iceberg = (IcebergWrite) writeSpec.details();
     this.hdfs = hdfs;
     this.config = config;
     this.writeSpec = writeSpec;

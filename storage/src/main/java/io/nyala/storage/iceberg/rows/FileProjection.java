@@ -91,7 +91,7 @@ final class FileProjection {
   FileProjection(Split split, List<FileField> fields) {
     this.path = split.path();
     this.format = split.storage().kind();
-    this.icebergReadSpec = split.icebergFile().orElseThrow();
+    this.icebergReadSpec = (IcebergFile) split.details();
     this.fieldsInFile = fields;
     this.hasFieldIds = fields.stream().anyMatch(field -> field.id() != FileField.NO_FIELD_ID);
     if (!hasFieldIds && !icebergReadSpec.hasNameMapping()) {

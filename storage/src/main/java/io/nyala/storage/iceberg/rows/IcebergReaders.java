@@ -41,7 +41,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.hadoop.fs.FSDataInputStream;
@@ -120,7 +119,7 @@ public final class IcebergReaders {
    * removes the deleted rows.
    */
   public FileReader open(FileSystem fileSystem, ScanSpec scan, Split split) throws IOException {
-    IcebergFile file = split.icebergFile().orElseThrow();
+    IcebergFile file = (IcebergFile) split.details();
     MemoryContext account = memory.createChild("deleted rows");
     boolean hasDeletes = false;
     try {
@@ -411,19 +410,12 @@ public final class IcebergReaders {
   }
 
   private static Split wholeFileSplit(FileReference file, StorageFormat.Kind format) {
-    return new Split(
-            0,
+    return Split.ofWholeFile(
             file.path(),
             file.fileId(),
             file.length(),
             file.modificationTime(),
-            0,
-            file.length(),
-            new StorageFormat(format, "", "", "", Map.of()),
-            List.of(),
-            List.of(),
-            List.of(),
-            OptionalInt.empty())
+            new StorageFormat(format, "", "", "", Map.of()))
         .with(new IcebergFile(file.path(), List.of(), true, Map.of(), List.of(), Optional.empty()));
   }
 

@@ -9,6 +9,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.source.IcebergWrite;
 import io.nyala.spi.source.StatisticsSpec;
+import io.nyala.spi.source.WriteDetails;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
@@ -142,10 +143,10 @@ final class WriteSpecFactory {
       }
     }
     List<Column> partitionColumns = new ArrayList<>();
-    List<IcebergWrite.PartitionFunction> functions = new ArrayList<>();
+    List<WriteDetails.PartitionFunction> functions = new ArrayList<>();
     for (int i = 0; i < spec.fields().size(); i++) {
       Type type = spec.partitionType().fields().get(i).type();
-      IcebergWrite.PartitionFunction function = partitionFunction(schema, spec.fields().get(i));
+      WriteDetails.PartitionFunction function = partitionFunction(schema, spec.fields().get(i));
       functions.add(function);
       // Iceberg declares the result of the day transform as DATE, but Nyala computes that transform
       // with the function iceberg_day, which returns the day number as an INT.
@@ -168,26 +169,24 @@ final class WriteSpecFactory {
         /* overwrite= */ false,
         StatisticsSpec.NONE,
         accessDecision,
-        Optional.empty(),
-        Optional.of(
-            new IcebergWrite(
-                SchemaParser.toJson(schema),
-                PartitionSpecParser.toJson(spec),
-                functions,
-                rowOrigin,
-                targetFileBytes())));
+        new IcebergWrite(
+            SchemaParser.toJson(schema),
+            PartitionSpecParser.toJson(spec),
+            functions,
+            rowOrigin,
+            targetFileBytes()));
   }
 
-  private IcebergWrite.PartitionFunction partitionFunction(Schema schema, PartitionField field) {
+  private WriteDetails.PartitionFunction partitionFunction(Schema schema, PartitionField field) {
     if (field.transform().isVoid()) {
-      return IcebergWrite.PartitionFunction.ALWAYS_NULL;
+      return WriteDetails.PartitionFunction.ALWAYS_NULL;
     }
     int column = schema.columns().indexOf(schema.findField(field.sourceId()));
     if (column < 0) {
       throw notWritableError("it is partitioned by a field of a struct");
     }
     if (field.transform().isIdentity()) {
-      return new IcebergWrite.PartitionFunction(column, "", 0);
+      return new WriteDetails.PartitionFunction(column, "", 0);
     }
     PartitionTransform transform =
         IcebergDefinition.transformOf(schema, field)
@@ -195,7 +194,7 @@ final class WriteSpecFactory {
                 () ->
                     notWritableError(
                         "its partition transform " + field.transform() + " is unknown"));
-    return new IcebergWrite.PartitionFunction(
+    return new WriteDetails.PartitionFunction(
         column, "iceberg_" + transform.kind().name().toLowerCase(Locale.ROOT), transform.size());
   }
 

@@ -1,0 +1,76 @@
+package io.nyala.spi.source;
+
+import io.nyala.spi.catalog.Column;
+import java.util.List;
+
+/** The part of a {@link WriteSpec} that depends on the kind of its table. */
+public sealed interface WriteDetails permits KindDetails, AcidWrite, IcebergWrite, RemoteWork {
+  /** Which tasks must receive which rows. */
+  enum Routing {
+    /** The rows of a bucket or a dynamic partition go to one task. */
+    BY_PARTITION,
+    /**
+     * The rows of a partition and a bucket go to one task, sorted by partition and row id. The
+     * change columns are {@link AcidWrite#CHANGE_COLUMNS}.
+     */
+    BY_ROW_ID,
+    /** One task writes all rows, or all rows of a partition if the table has partitions. */
+    TO_ONE_TASK,
+    /** Rows stay in their tasks. */
+    NONE
+  }
+
+  /** Returns the name by which an executor finds the code that writes the rows. */
+  String kind();
+
+  /**
+   * Returns the columns that follow the partition columns in the rows of UPDATE, DELETE and MERGE;
+   * empty for other writes.
+   */
+  default List<Column> changeColumns() {
+    return List.of();
+  }
+
+  /**
+   * Returns whether the planner derives the input rows from the statement's rows: it widens their
+   * types to those of the stored columns, and appends the results of {@link #partitionFunctions}.
+   */
+  default boolean derivesColumns() {
+    return false;
+  }
+
+  /** Returns one function for each dynamic partition column, if {@link #derivesColumns}. */
+  default List<PartitionFunction> partitionFunctions() {
+    return List.of();
+  }
+
+  default Routing routing() {
+    return Routing.BY_PARTITION;
+  }
+
+  /**
+   * Returns whether a task may create only one file for each bucket of a partition. It must then
+   * receive its rows sorted by partition.
+   */
+  default boolean writesOneFilePerBucket() {
+    return false;
+  }
+
+  /** Returns the details for the task with the given index among the tasks of the write. */
+  default WriteDetails forTask(int taskIndex) {
+    return this;
+  }
+
+  /**
+   * Describes how the value of a partition field is computed from a column.
+   *
+   * @param column position of the source column; -1 if the value is always NULL
+   * @param name name of the built-in function that implements the partition transform; empty if the
+   *     column value is used unchanged
+   * @param size the function's second argument, such as the number of buckets or the truncation
+   *     width; 0 if the function has no second argument
+   */
+  record PartitionFunction(int column, String name, int size) {
+    public static final PartitionFunction ALWAYS_NULL = new PartitionFunction(-1, "", 0);
+  }
+}
