@@ -170,11 +170,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     this.icebergCommitTimes = iceberg.commitTimeGuard();
     this.catalog =
         new Catalog(
-            new MetastoreCatalog(
-                metastoreClient,
-                config,
-                iceberg::tryReadCurrentColumns,
-                locations::namesAtAndBelow),
+            new MetastoreCatalog(metastoreClient, config, formats, locations::namesAtAndBelow),
             new StatisticsStore(metastoreClient),
             new FileListings(hdfs, config),
             iceberg,
@@ -278,7 +274,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     formats.register(new PlainFormat());
     formats.register(new AcidFormat());
     formats.register(new RemoteFormat());
-    formats.register(new IcebergFormat());
+    formats.register(new IcebergFormat(iceberg));
   }
 
   /** Returns the registry of the kinds of tables. */

@@ -11,7 +11,7 @@ import io.nyala.server.profile.ProfileDocument.Node;
 import io.nyala.server.profile.ProfileDocument.Scan;
 import io.nyala.server.profile.ProfileDocument.Usage;
 import io.nyala.spi.catalog.BucketSpec;
-import io.nyala.spi.catalog.SystemDatabase;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.storage.health.FileMergeAdvice;
 import java.util.Optional;
@@ -43,7 +43,7 @@ final class ScanAdvice {
         || planned == null
         || scan.files() < MIN_SCANNED_FILES
         || scan.bytes() / scan.files() >= SMALL_FILE_BYTES
-        || SystemDatabase.isSystemDatabase(planned.table().name().database())) {
+        || !planned.table().has(TableCapability.MAINTENANCE)) {
       return Optional.empty();
     }
     TableSnapshot table = planned.table();

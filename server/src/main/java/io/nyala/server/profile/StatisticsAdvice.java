@@ -9,9 +9,8 @@ import io.nyala.planner.plan.PlannedScan.KnownStatistics;
 import io.nyala.server.profile.ProfileDocument.Advice;
 import io.nyala.server.profile.ProfileDocument.Node;
 import io.nyala.server.profile.ProfileDocument.Scan;
-import io.nyala.spi.catalog.SystemDatabase;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.plan.PlanNode;
 import java.util.Optional;
 
@@ -79,9 +78,7 @@ final class StatisticsAdvice {
   }
 
   private static boolean isAnalyzable(TableSnapshot table) {
-    return !table.isRemote()
-        && !table.isTimeTravelOrMetadataTable()
-        && !SystemDatabase.isSystemDatabase(table.name().database());
+    return table.has(TableCapability.MAINTENANCE) && !table.isTimeTravelOrMetadataTable();
   }
 
   /**
@@ -99,8 +96,7 @@ final class StatisticsAdvice {
     long recordedBytes = planned.statistics().bytes().orElse(scan.bytes());
     return Math.max(scannedRows, recordedRows) >= MIN_ROWS
         && planned.buckets().isEmpty()
-        && !planned.table().isIceberg()
-        && planned.table().transactionalType() == TransactionalType.NONE
+        && planned.table().has(TableCapability.PLAIN_DIRECTORIES)
         && differByFactor(recordedBytes, scan.bytes(), STALE_FACTOR);
   }
 

@@ -9,10 +9,10 @@ import io.nyala.semantics.json.JsonWriter;
 import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
@@ -156,7 +156,7 @@ final class ExplainReports {
       lines.add(change.table().name() + " -> " + WriteOperation.CHANGE.lockTypeName());
     } else if (write instanceof Analysis.InsertInto insert) {
       String lock =
-          insert.table().transactionalType() != TransactionalType.NONE
+          insert.table().has(TableCapability.METASTORE_TRANSACTIONS)
               ? (insert.overwrite() ? WriteOperation.OVERWRITE : WriteOperation.INSERT)
                   .lockTypeName()
               : insert.overwrite() ? "EXCL_WRITE" : "SHARED_WRITE";

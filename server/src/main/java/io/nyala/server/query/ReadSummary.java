@@ -5,6 +5,7 @@ import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.planner.plan.PlannedScan;
 import io.nyala.server.query.QueryPlans.ReadPlan;
 import io.nyala.server.statement.ExecutionListener;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.plan.PlanFragment;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.storage.split.SplitPlanner;
@@ -34,7 +35,7 @@ final class ReadSummary {
       if (hiddenNodeIds.contains(scan.nodeId())) {
         continue;
       }
-      if (scan.table().isRemote()) {
+      if (!scan.table().has(TableCapability.FILES)) {
         listener.log("Scan of " + scan.table().name() + ": " + plan.splits().size() + " splits");
       } else {
         listener.log(

@@ -9,6 +9,7 @@ import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ColumnStatistics;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
@@ -75,7 +76,7 @@ final class TableCapture {
               + " are left out, because the user may not read all of its data.");
     }
     List<PartitionSnapshot> partitions =
-        showsFigures && !table.isIceberg() && !table.isRemote()
+        showsFigures && table.has(TableCapability.HIVE_PARTITIONS)
             ? context.snapshot().partitions(table)
             : List.of();
     TableStatistics statistics =
@@ -97,7 +98,9 @@ final class TableCapture {
   private TableStatistics statisticsOf(TableSnapshot table, List<PartitionSnapshot> partitions) {
     CatalogSnapshot catalog = context.snapshot();
     TableSnapshot current =
-        table.isIceberg() ? catalog.tableAtVersion(table, TableVersion.CURRENT).table() : table;
+        table.has(TableCapability.TIME_TRAVEL)
+            ? catalog.tableAtVersion(table, TableVersion.CURRENT).table()
+            : table;
     return catalog.statistics(
         current, partitions, table.columns().stream().map(Column::name).toList());
   }

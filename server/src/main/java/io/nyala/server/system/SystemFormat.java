@@ -1,11 +1,26 @@
 package io.nyala.server.system;
 
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTraits;
 import io.nyala.storage.metastore.client.SystemTables;
 import io.nyala.storage.table.TableFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** The format of the tables that the server provides itself. They can only be read. */
 public final class SystemFormat implements TableFormat {
+  private static final TableTraits TRAITS =
+      new TableTraits(
+          "system",
+          "the system table %s, which belongs to the server and cannot be changed. Use SELECT",
+          Set.of(
+              TableCapability.FILES,
+              TableCapability.HIVE_PARTITIONS,
+              TableCapability.PUSHED_CONDITIONS),
+          List.of());
+
   private final SystemTables tables;
 
   public SystemFormat(SystemTables tables) {
@@ -13,7 +28,14 @@ public final class SystemFormat implements TableFormat {
   }
 
   @Override
-  public boolean recognizes(TableSnapshot table) {
-    return tables.isSystemTable(table.name());
+  public String name() {
+    return TRAITS.format();
+  }
+
+  @Override
+  public Optional<TableSnapshot> recognize(TableSnapshot stored) {
+    return tables.isSystemTable(stored.name())
+        ? Optional.of(stored.withTraits(TRAITS, stored.columns()))
+        : Optional.empty();
   }
 }

@@ -30,6 +30,7 @@ public final class ForeignObjects {
 
   private static final List<Signature> SIGNATURES =
       List.of(
+          new Signature("an Iceberg table", "iceberg"),
           new Signature("a Delta Lake table", "delta|(io|org\\.apache\\.spark\\.sql)\\.delta\\b.*"),
           new Signature("a Hudi table", "hudi|(org\\.apache\\.hudi|com\\.uber\\.hoodie)\\b.*"),
           new Signature("a Kudu table", "kudu|.*\\.kudu\\..*"),
@@ -56,6 +57,20 @@ public final class ForeignObjects {
 
   private ForeignObjects() {}
 
+  /**
+   * Classifies a table that no format has claimed. The table is a plain or transactional Hive table
+   * only if nothing in its definition shows another engine's format. Otherwise it is foreign.
+   */
+  public static TableSnapshot classify(TableSnapshot table) {
+    if (table.traits().isClaimed()) {
+      return table;
+    }
+    boolean isForeign = !table.isView() && describeTable(table).isPresent();
+    return table.withTraits(
+        isForeign ? TableTraits.FOREIGN : TableTraits.ofHive(table.kind(), table.parameters()),
+        table.columns());
+  }
+
   /** Returns what a foreign object is, such as "a Hudi table"; empty for any other object. */
   public static Optional<String> describe(TableSnapshot table) {
     if (table.isView()) {
@@ -64,7 +79,7 @@ public final class ForeignObjects {
     if (table.location().isEmpty() && table.parameters().containsKey(SERVER_PLANNING_PARAMETER)) {
       return Optional.of("a table whose REST catalog requires server-side scan planning");
     }
-    return table.isIceberg() || table.isRemote() ? Optional.empty() : describeTable(table);
+    return table.traits().equals(TableTraits.FOREIGN) ? describeTable(table) : Optional.empty();
   }
 
   /**

@@ -45,8 +45,7 @@ public final class SparkProperties {
   public static boolean isDataSourceTable(TableSnapshot table) {
     return provider(table.parameters()).isPresent()
         && !table.isView()
-        && !table.isIceberg()
-        && !table.isRemote();
+        && table.has(TableCapability.HIVE_PARTITIONS);
   }
 
   /**

@@ -23,6 +23,12 @@ public enum TableCapability {
   /** UPDATE, DELETE and MERGE can change rows. */
   ROW_CHANGES,
 
+  /** The readers may see the conditions of a scan, which can come from a row filter. */
+  PUSHED_CONDITIONS,
+
+  /** Users look after the files and statistics, as with ANALYZE and the merging of small files. */
+  MAINTENANCE,
+
   /** Earlier versions of the table can be read. */
   TIME_TRAVEL,
 

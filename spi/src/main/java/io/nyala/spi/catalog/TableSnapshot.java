@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param columns the columns stored in files, in order, without the partition columns
  * @param viewText the view's query as expanded HiveQL text; empty if this is not a view
  * @param materialization present for a materialized view only
+ * @param traits the kind of the table, as it was classified when this snapshot was made
  */
 public record TableSnapshot(
     TableName name,
@@ -29,7 +30,8 @@ public record TableSnapshot(
     Map<String, String> parameters,
     Optional<String> viewText,
     Optional<Materialization> materialization,
-    long snapshotId) {
+    long snapshotId,
+    TableTraits traits) {
   public TableSnapshot {
     columns = List.copyOf(columns);
     partitionColumns = List.copyOf(partitionColumns);
@@ -37,7 +39,8 @@ public record TableSnapshot(
   }
 
   /**
-   * Creates a snapshot without materialized view metadata, that is, of a table or a virtual view.
+   * Creates a snapshot of a virtual view, or of a plain or transactional Hive table. A table that
+   * another engine may have defined must be classified: see {@link ForeignObjects#classify}.
    */
   public TableSnapshot(
       TableName name,
@@ -63,7 +66,8 @@ public record TableSnapshot(
         parameters,
         viewText,
         Optional.empty(),
-        snapshotId);
+        snapshotId,
+        TableTraits.ofHive(kind, parameters));
   }
 
   /**
@@ -80,15 +84,7 @@ public record TableSnapshot(
 
   /** Returns whether the table has a capability. */
   public boolean has(TableCapability capability) {
-    return switch (capability) {
-      case FILES -> !isRemote();
-      case HIVE_PARTITIONS -> !isRemote() && !isIceberg();
-      case PLAIN_DIRECTORIES ->
-          has(TableCapability.HIVE_PARTITIONS) && transactionalType() == TransactionalType.NONE;
-      case METASTORE_TRANSACTIONS -> transactionalType() != TransactionalType.NONE;
-      case ROW_CHANGES -> isIceberg() || transactionalType() == TransactionalType.FULL;
-      case TIME_TRAVEL, PARTITION_TRANSFORMS -> isIceberg();
-    };
+    return traits.capabilities().contains(capability);
   }
 
   /**
@@ -99,16 +95,22 @@ public record TableSnapshot(
    */
   public void require(TableCapability capability, String statement) {
     if (!has(capability)) {
-      requireNotIceberg(statement);
-      requireNotRemote(statement);
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED, statement + " is not supported for table " + name);
+      throw unsupported(statement);
     }
+  }
+
+  /** Returns the error NOT_SUPPORTED that names a statement, this table and its kind. */
+  public NyalaException unsupported(String statement) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        statement + " is not supported for " + traits.refusal().formatted(name));
   }
 
   /** Returns the table's level of transaction support: none, insert-only or full ACID. */
   public TransactionalType transactionalType() {
-    return isIceberg() || isRemote() ? TransactionalType.NONE : TransactionalType.of(parameters);
+    return has(TableCapability.METASTORE_TRANSACTIONS)
+        ? TransactionalType.of(parameters)
+        : TransactionalType.NONE;
   }
 
   /**
@@ -127,24 +129,50 @@ public record TableSnapshot(
     return snapshotId < 0;
   }
 
-  /** Returns a copy with other parameters. */
+  /** Returns a copy with other parameters. They can change which of Hive's kinds the table is. */
   public TableSnapshot withParameters(Map<String, String> changed) {
+    return ForeignObjects.classify(withProperties(storage, changed));
+  }
+
+  /** Returns a copy of the same kind with other SerDe properties and parameters. */
+  public TableSnapshot withProperties(StorageFormat format, Map<String, String> changed) {
     return new TableSnapshot(
         name,
         kind,
         owner,
         location,
-        storage,
+        format,
         columns,
         partitionColumns,
         buckets,
         changed,
         viewText,
         materialization,
-        snapshotId);
+        snapshotId,
+        traits);
   }
 
-  /** Returns a copy of this Iceberg table with the given columns and snapshot id. */
+  /** Returns a copy of another kind, with the stored columns that the table has as that kind. */
+  public TableSnapshot withTraits(TableTraits changed, List<Column> stored) {
+    return new TableSnapshot(
+        name,
+        kind,
+        owner,
+        location,
+        storage,
+        stored,
+        partitionColumns,
+        buckets,
+        parameters,
+        viewText,
+        materialization,
+        snapshotId,
+        changed);
+  }
+
+  /**
+   * Returns a copy with the given columns and snapshot id, without Hive's partitions and buckets.
+   */
   public TableSnapshot withSchema(List<Column> schema, long id) {
     return new TableSnapshot(
         name,
@@ -158,7 +186,8 @@ public record TableSnapshot(
         parameters,
         viewText,
         materialization,
-        id);
+        id,
+        traits);
   }
 
   /**
@@ -224,21 +253,13 @@ public record TableSnapshot(
 
   /**
    * Returns the columns that a scan can produce: {@link #allColumns()}, followed by the virtual
-   * columns. Views, remote tables and system tables have no virtual columns. A column of the table
-   * hides a virtual column of the same name.
+   * columns of its kind. A column of the table hides a virtual column of the same name.
    */
   public List<Column> scannableColumns() {
     List<Column> all = allColumns();
-    if (!isView()
-        && !isRemote()
-        && !SystemDatabase.isSystemDatabase(name.database())
-        && !InformationSchema.contains(name)) {
-      boolean isIceberg = isIceberg();
-      for (VirtualColumn virtual : VirtualColumn.values()) {
-        if ((isIceberg || !virtual.isIcebergOnly())
-            && !containsName(all, virtual.column().name())) {
-          all.add(virtual.column());
-        }
+    for (VirtualColumn virtual : traits.virtualColumns()) {
+      if (!containsName(all, virtual.column().name())) {
+        all.add(virtual.column());
       }
     }
     return all;

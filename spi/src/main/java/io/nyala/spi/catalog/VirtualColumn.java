@@ -41,6 +41,9 @@ public enum VirtualColumn {
    */
   LAST__UPDATED__SEQUENCE__NUMBER;
 
+  static final List<VirtualColumn> OF_HIVE_TABLES =
+      List.of(INPUT__FILE__NAME, BLOCK__OFFSET__INSIDE__FILE, ROW__ID, ROW__IS__DELETED);
+
   private static final DataType ROW_ID_TYPE =
       new StructType(
           List.of(
@@ -88,10 +91,6 @@ public enum VirtualColumn {
       case TEXT, CSV, JSON -> true;
       case ORC, PARQUET, AVRO, SEQUENCE, RCFILE, UNSUPPORTED -> false;
     };
-  }
-
-  public boolean isIcebergOnly() {
-    return this == FILE__PATH || dependsOnRowPosition();
   }
 
   /** Returns whether the value is computed from the position of a row in an Iceberg data file. */

@@ -82,7 +82,7 @@ public final class MetastoreCatalog implements AutoCloseable {
 
   private final MetastoreClient client;
   private final AvroTableColumns avroColumns;
-  private final Function<TableSnapshot, Optional<List<Column>>> icebergColumns;
+  private final TableClassifier classifier;
   private final StorageConfig config;
   private final NotificationLogCheck notificationLogCheck;
   private final NotificationLogFollower eventFollower;
@@ -118,28 +118,23 @@ public final class MetastoreCatalog implements AutoCloseable {
   // token. The loaded table is then not cached, because it may already be outdated.
   private final Map<TableName, Object> loadTokens = new HashMap<>();
 
-  /**
-   * Creates a catalog that takes the columns of Iceberg tables from the metastore, not from
-   * Iceberg's metadata.
-   */
+  /** Creates a catalog that knows only Hive's own kinds of tables. */
   public MetastoreCatalog(MetastoreClient client, StorageConfig config) {
-    this(client, config, table -> Optional.empty(), Set::of);
+    this(client, config, new TableClassifier() {}, Set::of);
   }
 
   /**
    * Creates a catalog and starts to poll the notification log, if polling is enabled.
    *
-   * @param icebergColumns returns the current columns of an Iceberg table; empty if they are
-   *     unknown
    * @param directoryAliases takes a directory and returns all paths that lead to it, or to a mount
    *     point below it, according to the ViewFS mount tables
    */
   public MetastoreCatalog(
       MetastoreClient client,
       StorageConfig config,
-      Function<TableSnapshot, Optional<List<Column>>> icebergColumns,
+      TableClassifier classifier,
       Function<String, Set<String>> directoryAliases) {
-    this.icebergColumns = icebergColumns;
+    this.classifier = classifier;
     this.client = client;
     this.avroColumns = new AvroTableColumns(client);
     this.config = config;
@@ -412,9 +407,8 @@ public final class MetastoreCatalog implements AutoCloseable {
       return Optional.empty();
     }
     avroColumns.replaceColumns(name, table);
-    TableSnapshot stored = MetastoreObjects.table(table, 0);
-    Optional<List<Column>> schema =
-        stored.isIceberg() ? icebergColumns.apply(stored) : Optional.empty();
+    TableSnapshot stored = classifier.classify(MetastoreObjects.table(table, 0));
+    Optional<List<Column>> schema = classifier.readColumns(stored);
     schema.ifPresent(columns -> table.getSd().setCols(MetastoreObjects.toFieldSchemas(columns)));
     boolean isUnchanged =
         cached != null
@@ -422,9 +416,9 @@ public final class MetastoreCatalog implements AutoCloseable {
             && cached.metastoreTable().equals(table);
     long id = isUnchanged ? cached.snapshot().snapshotId() : nextSnapshotId.getAndIncrement();
     TableSnapshot snapshot =
-        stored.isIceberg()
-            ? stored.withSchema(schema.orElse(stored.allColumns()), id)
-            : MetastoreObjects.table(table, id);
+        schema.isPresent()
+            ? stored.withSchema(schema.get(), id)
+            : classifier.classify(MetastoreObjects.table(table, id));
     return Optional.of(new CachedTable(this, table, snapshot, loadStartNanos));
   }
 

@@ -1,13 +1,12 @@
 package io.nyala.storage.plain;
 
-import io.nyala.spi.catalog.ForeignObjects;
-import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTraits;
 import io.nyala.storage.table.TableFormat;
 
 /** The format of Hive's tables without transactions. */
 public final class PlainFormat implements TableFormat {
   @Override
-  public boolean recognizes(TableSnapshot table) {
-    return !table.isView() && ForeignObjects.describe(table).isEmpty();
+  public String name() {
+    return TableTraits.PLAIN_FORMAT;
   }
 }

@@ -141,23 +141,14 @@ public final class RemoteTables implements AutoCloseable {
    */
   public static TableSnapshot redactedForDisplay(TableSnapshot table, boolean mayReadAllData) {
     StorageFormat format = table.storage();
-    return new TableSnapshot(
-        table.name(),
-        table.kind(),
-        table.owner(),
-        table.location(),
+    return table.withProperties(
         new StorageFormat(
             format.kind(),
             format.inputFormat(),
             format.outputFormat(),
             format.serdeLibrary(),
             redactedForDisplay(format.serdeProperties(), mayReadAllData)),
-        table.columns(),
-        table.partitionColumns(),
-        table.buckets(),
-        redactedForDisplay(table.parameters(), mayReadAllData),
-        table.viewText(),
-        table.snapshotId());
+        redactedForDisplay(table.parameters(), mayReadAllData));
   }
 
   /**

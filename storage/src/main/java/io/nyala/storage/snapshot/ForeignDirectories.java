@@ -3,6 +3,7 @@ package io.nyala.storage.snapshot;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.SparkProperties;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -120,8 +121,7 @@ public final class ForeignDirectories {
    */
   public void requireDeletable(String user, TableSnapshot table) {
     if (table.location().isEmpty()
-        || table.isIceberg()
-        || table.isRemote()
+        || !table.has(TableCapability.HIVE_PARTITIONS)
         || ForeignObjects.describe(table).isPresent()) {
       return;
     }

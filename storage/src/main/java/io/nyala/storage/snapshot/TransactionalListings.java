@@ -1,8 +1,8 @@
 package io.nyala.storage.snapshot;
 
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.storage.acid.TransactionalDataFile;
 import io.nyala.storage.acid.TransactionalFileFinder;
 import io.nyala.storage.acid.VisibleWrites;
@@ -92,10 +92,7 @@ final class TransactionalListings {
     Optional<List<TransactionalDataFile>> found =
         new TransactionalFileFinder(asUser, file -> rowCounts.rowCount(asUser, file))
             .findVisibleFiles(
-                partition.location(),
-                visible,
-                table.transactionalType() == TransactionalType.FULL,
-                needsRowIds);
+                partition.location(), visible, table.has(TableCapability.ROW_CHANGES), needsRowIds);
     found.ifPresent(
         list ->
             store(

@@ -1,12 +1,30 @@
 package io.nyala.storage.table;
 
+import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTraits;
+import io.nyala.storage.metastore.TableClassifier;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The coordinator's code for one kind of table. Each contract has one accessor, whose default
  * refuses with NOT_SUPPORTED. A format never decides access. Implementations are thread-safe.
  */
 public interface TableFormat {
-  /** Returns whether a table is of this kind. */
-  boolean recognizes(TableSnapshot table);
+  /** Returns the name that the tables of this kind carry as {@link TableTraits#format}. */
+  String name();
+
+  /**
+   * Returns a table with this format's traits; empty if the table is of another kind. Does no I/O.
+   * Hive's own kinds need no such method, because {@code stored} already has their traits.
+   */
+  default Optional<TableSnapshot> recognize(TableSnapshot stored) {
+    return Optional.empty();
+  }
+
+  /** See {@link TableClassifier#readColumns}. */
+  default Optional<List<Column>> readColumns(TableSnapshot table) {
+    return Optional.empty();
+  }
 }

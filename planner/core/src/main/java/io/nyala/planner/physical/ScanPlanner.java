@@ -18,7 +18,7 @@ import io.nyala.planner.translate.RexTranslator;
 import io.nyala.semantics.pruning.PartitionPruner;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.RemoteTableKind;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.ErrorCode;
@@ -145,9 +145,9 @@ final class ScanPlanner {
     // No conditions are pushed into the scan of a JDBC table, because they may come from a security
     // policy. Only RemotePlanner sends conditions to a remote database.
     List<Expression> conjuncts =
-        table.remoteKind().equals(Optional.of(RemoteTableKind.JDBC))
-            ? List.of()
-            : pruningConjuncts(scan, secureScan, policyConjuncts);
+        table.has(TableCapability.PUSHED_CONDITIONS)
+            ? pruningConjuncts(scan, secureScan, policyConjuncts)
+            : List.of();
     List<Expression> pushedOverTable =
         conjuncts.stream().map(conjunct -> overTable(conjunct, scan)).toList();
     boolean isConcealed = secureScan.hasRowFilter() || scan.conditions().isConcealed();
@@ -192,7 +192,9 @@ final class ScanPlanner {
             readsRowIds,
             Optional.empty(),
             selection.usedColumns(),
-            table.isIceberg() ? unpushed(selection, pushedOverTable) : List.of(),
+            table.has(TableCapability.PARTITION_TRANSFORMS)
+                ? unpushed(selection, pushedOverTable)
+                : List.of(),
             scanEstimator.knownStatistics(scan, partitions, isConcealed)));
     // The estimate shapes the joins of a row filter, and through them the visible exchanges.
     RelEstimate estimate =

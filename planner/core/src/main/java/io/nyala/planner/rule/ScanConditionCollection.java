@@ -10,6 +10,7 @@ import io.nyala.planner.logical.Unnest;
 import io.nyala.planner.logical.UserFunctionCalls;
 import io.nyala.planner.logical.UserSqlFunction;
 import io.nyala.planner.translate.RexTranslator;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.function.UserFunctionKind;
@@ -85,7 +86,9 @@ public final class ScanConditionCollection {
   }
 
   private static boolean isPrunable(TableSnapshot table) {
-    return table.isPartitioned() || table.isIceberg() || table.buckets().isPresent();
+    return table.isPartitioned()
+        || table.has(TableCapability.PARTITION_TRANSFORMS)
+        || table.buckets().isPresent();
   }
 
   /**
@@ -137,7 +140,7 @@ public final class ScanConditionCollection {
 
   private static boolean mayPrune(TableSnapshot table, String column) {
     return table.isView()
-        || table.isIceberg()
+        || table.has(TableCapability.PARTITION_TRANSFORMS)
         || table.partitionColumns().stream().anyMatch(key -> key.name().equals(column))
         || table.buckets().filter(buckets -> buckets.columns().contains(column)).isPresent();
   }

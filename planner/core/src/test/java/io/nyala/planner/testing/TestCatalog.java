@@ -13,6 +13,7 @@ import io.nyala.planner.parser.reader.StatementParser;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.Materialization.Build;
 import io.nyala.spi.catalog.PartitionSnapshot;
@@ -21,6 +22,7 @@ import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
+import io.nyala.spi.catalog.TableTraits;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.UserIdentity;
@@ -156,7 +158,8 @@ public final class TestCatalog implements CatalogSnapshot {
                         rewriting,
                         created.sources().tables(),
                         Optional.of(build))),
-                tables.size() + 1L);
+                tables.size() + 1L,
+                TableTraits.ofHive(TableKind.MATERIALIZED_VIEW, Map.of()));
     Build build =
         new Build(
             new Materialization.Authors(List.of(TestAccessControl.ADMIN), "", ""),
@@ -247,7 +250,7 @@ public final class TestCatalog implements CatalogSnapshot {
   }
 
   private void put(TableSnapshot table) {
-    tables.put(table.name(), table);
+    tables.put(table.name(), ForeignObjects.classify(table));
     if (!table.isPartitioned() && !table.isView()) {
       partitions.put(
           table.name(),

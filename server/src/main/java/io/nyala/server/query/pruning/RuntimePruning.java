@@ -6,6 +6,7 @@ import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.pruning.PartitionPruner;
 import io.nyala.server.query.pruning.ExtremeValueSearch.Argument;
 import io.nyala.server.query.pruning.PlanParts.Subtree;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.expression.Expression.Literal;
@@ -312,7 +313,7 @@ public final class RuntimePruning {
 
   private boolean hasNothingToPrune(PrunableScan scan) {
     return !queries.isHidden(scan)
-        && !scan.planned().table().isIceberg()
+        && scan.planned().table().has(TableCapability.HIVE_PARTITIONS)
         && scan.planned().partitions().size() <= 1;
   }
 

@@ -4,9 +4,9 @@ import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
@@ -42,7 +42,7 @@ final class FillInputs {
     TableSnapshot table =
         context.authorizedTable(AccessAction.SELECT, context.resolve(input.table()));
     context.requirePartitionNameAccess(table);
-    if (table.isView() || table.isIceberg() || !table.isPartitioned()) {
+    if (table.isView() || !table.has(TableCapability.HIVE_PARTITIONS) || !table.isPartitioned()) {
       throw HiveErrors.semanticError(
           ErrorCode.NOT_SUPPORTED,
           "AFTER cannot wait for "
@@ -74,7 +74,7 @@ final class FillInputs {
           snapshot.partitions(table).stream()
               .filter(specs.specFilter(table, input.partition()))
               .toList();
-      if (table.transactionalType() == TransactionalType.NONE) {
+      if (!table.has(TableCapability.METASTORE_TRANSACTIONS)) {
         return !matching.isEmpty();
       }
       // A transactional write adds its partitions before it commits, and they remain after an

@@ -13,6 +13,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSettings;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
@@ -88,7 +89,9 @@ public final class FillStatement {
     // types.
     TableSnapshot target = context.snapshot().table(context.resolve(insert.target())).orElseThrow();
     template.requireDistinctTargets(
-        target.isIceberg() ? target.columns() : target.partitionColumns());
+        target.has(TableCapability.PARTITION_TRANSFORMS)
+            ? target.columns()
+            : target.partitionColumns());
     FillInputs inputs = new FillInputs(storage, context);
     template.inputTexts(first).forEach(text -> inputs.authorize(template.parseInput(text)));
     return new FillRun(

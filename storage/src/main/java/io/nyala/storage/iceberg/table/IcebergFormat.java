@@ -1,12 +1,54 @@
 package io.nyala.storage.iceberg.table;
 
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTraits;
+import io.nyala.spi.catalog.VirtualColumn;
+import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.table.TableFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** The format of Iceberg tables, in the metastore or in a REST catalog. */
 public final class IcebergFormat implements TableFormat {
+  private static final TableTraits TRAITS =
+      new TableTraits(
+          "iceberg",
+          "the Iceberg table %s. Run the statement in another query engine",
+          Set.of(
+              TableCapability.FILES,
+              TableCapability.ROW_CHANGES,
+              TableCapability.PUSHED_CONDITIONS,
+              TableCapability.MAINTENANCE,
+              TableCapability.TIME_TRAVEL,
+              TableCapability.PARTITION_TRANSFORMS),
+          List.of(VirtualColumn.values()));
+
+  private final IcebergTables tables;
+
+  public IcebergFormat(IcebergTables tables) {
+    this.tables = tables;
+  }
+
   @Override
-  public boolean recognizes(TableSnapshot table) {
-    return table.isIceberg();
+  public String name() {
+    return TRAITS.format();
+  }
+
+  @Override
+  public Optional<TableSnapshot> recognize(TableSnapshot stored) {
+    return stored.isIceberg()
+        ? Optional.of(
+            stored
+                .withSchema(stored.allColumns(), stored.snapshotId())
+                .withTraits(TRAITS, stored.allColumns()))
+        : Optional.empty();
+  }
+
+  @Override
+  public Optional<List<Column>> readColumns(TableSnapshot table) {
+    return tables.tryReadCurrentColumns(table);
   }
 }

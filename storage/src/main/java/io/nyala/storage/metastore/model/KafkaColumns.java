@@ -48,7 +48,8 @@ public final class KafkaColumns {
    * Like {@link #derive}, but keeps the stored columns if the schema is invalid, so that the table
    * can still be loaded and its schema corrected.
    */
-  static List<Column> deriveOrKeepStored(List<Column> stored, Map<String, String> properties) {
+  public static List<Column> deriveOrKeepStored(
+      List<Column> stored, Map<String, String> properties) {
     try {
       return derive(stored, properties);
     } catch (IllegalArgumentException e) {

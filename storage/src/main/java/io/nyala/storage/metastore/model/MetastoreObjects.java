@@ -4,13 +4,14 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTraits;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
@@ -65,7 +66,10 @@ public final class MetastoreObjects {
         isRemote ? requireNonNullElse(database.getRemote_dbname(), database.getName()) : "");
   }
 
-  /** Converts a table of the metastore into a snapshot with the given id. */
+  /**
+   * Converts a table of the metastore into a snapshot with the given id. Only Hive's rules classify
+   * it, so the table of any other format is foreign.
+   */
   public static TableSnapshot table(Table table, long snapshotId) {
     StorageDescriptor descriptor = table.getSd();
     Map<String, String> parameters =
@@ -73,29 +77,22 @@ public final class MetastoreObjects {
             ? Map.of()
             : StorageFormats.withoutNullEntries(table.getParameters());
     StorageFormat storage = StorageFormats.of(descriptor, parameters);
-    List<Column> declared =
-        toColumns(descriptor.getCols(), storage.kind() == StorageFormat.Kind.CSV);
-    boolean isView = parseTableKind(table.getTableType()) == TableKind.VIRTUAL_VIEW;
-    Optional<RemoteTableKind> remoteKind =
-        isView ? Optional.empty() : RemoteTableKind.ofParameters(parameters);
-    if (remoteKind.equals(Optional.of(RemoteTableKind.KAFKA))) {
-      declared =
-          KafkaColumns.deriveOrKeepStored(
-              declared, storage.withTableParameters(parameters).serdeProperties());
-    }
-    return new TableSnapshot(
-        new TableName(table.getDbName(), table.getTableName()),
-        parseTableKind(table.getTableType()),
-        table.getOwner() == null ? "" : table.getOwner(),
-        descriptor.getLocation() == null ? "" : descriptor.getLocation(),
-        storage,
-        remoteKind.isPresent() ? remoteKind.get().withMetadataColumns(declared) : declared,
-        toColumns(table.getPartitionKeys(), false),
-        toBucketSpec(descriptor, parameters),
-        parameters,
-        Optional.ofNullable(table.getViewExpandedText()).filter(text -> !text.isEmpty()),
-        materializationOf(table),
-        snapshotId);
+    TableKind kind = parseTableKind(table.getTableType());
+    return ForeignObjects.classify(
+        new TableSnapshot(
+            new TableName(table.getDbName(), table.getTableName()),
+            kind,
+            table.getOwner() == null ? "" : table.getOwner(),
+            descriptor.getLocation() == null ? "" : descriptor.getLocation(),
+            storage,
+            toColumns(descriptor.getCols(), storage.kind() == StorageFormat.Kind.CSV),
+            toColumns(table.getPartitionKeys(), false),
+            toBucketSpec(descriptor, parameters),
+            parameters,
+            Optional.ofNullable(table.getViewExpandedText()).filter(text -> !text.isEmpty()),
+            materializationOf(table),
+            snapshotId,
+            TableTraits.ofHive(kind, parameters)));
   }
 
   /** Returns the properties that only a materialized view has; empty for any other table. */

@@ -14,10 +14,10 @@ import io.nyala.planner.parser.Query.Relation;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableVersion;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -191,7 +191,7 @@ public final class TableExpander {
             .table(fullName)
             .orElseThrow(() -> tableNotFoundError(name, fullName));
     ForeignObjects.requireSupported(table, "use");
-    if (table.isIceberg()) {
+    if (table.has(TableCapability.TIME_TRAVEL)) {
       table =
           analysisContext
               .plannerContext()
@@ -299,7 +299,7 @@ public final class TableExpander {
       return;
     }
     analysisContext.plannerContext().catalog().requireReadable(table);
-    if (table.isIceberg() || (table.isRemote() && !table.isPartitioned())) {
+    if (!table.has(TableCapability.HIVE_PARTITIONS) && !table.isPartitioned()) {
       return;
     }
     if (!lowerCaseTableProperty(table, "storage_handler").isEmpty()) {
@@ -310,7 +310,7 @@ public final class TableExpander {
               + ", which uses a storage handler (STORED BY). Use Hive to read this table");
     }
     if (table.storage().kind() == StorageFormat.Kind.UNSUPPORTED
-        && table.transactionalType() == TransactionalType.NONE
+        && !table.has(TableCapability.METASTORE_TRANSACTIONS)
         && !table.isPartitioned()) {
       throw SemanticErrors.notSupported(
           name.location(),

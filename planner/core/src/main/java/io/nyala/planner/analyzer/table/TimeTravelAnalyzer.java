@@ -12,6 +12,7 @@ import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.translate.RexTranslator;
 import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.interpret.ConstantFolder;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableVersion;
 import io.nyala.spi.catalog.VersionedTable;
@@ -57,7 +58,7 @@ final class TimeTravelAnalyzer {
     VersionSelector selector = reference.version().orElseThrow();
     boolean isMetadataTable = selector.kind() == VersionSelector.Kind.METADATA;
     String feature = isMetadataTable ? "a metadata table" : "time travel or a branch";
-    if (!current.isIceberg()) {
+    if (!current.has(TableCapability.TIME_TRAVEL)) {
       throw SemanticErrors.notSupported(
           reference.location(),
           feature + " in " + reference.name() + ". Only Iceberg tables have versions");
