@@ -46,7 +46,7 @@ import picocli.CommandLine.ParameterException;
           + " Markdown.",
       "Test data and the installations of other engines stay in the work directory for later runs."
     })
-public final class TableFormats implements Callable<Integer> {
+public final class FormatComparison implements Callable<Integer> {
   private static final String NYALA_CACHED = "nyala";
   private static final String NYALA_UNCACHED = "nyala-uncached";
   private static final String TRINO = "trino";
@@ -118,10 +118,10 @@ public final class TableFormats implements Callable<Integer> {
   private List<Workload> workloads = List.of();
   private boolean hasNyalaFailed;
 
-  private TableFormats() {}
+  private FormatComparison() {}
 
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new TableFormats()).execute(arguments));
+    System.exit(new CommandLine(new FormatComparison()).execute(arguments));
   }
 
   @Override
