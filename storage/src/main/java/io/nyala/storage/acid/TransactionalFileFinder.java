@@ -186,7 +186,7 @@ public final class TransactionalFileFinder {
     boolean isFullyVisible(VisibleWrites visible) {
       return directory == null
           || directory.kind() == Kind.BASE
-          || visible.isFullyVisible(directory);
+          || visible.areAllWritesVisibleBetween(directory.minWriteId(), directory.maxWriteId());
     }
   }
 

@@ -59,13 +59,12 @@ public record VisibleWrites(ValidTxnList transactions, ValidWriteIdList writes) 
         new ValidReaderWriteIdList(writes.getTableName(), invalid, aborted, writeId, firstOpen));
   }
 
-  boolean isAnyWriteVisibleBetween(long first, long last) {
+  public boolean isAnyWriteVisibleBetween(long first, long last) {
     return writes.isWriteIdRangeValid(first, last) != RangeResponse.NONE;
   }
 
-  /** Returns whether all writes in the directory's range of write ids are visible. */
-  boolean isFullyVisible(WriteDirectory directory) {
-    return writes.isWriteIdRangeValid(directory.minWriteId(), directory.maxWriteId())
-        == RangeResponse.ALL;
+  /** Returns whether all writes in a range of write ids are visible. */
+  public boolean areAllWritesVisibleBetween(long first, long last) {
+    return writes.isWriteIdRangeValid(first, last) == RangeResponse.ALL;
   }
 }

@@ -2,15 +2,17 @@ package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.RemoteTableKind;
+import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.storage.config.PropertySecrets;
 import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
-import io.nyala.storage.remote.RemoteTables;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.Partition;
@@ -22,6 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The details of a metastore table that DESCRIBE shows but that queries do not need. Immutable. */
 public final class TableDescription {
+  private static final Set<String> KEYS_THAT_REVEAL_DATA =
+      Set.of(
+          "hive.sql.query",
+          "hive.sql.column.mapping",
+          "hive.sql.partitionColumn",
+          "hive.sql.lowerBound",
+          "hive.sql.upperBound");
+
   private final Table table;
 
   TableDescription(Table table) {
@@ -88,12 +98,12 @@ public final class TableDescription {
     shown.getParameters().remove(Materialization.BUILD_PARAMETER);
     if (RemoteTableKind.ofParameters(shown.getParameters()).isPresent()) {
       shown.setParameters(
-          RemoteTables.redactedForDisplay(
+          redactedForDisplay(
               StorageFormats.withoutNullEntries(shown.getParameters()), canReadAllRows));
       SerDeInfo serde = shown.getSd().getSerdeInfo();
       if (serde != null && serde.getParameters() != null) {
         serde.setParameters(
-            RemoteTables.redactedForDisplay(
+            redactedForDisplay(
                 StorageFormats.withoutNullEntries(serde.getParameters()), canReadAllRows));
       }
     }
@@ -145,6 +155,37 @@ public final class TableDescription {
     Map<String, String> shown = parameters == null ? new HashMap<>() : new HashMap<>(parameters);
     shown.putAll(PropertySecrets.ofSite().hideIn(shown));
     shown.keySet().removeIf(name -> !canReadAllRows && StatisticsParameters.revealsTableData(name));
+    return shown;
+  }
+
+  /**
+   * Returns the table with its secrets hidden, for the output of SHOW and DESCRIBE.
+   *
+   * @param mayReadAllData if false, properties that name columns or values are left out, because an
+   *     access policy may hide those columns or values from the user
+   */
+  public static TableSnapshot redactedForDisplay(TableSnapshot table, boolean mayReadAllData) {
+    StorageFormat format = table.storage();
+    return table.withProperties(
+        new StorageFormat(
+            format.kind(),
+            format.inputFormat(),
+            format.outputFormat(),
+            format.serdeLibrary(),
+            redactedForDisplay(format.serdeProperties(), mayReadAllData)),
+        redactedForDisplay(table.parameters(), mayReadAllData));
+  }
+
+  /**
+   * Returns a copy of a table's properties with the secrets hidden. If {@code mayReadAllData} is
+   * false, properties that name columns or values are left out.
+   */
+  private static Map<String, String> redactedForDisplay(
+      Map<String, String> properties, boolean mayReadAllData) {
+    Map<String, String> shown = PropertySecrets.ofSite().hideIn(properties);
+    if (!mayReadAllData) {
+      shown.keySet().removeAll(KEYS_THAT_REVEAL_DATA);
+    }
     return shown;
   }
 }

@@ -2,7 +2,6 @@ package io.nyala.storage.remote;
 
 import io.nyala.spi.catalog.RemoteTable;
 import io.nyala.spi.catalog.RemoteTableKind;
-import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
 import io.nyala.spi.error.ErrorCode;
@@ -10,7 +9,6 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.RemoteWork;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
-import io.nyala.storage.config.PropertySecrets;
 import io.nyala.storage.config.RemoteConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,14 +30,6 @@ public final class RemoteTables implements AutoCloseable {
   private static final long ASSUMED_ROW_COUNT = 10_000_000;
 
   private static final long ASSUMED_ROW_BYTES = 100;
-
-  private static final Set<String> KEYS_THAT_REVEAL_DATA =
-      Set.of(
-          "hive.sql.query",
-          "hive.sql.column.mapping",
-          "hive.sql.partitionColumn",
-          "hive.sql.lowerBound",
-          "hive.sql.upperBound");
 
   private final Set<String> allowedServers;
   private final List<RemoteHandler> handlers;
@@ -131,37 +121,6 @@ public final class RemoteTables implements AutoCloseable {
   public static boolean isRemoteDataUrl(String url) {
     return Stream.of("kafka://", "connector://", "jdbc:", "http://", "https://")
         .anyMatch(url::startsWith);
-  }
-
-  /**
-   * Returns the table with its secrets hidden, for the output of SHOW and DESCRIBE.
-   *
-   * @param mayReadAllData if false, properties that name columns or values are left out, because an
-   *     access policy may hide those columns or values from the user
-   */
-  public static TableSnapshot redactedForDisplay(TableSnapshot table, boolean mayReadAllData) {
-    StorageFormat format = table.storage();
-    return table.withProperties(
-        new StorageFormat(
-            format.kind(),
-            format.inputFormat(),
-            format.outputFormat(),
-            format.serdeLibrary(),
-            redactedForDisplay(format.serdeProperties(), mayReadAllData)),
-        redactedForDisplay(table.parameters(), mayReadAllData));
-  }
-
-  /**
-   * Returns a copy of a table's properties with the secrets hidden. If {@code mayReadAllData} is
-   * false, properties that name columns or values are left out.
-   */
-  public static Map<String, String> redactedForDisplay(
-      Map<String, String> properties, boolean mayReadAllData) {
-    Map<String, String> shown = PropertySecrets.ofSite().hideIn(properties);
-    if (!mayReadAllData) {
-      shown.keySet().removeAll(KEYS_THAT_REVEAL_DATA);
-    }
-    return shown;
   }
 
   @Override

@@ -29,7 +29,6 @@ import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.partition.PartitionNames;
-import io.nyala.storage.remote.RemoteTables;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -228,7 +227,8 @@ final class DescribeStatements {
         partition
             .map(PartitionSnapshot::storage)
             .orElse(
-                RemoteTables.redactedForDisplay(table, context.mayReadAllData(table)).storage()),
+                TableDescription.redactedForDisplay(table, context.mayReadAllData(table))
+                    .storage()),
         table
             .buckets()
             .map(buckets -> withoutHiddenColumns(context, table, buckets))

@@ -29,12 +29,12 @@ import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.metastore.ConstraintStore;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.TableDescription;
 import io.nyala.storage.metastore.model.Constraint;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.TableSummary;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
 import io.nyala.storage.partition.PartitionNames;
-import io.nyala.storage.remote.RemoteTables;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -233,7 +233,7 @@ final class ShowStatements {
           List<String> lines =
               new ArrayList<>(
                   CreateTableText.formatLines(
-                      RemoteTables.redactedForDisplay(table, context.mayReadAllData(table)),
+                      TableDescription.redactedForDisplay(table, context.mayReadAllData(table)),
                       statement.table(),
                       visibleSkew(context, table)));
           if (!table.isView()) {
@@ -292,7 +292,10 @@ final class ShowStatements {
    */
   static Map<String, String> visibleParameters(StatementContext context, TableSnapshot table) {
     boolean mayReadAllData = context.mayReadAllData(table);
-    return RemoteTables.redactedForDisplay(table, mayReadAllData).parameters().entrySet().stream()
+    return TableDescription.redactedForDisplay(table, mayReadAllData)
+        .parameters()
+        .entrySet()
+        .stream()
         .filter(entry -> !entry.getKey().equals(Materialization.BUILD_PARAMETER))
         .filter(entry -> mayReadAllData || !StatisticsParameters.revealsTableData(entry.getKey()))
         .collect(
