@@ -3,7 +3,7 @@ package io.nyala.storage.compaction;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.acid.VisibleWrites;
+import io.nyala.storage.metastore.VisibleWrites;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.util.BitSet;
 import java.util.List;

@@ -5,7 +5,6 @@ import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
 import io.nyala.spi.catalog.TransactionalType;
-import io.nyala.storage.acid.VisibleWrites;
 import io.nyala.storage.metastore.client.RemoteDatabases;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.ProcessorCapabilities;

@@ -4,7 +4,6 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
-import io.nyala.storage.acid.VisibleWrites;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.lang.ref.Cleaner;
 import java.util.ArrayList;

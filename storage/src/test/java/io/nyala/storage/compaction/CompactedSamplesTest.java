@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.TypeNameParser;
-import io.nyala.storage.acid.VisibleWrites;
 import io.nyala.storage.compaction.CompactionPlan.Action;
+import io.nyala.storage.metastore.VisibleWrites;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.io.IOException;
 import java.nio.file.Files;

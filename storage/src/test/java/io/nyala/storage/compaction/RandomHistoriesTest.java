@@ -2,10 +2,10 @@ package io.nyala.storage.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.storage.acid.VisibleWrites;
 import io.nyala.storage.compaction.CompactionPlan.Action;
 import io.nyala.storage.compaction.EventFixture.Form;
 import io.nyala.storage.compaction.EventFixture.RowEvent;
+import io.nyala.storage.metastore.VisibleWrites;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.nyala.storage.acid;
+package io.nyala.storage.metastore;
 
 import java.util.Arrays;
 import java.util.BitSet;
