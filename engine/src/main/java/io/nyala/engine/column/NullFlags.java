@@ -53,13 +53,6 @@ final class NullFlags {
     pages = currentPages;
   }
 
-  void clearNull(int row) {
-    long[] words = pageOf(row);
-    if (words != null) {
-      words[wordOf(row)] &= ~(1L << row);
-    }
-  }
-
   /**
    * Returns the NULL flags of the given rows, or {@code null} if none of the rows is NULL. A row
    * number of -1 counts as NULL.

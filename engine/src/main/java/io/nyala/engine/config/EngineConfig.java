@@ -2,6 +2,7 @@ package io.nyala.engine.config;
 
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
+import io.nyala.spi.workload.ProcessorShares;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -187,6 +188,7 @@ public record EngineConfig(
   public static final List<ConfigKey<?>> KEYS =
       List.of(
           WORKER_THREADS,
+          ProcessorShares.RESERVED_PROCESSORS,
           TIME_SLICE,
           BATCH_ROWS,
           COMPILED_EXPRESSIONS,

@@ -5,7 +5,6 @@ import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.workload.Claimant;
 import io.nyala.spi.workload.PoolShare;
-import io.nyala.spi.workload.ProcessorShares;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -70,7 +69,7 @@ public record Pools(Map<String, Integer> weights, Set<String> administrators) {
    * All configuration keys of this class. The list is used to detect unknown keys in the site file
    * and to generate the configuration reference.
    */
-  public static final List<ConfigKey<?>> KEYS = List.of(POOLS, ProcessorShares.RESERVED_PROCESSORS);
+  public static final List<ConfigKey<?>> KEYS = List.of(POOLS);
 
   public Pools {
     weights = Collections.unmodifiableMap(new LinkedHashMap<>(weights));

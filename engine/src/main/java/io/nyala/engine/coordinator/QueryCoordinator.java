@@ -16,7 +16,6 @@ import io.nyala.spi.rpc.RpcChannel;
 import io.nyala.spi.rpc.RpcClient;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.workload.FairSlotQueue;
-import io.nyala.spi.workload.PoolShare;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,6 @@ public final class QueryCoordinator {
   private final ClusterMembership membership;
   private final ReachableExecutors reachableExecutors;
   private final Function<RpcAddress, RpcClient> clients;
-  private final ColocatedExecutors colocatedExecutors;
   private final PageFetcher pageFetcher;
   private final MemoryContext memory;
   private final AdmissionQueue admission;
@@ -55,7 +53,7 @@ public final class QueryCoordinator {
             node -> ping(clients.apply(node.address()), config));
     this.membership = membership;
     this.clients = clients;
-    this.colocatedExecutors = new ColocatedExecutors(clients);
+
     this.pageFetcher = TaskProtocol.createPageFetcher(clients);
     this.memory = memory;
     this.admission = new AdmissionQueue(config.maxConcurrentQueries(), config.maxQueuedQueries());
@@ -99,14 +97,6 @@ public final class QueryCoordinator {
     execution.startWhenAdmitted(
         admission.requestPermit(config.pools().claimantOf(plan.constants())));
     return execution;
-  }
-
-  /**
-   * Tells the executors on this host that a statement of the given resource pool is being planned,
-   * so that they leave processor time for the planning. Does not block.
-   */
-  public void announceStatement(PoolShare pool) {
-    colocatedExecutors.announce(executors(), pool);
   }
 
   /**

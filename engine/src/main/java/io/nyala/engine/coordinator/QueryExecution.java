@@ -626,13 +626,6 @@ public final class QueryExecution {
     /** Asks the consumer to discard the rows it has received, and returns whether it did. */
     private BooleanSupplier rowDiscarder = () -> false;
 
-    private boolean fetchesAhead = true;
-
-    @Override
-    public void setFetchesAhead(boolean fetchesAhead) {
-      this.fetchesAhead = fetchesAhead;
-    }
-
     @Override
     public void setRowDiscarder(BooleanSupplier rowDiscarder) {
       this.rowDiscarder = rowDiscarder;
@@ -653,7 +646,7 @@ public final class QueryExecution {
       if (current == null) {
         return null;
       }
-      current.resultClient().setFetchesAhead(fetchesAhead);
+
       VectorBatch batch;
       try {
         batch = current.poll();

@@ -28,12 +28,6 @@ public interface ResultStream extends AutoCloseable {
    */
   void setRowDiscarder(BooleanSupplier rowDiscarder);
 
-  /**
-   * Sets whether rows are fetched from the executors before {@link #poll} asks for them. The
-   * default is true.
-   */
-  void setFetchesAhead(boolean fetchesAhead);
-
   /** Returns a future that completes, never exceptionally, when {@link #poll} can make progress. */
   CompletableFuture<Void> whenReadable();
 

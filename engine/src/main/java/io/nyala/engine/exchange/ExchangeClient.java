@@ -33,9 +33,6 @@ public final class ExchangeClient implements AutoCloseable {
   private static final Executor RETRY_EXECUTOR =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
-  /** The size of a response while the client does not {@linkplain #setFetchesAhead fetch ahead}. */
-  static final long SMALL_FETCH_BYTES = 128 << 10;
-
   private static final class Producer {
     private final ExchangeLocation location;
     private long nextPageNumber;
@@ -80,7 +77,6 @@ public final class ExchangeClient implements AutoCloseable {
   /** Whether fetching has stopped until {@link #poll} needs more pages. */
   private boolean isFetchingPaused;
 
-  private volatile boolean fetchesAhead = true;
   private boolean closed;
   private @Nullable NyalaException failure;
   private CompletableFuture<Void> whenReadable = new CompletableFuture<>();
@@ -149,15 +145,6 @@ public final class ExchangeClient implements AutoCloseable {
     }
   }
 
-  /**
-   * Sets whether the client fills its buffer in advance, which is the default. Otherwise it makes
-   * small fetches, and only when {@link #poll} finds no page. A consumer that pauses then causes no
-   * further transfers.
-   */
-  public void setFetchesAhead(boolean fetchesAhead) {
-    this.fetchesAhead = fetchesAhead;
-  }
-
   /** Starts fetching. Later fetches start automatically. */
   public void start() {
     fetchMore();
@@ -185,8 +172,7 @@ public final class ExchangeClient implements AutoCloseable {
   private void fetchFromIdleProducers() {
     List<Producer> toFetch = new ArrayList<>();
     synchronized (lock) {
-      isFetchingPaused =
-          fetchesAhead ? bufferedBytes >= bufferLimitBytes.getAsLong() : !pages.isEmpty();
+      isFetchingPaused = bufferedBytes >= bufferLimitBytes.getAsLong();
       if (closed || failure != null || isFetchingPaused) {
         return;
       }
@@ -208,9 +194,7 @@ public final class ExchangeClient implements AutoCloseable {
    */
   private CompletableFuture<FetchedPages> fetch(Producer producer) {
     try {
-      long wantedBytes =
-          fetchesAhead ? maxBytesPerFetch : Math.min(maxBytesPerFetch, SMALL_FETCH_BYTES);
-      long maxBytes = waitsForMemory && memory.isNearLimit() ? 1 : wantedBytes;
+      long maxBytes = waitsForMemory && memory.isNearLimit() ? 1 : maxBytesPerFetch;
       return fetcher.fetch(producer.location, partition, producer.nextPageNumber, maxBytes);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
@@ -324,9 +308,7 @@ public final class ExchangeClient implements AutoCloseable {
       }
       page = pages.poll();
       bufferedBytes -= page == null ? 0 : page.bytes();
-      shouldResumeFetching =
-          isFetchingPaused
-              && (fetchesAhead ? bufferedBytes < bufferLimitBytes.getAsLong() : page == null);
+      shouldResumeFetching = isFetchingPaused && bufferedBytes < bufferLimitBytes.getAsLong();
     }
     if (shouldResumeFetching) {
       fetchMore();

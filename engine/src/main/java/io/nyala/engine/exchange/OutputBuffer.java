@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +84,6 @@ public final class OutputBuffer implements TaskOutput {
   private final MemoryContext memory;
   private final long limitBytes;
   private final PageCompression compression;
-  private volatile LongConsumer remoteBytesListener = bytes -> {};
   private final List<ConsumerQueue> consumerQueues = new ArrayList<>();
   private long bufferedBytes;
   private boolean noMorePages;
@@ -135,17 +133,7 @@ public final class OutputBuffer implements TaskOutput {
           case LZ4 -> true;
           case NONE -> false;
         };
-    Page page = shouldCompress ? Page.encodeAndCompress(batch) : Page.encode(batch);
-    remoteBytesListener.accept(page.bytes());
-    return page;
-  }
-
-  /**
-   * Sets a listener that receives the size of each page for a consumer in another process. The
-   * listener runs on the producing thread, and must not block.
-   */
-  public void onRemoteBytes(LongConsumer listener) {
-    remoteBytesListener = listener;
+    return shouldCompress ? Page.encodeAndCompress(batch) : Page.encode(batch);
   }
 
   /**

@@ -49,8 +49,6 @@ public final class DriverRunner {
    */
   private final CostMeter costMeter = CostMeter.current();
 
-  private volatile boolean isQueuedAsBulk;
-
   /** Creates a runner. The driver does not run until the first call of {@link #wake}. */
   public DriverRunner(
       Driver driver,
@@ -104,7 +102,7 @@ public final class DriverRunner {
    * work is to release its resources.
    */
   private void submit() {
-    isQueuedAsBulk = queryTime.isBulk();
+
     if (driver.isCancelled()) {
       pool.executeUrgently(this::run);
     } else {
@@ -123,7 +121,8 @@ public final class DriverRunner {
     }
     long start = System.nanoTime();
     try {
-      CompletableFuture<Void> wait = driver.process(timeSliceNanos, this::shouldYield);
+      CompletableFuture<Void> wait =
+          driver.process(timeSliceNanos, () -> pool.shouldYield(queryTime));
       pool.charge(queryTime, System.nanoTime() - start);
       if (driver.isFinished()) {
         reportAndClose(null);
@@ -144,14 +143,6 @@ public final class DriverRunner {
         throw error;
       }
     }
-  }
-
-  /**
-   * Returns whether the time slice must end early: either the worker pool asks for that, or the
-   * query has become a bulk query (one with a large result), which has a lower priority.
-   */
-  private boolean shouldYield() {
-    return pool.shouldYield(queryTime) || queryTime.isBulk() != isQueuedAsBulk;
   }
 
   private void reportAndClose(@Nullable Throwable failure) {

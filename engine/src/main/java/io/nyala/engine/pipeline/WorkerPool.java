@@ -3,12 +3,10 @@ package io.nyala.engine.pipeline;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.process.DaemonThreads;
-import io.nyala.spi.workload.PoolShare;
 import io.nyala.spi.workload.ProcessorShares;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -65,14 +63,12 @@ public final class WorkerPool implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final ExecutorService reliefThreads;
   private final Runnable onFatalError;
-  private final Optional<AllocationReserve> allocationReserve;
 
   /** Per thread, the time at which it started its current work, or 0 while it is idle. */
   private final AtomicLongArray busySinceNanos;
 
   private volatile boolean isShortWorkWaiting;
   private volatile boolean heavyPoolsMustYield;
-  private volatile boolean isLightPoolBusy;
   private volatile boolean closed;
 
   /**
@@ -91,16 +87,6 @@ public final class WorkerPool implements AutoCloseable {
    *     in production, this callback ends the process
    */
   public WorkerPool(String name, int threadCount, int reservedProcessors, Runnable onFatalError) {
-    this(name, threadCount, reservedProcessors, onFatalError, AllocationReserve.ofThisJvm());
-  }
-
-  WorkerPool(
-      String name,
-      int threadCount,
-      int reservedProcessors,
-      Runnable onFatalError,
-      Optional<AllocationReserve> allocationReserve) {
-    this.allocationReserve = allocationReserve;
     this.schedule = new WorkerSchedule(threadCount, reservedProcessors, System::nanoTime);
     this.onFatalError = onFatalError;
     this.busySinceNanos = new AtomicLongArray(threadCount);
@@ -141,21 +127,6 @@ public final class WorkerPool implements AutoCloseable {
     try {
       schedule.add(queryTime, slice);
       wakeThread();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /**
-   * Reports that a query of the given resource pool is about to start. If that pool is below its
-   * CPU share, the pools that have used up their share start to give up processors. Because of this
-   * early notice, processors can become free while the query's tasks are still being created.
-   */
-  public void announceQuery(PoolShare pool) {
-    lock.lock();
-    try {
-      schedule.announce(pool);
-      updateYieldRequests();
     } finally {
       lock.unlock();
     }
@@ -227,7 +198,7 @@ public final class WorkerPool implements AutoCloseable {
     try {
       endTimeSlice(finished);
       while (true) {
-        Work next = urgentWork.isEmpty() ? takeNextSlice() : takeUrgentWork();
+        Work next = urgentWork.isEmpty() ? Work.of(schedule.startNextSlice()) : takeUrgentWork();
         if (next != null) {
           // Several delayed time slices can become runnable at once, so wake the next idle thread
           // too.
@@ -242,23 +213,6 @@ public final class WorkerPool implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-  }
-
-  /**
-   * Starts the next time slice. A slice that runs between the queries of light pools first restores
-   * the {@link AllocationReserve}.
-   */
-  private @Nullable Work takeNextSlice() {
-    WorkerSchedule.TimeSlice slice = schedule.startNextSlice();
-    if (slice == null || allocationReserve.isEmpty() || !schedule.runsBetweenLightQueries(slice)) {
-      return Work.of(slice);
-    }
-    return new Work(
-        () -> {
-          run(() -> allocationReserve.get().restore(() -> isLightPoolBusy));
-          slice.work().run();
-        },
-        slice);
   }
 
   private Work takeUrgentWork() {
@@ -352,7 +306,6 @@ public final class WorkerPool implements AutoCloseable {
     }
     isShortWorkWaiting = hasShortWork;
     heavyPoolsMustYield = hasExcess;
-    isLightPoolBusy = schedule.isLightPoolBusy();
   }
 
   private int stuckWorkerCount() {

@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A pool that has reached its CPU cap waits, even if threads are idle.
  *   <li>A pool is light if it is below its CPU share, and heavy if it has used up that share. Light
  *       pools go before heavy pools. While a light pool is busy (has work), heavy pools also leave
- *       some threads idle (see {@link ProcessorShares}). A light pool that has only {@linkplain
- *       QueryWorkerTime#isBulk bulk queries} (queries with a large result) yields to other light
- *       pools as a heavy pool does.
+ *       some threads idle (see {@link ProcessorShares}).
  *   <li>The {@link FairQueue} chooses among the remaining pools by their weights.
  * </ol>
  *
@@ -38,10 +36,9 @@ final class WorkerSchedule {
   private static final long CAP_BURST_NANOS = 100_000_000;
 
   /** One turn of a query on a worker thread. */
-  record TimeSlice(Runnable work, String pool, ProcessorShares.PoolUsage account, boolean isBulk) {}
+  record TimeSlice(Runnable work, ProcessorShares.PoolUsage account) {}
 
   private final int threadCount;
-  private final boolean reservesProcessors;
   private final LongSupplier clock;
   private final ProcessorShares cpuShares;
   private final FairQueue<TimeSlice> queue = new FairQueue<>();
@@ -57,27 +54,14 @@ final class WorkerSchedule {
    */
   WorkerSchedule(int threadCount, int reservedProcessors, LongSupplier clock) {
     this.threadCount = threadCount;
-    this.reservesProcessors = reservedProcessors > 0;
+
     this.clock = clock;
     this.cpuShares = new ProcessorShares(threadCount, reservedProcessors, BUSY_GRACE_PERIOD, clock);
   }
 
   void add(QueryWorkerTime queryTime, Runnable work) {
     PoolShare pool = queryTime.pool();
-    boolean isBulk = queryTime.isBulk();
-    ProcessorShares.PoolUsage account =
-        isBulk
-            ? cpuShares.addBulkTask(pool.name(), pool.weight())
-            : cpuShares.addTask(pool.name(), pool.weight());
-    queue.add(queryTime, new TimeSlice(work, pool.name(), account, isBulk));
-  }
-
-  /**
-   * Counts a pool as busy for {@link #BUSY_GRACE_PERIOD}, because one of its queries is about to
-   * start.
-   */
-  void announce(PoolShare pool) {
-    cpuShares.closeStatement(cpuShares.openStatement(pool.name(), pool.weight()));
+    queue.add(queryTime, new TimeSlice(work, cpuShares.addTask(pool.name(), pool.weight())));
   }
 
   /**
@@ -107,11 +91,7 @@ final class WorkerSchedule {
   }
 
   void endSlice(TimeSlice slice) {
-    if (slice.isBulk()) {
-      cpuShares.endBulkTask(slice.account());
-    } else {
-      cpuShares.endTask(slice.account());
-    }
+    cpuShares.endTask(slice.account());
   }
 
   /** Records that a thread has worked for a query. */
@@ -139,31 +119,14 @@ final class WorkerSchedule {
     return queue.hasWaitingShortQuery(this::mayRun);
   }
 
-  /**
-   * Returns whether a slice has low priority (its pool is heavy, or its query is a bulk query), and
-   * runs while another, light pool is idle between two queries.
-   */
-  boolean runsBetweenLightQueries(TimeSlice slice) {
-    boolean wouldYield = cpuShares.isHeavy(slice.pool()) || (slice.isBulk() && reservesProcessors);
-    return wouldYield && cpuShares.hasLightPoolBesides(slice.account()) && !isLightPoolBusy();
-  }
-
-  /**
-   * Returns whether a light pool has work other than bulk queries, or is in its {@link
-   * #BUSY_GRACE_PERIOD}.
-   */
-  boolean isLightPoolBusy() {
-    return cpuShares.hasUrgentPool();
-  }
-
   /** Returns how many threads the heavy pools must give up. */
   int excessHeavySliceCount() {
     return Math.max(0, cpuShares.runningHeavyTasks() - cpuShares.heavyTaskLimit());
   }
 
-  /** Returns whether a pool must leave threads to light pools. Thread-safe. */
+  /** Returns whether a pool is heavy, and must leave threads to light pools. Thread-safe. */
   boolean mustYield(String pool) {
-    return cpuShares.mustYield(pool);
+    return cpuShares.isHeavy(pool);
   }
 
   /**

@@ -16,7 +16,6 @@ import io.nyala.engine.skew.JoinSkewHandler;
 import io.nyala.engine.spill.SpillArea;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.plan.OutputRouting;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.wire.WireReader;
 import io.nyala.spi.wire.WireWriter;
@@ -114,7 +113,7 @@ final class QueryTasks {
     spillArea = services.spill() == null ? null : services.spill().createArea(services.faults());
     try {
       PoolShare pool = services.config().pools().poolOfQuery(request.constants());
-      services.workers().announceQuery(pool);
+
       QueryWorkerTime queryTime = new QueryWorkerTime(pool);
       MemoryRevocationPolicy revocation =
           new MemoryRevocationPolicy(
@@ -161,7 +160,7 @@ final class QueryTasks {
                 skewHandler));
       }
       request.tasks().forEach(this::markConsumerAsLocal);
-      request.tasks().forEach(spec -> countResultBytes(spec, queryTime));
+
     } catch (RuntimeException e) {
       cancellation.cancel(queryReleasedError(attemptId));
       tasks.values().forEach(Task::applyCancellation);
@@ -191,17 +190,6 @@ final class QueryTasks {
           buffer.markConsumerLocal(consumer.id().index());
         }
       }
-    }
-  }
-
-  /**
-   * Reports the size of the rows that a task sends to the coordinator. A task cannot tell the
-   * coordinator from a single consumer on another executor, so rows for such a consumer count too.
-   */
-  private void countResultBytes(TaskSpec spec, QueryWorkerTime queryTime) {
-    if (spec.fragment().outputRouting().kind() == OutputRouting.Kind.GATHER
-        && task(spec.id()).output() instanceof OutputBuffer buffer) {
-      buffer.onRemoteBytes(queryTime::addResultBytes);
     }
   }
 

@@ -65,9 +65,8 @@ public final class TaskProtocol {
   public static final String USAGE = "executor.usage";
 
   /**
-   * Reports that the coordinator has begun to plan a statement, so that an executor on the same
-   * host leaves processor time for the planning. Request: the name and the weight of the
-   * statement's resource pool. The answer is empty.
+   * Only older coordinators send this call, during a rolling upgrade. The executor ignores the
+   * request, and its answer is empty.
    */
   public static final String ANNOUNCE = "executor.announce";
 

@@ -22,7 +22,6 @@ import io.nyala.spi.rpc.RpcHandler;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.wire.WireReader;
 import io.nyala.spi.wire.WireWriter;
-import io.nyala.spi.workload.PoolShare;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,7 +112,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
         case TaskProtocol.RUN -> run(new WireReader(request));
         case TaskProtocol.PING -> CostMeter.NONE.call(this::ping);
         case TaskProtocol.USAGE -> answerAsOverhead(() -> currentResourceUsage().encode());
-        case TaskProtocol.ANNOUNCE -> handleQueryAnnouncement(new WireReader(request));
+        case TaskProtocol.ANNOUNCE -> TaskProtocol.emptyAnswer();
         case TaskProtocol.WARM_UP -> offerWarmUp(request);
         case TaskProtocol.TAKE_COSTS -> answerAsOverhead(() -> executorCosts.takeReport().encode());
         case TaskProtocol.START -> start(QueryTasks.QueryAttemptId.read(new WireReader(request)));
@@ -174,13 +173,6 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     requireNotDraining();
     return CompletableFuture.completedFuture(
         ByteBuffer.allocate(Long.BYTES).putLong(0, System.currentTimeMillis()));
-  }
-
-  private CompletableFuture<ByteBuffer> handleQueryAnnouncement(WireReader in) {
-    services
-        .workers()
-        .announceQuery(PoolShare.withoutLimits(in.readString(), in.readNonNegativeInt()));
-    return TaskProtocol.emptyAnswer();
   }
 
   /** Sets the receiver of {@link TaskProtocol#WARM_UP} requests, which must not block. */

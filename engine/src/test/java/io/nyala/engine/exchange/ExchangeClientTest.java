@@ -143,27 +143,4 @@ class ExchangeClientTest {
     }
     assertThat(results.reservedBytes()).isZero();
   }
-
-  @Test
-  void withoutFetchingAheadOnlyAnEmptyPollStartsATransfer() {
-    MemoryPool received = pool.createChild("client");
-    int pagesPerFetch = (int) (ExchangeClient.SMALL_FETCH_BYTES / Page.encode(number(0)).bytes());
-    try (ExchangeClient client =
-        ExchangeClient.forQueryResult(atOnce, locations, received, 1L << 24, 1L << 24)) {
-      client.setFetchesAhead(false);
-      client.start();
-      requirePages(client, 0, pagesPerFetch);
-      assertThat(received.reservedBytes()).isZero();
-
-      assertThat(client.poll()).isNull();
-      assertThat(client.whenReadable()).isDone();
-      requirePages(client, pagesPerFetch, 2 * pagesPerFetch);
-      assertThat(received.reservedBytes()).isZero();
-
-      client.setFetchesAhead(true);
-      assertThat(client.poll()).isNull();
-      assertThat(client.hasReceivedAllPages()).isTrue();
-      requirePages(client, 2 * pagesPerFetch, PAGES);
-    }
-  }
 }

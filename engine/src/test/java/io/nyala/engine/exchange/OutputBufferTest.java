@@ -9,7 +9,6 @@ import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.VectorBatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -134,18 +133,5 @@ final class OutputBufferTest {
     CompletableFuture<FetchedPages> later = fetch(5);
     addPages(0, 1);
     assertThat(pages(later)).isEqualTo(1);
-  }
-
-  @Test
-  void onlyPagesForAnotherProcessAreReportedAsRemote() {
-    AtomicLong remoteBytes = new AtomicLong();
-    buffer.onRemoteBytes(remoteBytes::addAndGet);
-    buffer.markConsumerLocal(1);
-
-    addPages(1, 1);
-    assertThat(remoteBytes).hasValue(0);
-    addPages(0, 1);
-    buffer.flush();
-    assertThat(remoteBytes).hasValue(fetch(0).join().pages().get(0).bytes());
   }
 }

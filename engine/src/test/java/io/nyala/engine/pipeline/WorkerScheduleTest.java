@@ -32,11 +32,7 @@ final class WorkerScheduleTest {
     int sliceMillis;
 
     SimulatedDriver(PoolShare pool, int millis) {
-      this(new QueryWorkerTime(pool), millis);
-    }
-
-    SimulatedDriver(QueryWorkerTime time, int millis) {
-      this.time = time;
+      time = new QueryWorkerTime(pool);
       remainingMillis = millis;
       submit();
     }
@@ -104,39 +100,6 @@ final class WorkerScheduleTest {
 
   private double fractionOfThreads(String pool) {
     return (double) millisByPool.get(pool) / threads / nowMillis;
-  }
-
-  @Test
-  void onlyAHeavyPoolBesideAnIdleLightPoolRunsBetweenLightQueries() {
-    startEndlessDrivers(NOISY, 2);
-    simulate(5010);
-    assertThat(running.keySet())
-        .as("alone")
-        .isNotEmpty()
-        .noneMatch(schedule::runsBetweenLightQueries);
-    var unused = new SimulatedDriver(VICTIM, 10);
-    assertThat(running.keySet())
-        .as("a light pool is busy")
-        .noneMatch(schedule::runsBetweenLightQueries);
-    simulate(5);
-    assertThat(running.keySet())
-        .as("the light pool")
-        .isNotEmpty()
-        .noneMatch(schedule::runsBetweenLightQueries);
-    simulate(25);
-    assertThat(running.keySet()).hasSize(2).allMatch(schedule::runsBetweenLightQueries);
-  }
-
-  @Test
-  void aBulkQueryRunsBetweenLightQueriesOnlyBesideAnotherPool() {
-    QueryWorkerTime bulk = new QueryWorkerTime(NOISY);
-    bulk.addResultBytes(2 * QueryWorkerTime.BULK_RESULT_BYTES);
-    var unusedBulk = new SimulatedDriver(bulk, ENDLESS);
-    simulate(5);
-    assertThat(running.keySet()).hasSize(1).noneMatch(schedule::runsBetweenLightQueries);
-    var unusedVictim = new SimulatedDriver(VICTIM, 5);
-    simulate(20);
-    assertThat(running.keySet()).hasSize(1).allMatch(schedule::runsBetweenLightQueries);
   }
 
   @Test
@@ -220,48 +183,5 @@ final class WorkerScheduleTest {
     simulate(100_000);
     assertThat(fractionOfThreads("victim")).isCloseTo(0.8, within(0.02));
     assertThat(fractionOfThreads("noisy")).isCloseTo(0.2, within(0.02));
-  }
-
-  private SimulatedDriver startBulkDriver(PoolShare pool, int millis) {
-    QueryWorkerTime time = new QueryWorkerTime(pool);
-    time.addResultBytes(QueryWorkerTime.BULK_RESULT_BYTES + 1);
-    return new SimulatedDriver(time, millis);
-  }
-
-  @Test
-  void theLargeResultOfALightPoolYieldsToAnotherLightPool() {
-    SimulatedDriver first = startBulkDriver(NOISY, 100);
-    SimulatedDriver second = startBulkDriver(NOISY, 100);
-    simulate(5);
-
-    assertThat(runVictimQuery()).isLessThanOrEqualTo(51);
-
-    simulate(100);
-    assertThat(first.remainingMillis + second.remainingMillis).isZero();
-  }
-
-  @Test
-  void theLargeResultOfALightPoolGoesBeforeAHeavyPool() {
-    startEndlessDrivers(NOISY, 12);
-    simulate(2000);
-    SimulatedDriver first = startBulkDriver(VICTIM, 100);
-    SimulatedDriver second = startBulkDriver(VICTIM, 100);
-
-    simulate(101);
-
-    assertThat(first.remainingMillis + second.remainingMillis).isZero();
-  }
-
-  @Test
-  void largeResultsUseAllThreadsAloneAndKeepTheirShareBesideQueriesWithoutPauses() {
-    var unused = List.of(startBulkDriver(NOISY, ENDLESS), startBulkDriver(NOISY, ENDLESS));
-    simulate(1000);
-    assertThat(fractionOfThreads("noisy")).isEqualTo(1.0);
-
-    for (int i = 0; i < 200; i++) {
-      assertThat(runVictimQuery()).isLessThan(400);
-    }
-
-    assertThat(fractionOfThreads("noisy")).isCloseTo(0.5, within(0.04));
   }
 }

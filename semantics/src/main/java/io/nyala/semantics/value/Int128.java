@@ -148,11 +148,6 @@ public final class Int128 {
       setProduct(low, otherLow);
       return true;
     }
-    return multiplyWide(otherHigh, otherLow);
-  }
-
-  /** Handles factors above 64 bits, so that {@code multiply} stays small enough to be inlined. */
-  private boolean multiplyWide(long otherHigh, long otherLow) {
     boolean negative = (high ^ otherHigh) < 0;
     if (high < 0) {
       negate();

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,11 +92,6 @@ final class HistoryStorage {
     this.clock = clock;
     this.writer = new HistoryWriter(stores, recording, clock);
     this.reader = new HistoryReader(stores.directory(), writer::flushedQueriesOf, clock);
-  }
-
-  @SuppressWarnings("GuardedBy") // this method of the writer is thread-safe
-  void pauseWritesWith(Consumer<String> pause) {
-    writer.setPauseAction(pause);
   }
 
   HistoryReader reader() {

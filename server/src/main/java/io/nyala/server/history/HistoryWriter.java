@@ -7,7 +7,6 @@ import io.nyala.server.profile.ProfileDocument;
 import io.nyala.spi.error.RedactedFailure;
 import java.io.IOException;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,12 +33,6 @@ import org.slf4j.LoggerFactory;
 final class HistoryWriter {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryWriter.class);
 
-  /**
-   * After a batch has taken this long, the writer stops pausing between its statements, so that the
-   * history does not fall behind.
-   */
-  private static final Duration MAX_PAUSED_TIME = Duration.ofMillis(500);
-
   private final HistoryDirectory directory;
   private final String writerId;
   private final StatementRecording textRedaction;
@@ -49,7 +41,6 @@ final class HistoryWriter {
   private final Map<Kind, SegmentWriter> openSegments = new EnumMap<>(Kind.class);
   private long lastCreationMillis;
   private final Map<HistorySegment, QueryFileContent> flushedQueries = new ConcurrentHashMap<>();
-  private volatile Consumer<String> pause = pool -> {};
 
   /** The bytes that were written for each user on {@link #countedDay}. */
   private final Map<String, Long> bytesByUser = new HashMap<>();
@@ -77,14 +68,6 @@ final class HistoryWriter {
   }
 
   /**
-   * Sets the action that can delay the writer. The action runs before each statement is written,
-   * and receives the name of the statement's resource pool. Thread-safe.
-   */
-  void setPauseAction(Consumer<String> action) {
-    pause = action;
-  }
-
-  /**
    * Returns the statements in the file of a segment, if this writer is appending to that segment.
    * Thread-safe.
    */
@@ -105,12 +88,8 @@ final class HistoryWriter {
           close(open);
         }
       }
-      long beginNanos = System.nanoTime();
       for (InMemoryQuery statement : batch) {
         QueryRecord query = statement.toRecord();
-        if (System.nanoTime() - beginNanos < MAX_PAUSED_TIME.toNanos()) {
-          pause.accept(query.pool());
-        }
         if (!storedKeys.contains(query.key())) {
           long bytes =
               writerForNextStatement(kindFor(query.user())).add(query, profileOf(statement, query));

@@ -13,7 +13,6 @@ import io.nyala.spi.security.UserIdentity;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The query history of a cluster, as one coordinator provides it. The history records the
@@ -130,14 +129,6 @@ public final class QueryHistory {
     return storage
         .map(stored -> stored.snapshot(isExact))
         .orElseGet(() -> HistorySnapshot.ofMemory(recorder.allStatements()));
-  }
-
-  /**
-   * Sets the action that delays the writing of a statement while other resource pools need the
-   * processors. The action receives the name of the statement's pool.
-   */
-  public void pauseWritesWith(Consumer<String> pause) {
-    storage.ifPresent(stored -> stored.pauseWritesWith(pause));
   }
 
   Optional<HistoryStorage> storage() {

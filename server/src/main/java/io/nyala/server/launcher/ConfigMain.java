@@ -3,6 +3,7 @@ package io.nyala.server.launcher;
 import io.nyala.spi.config.ConfigKey;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The command {@code nyala config}: prints the configuration keys with type, default, unit, range
@@ -19,7 +20,7 @@ public final class ConfigMain {
 
         --format text      plain text for the terminal (default)
         --format markdown  the content of docs/reference/configuration.md
-        --format template  the content of conf/nyala-site.xml.template
+        --format template  the content of conf/nyala-site.xml.template; without <word>, only the usual keys
       """;
 
   private ConfigMain() {}
@@ -48,7 +49,7 @@ public final class ConfigMain {
         return usageError(err, "unknown option '" + argument + "'");
       }
     }
-    List<KeySection> sections = matchingSections(filter);
+    List<KeySection> sections = matchingSections(filter, format.equals("template"));
     if (sections.isEmpty()) {
       return usageError(err, "no key matches '" + filter + "'");
     }
@@ -64,22 +65,26 @@ public final class ConfigMain {
     return 0;
   }
 
-  private static List<KeySection> matchingSections(String filter) {
-    if (KnownKeys.processes().contains(filter)) {
-      return KnownKeys.sections().stream()
-          .filter(section -> section.processes().contains(filter))
-          .toList();
-    }
+  private static List<KeySection> matchingSections(String filter, boolean isTemplate) {
+    boolean isProcess = KnownKeys.processes().contains(filter);
+    Predicate<ConfigKey<?>> isShown =
+        isProcess || filter.isEmpty()
+            ? key -> !isTemplate || isUsual(key)
+            : key -> key.name().contains(filter);
     return KnownKeys.sections().stream()
-        .map(section -> sectionWithKeysContaining(section, filter))
+        .filter(section -> !isProcess || section.processes().contains(filter))
+        .map(
+            section ->
+                new KeySection(
+                    section.title(),
+                    section.processes(),
+                    section.keys().stream().filter(isShown).toList()))
         .filter(section -> !section.keys().isEmpty())
         .toList();
   }
 
-  private static KeySection sectionWithKeysContaining(KeySection section, String word) {
-    List<ConfigKey<?>> keys =
-        section.keys().stream().filter(key -> key.name().contains(word)).toList();
-    return new KeySection(section.title(), section.processes(), keys);
+  private static boolean isUsual(ConfigKey<?> key) {
+    return key.defaultText().isEmpty() || KnownKeys.USUAL_OPTIONAL_KEYS.contains(key.name());
   }
 
   private static int usageError(PrintStream err, String problem) {

@@ -340,8 +340,6 @@ public final class Coordinator implements AutoCloseable {
                 clock));
     ServerMetrics metrics = monitoring.registerObservers(operations.observers());
     operations.observers().add(history::watch);
-    operations.scheduler().setLightPoolListener(execution.coordinator()::announceStatement);
-    history.pauseWritesWith(operations.scheduler().processorGate()::pause);
     ledger.costs().addListener(metrics::addCost);
     runningQueries.set(cluster.queriesOfCluster(operations));
     if (configuration.get(IngestConfig.ENABLED)) {

@@ -1,5 +1,6 @@
 package io.nyala.server.launcher;
 
+import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.config.SiteFile;
 import io.nyala.spi.error.ErrorCode;
@@ -35,6 +36,13 @@ public final class CoordinatorMain {
     try {
       SiteConfiguration configuration = SiteFile.read(Path.of(arguments[1], "nyala-site.xml"));
       configuration.requireKnownAndValidKeys(KnownKeys.keysAcceptedBy(KnownKeys.COORDINATOR));
+      for (ConfigKey<?> key : KnownKeys.IGNORED_BY_COORDINATOR) {
+        if (configuration.isSet(key)) {
+          LOG.info(
+              "The key {} has no effect on a coordinator. You can remove it from nyala-site.xml",
+              key.name());
+        }
+      }
       Coordinator coordinator = Coordinator.start(configuration, STARTUP_TIMEOUT);
       Runtime.getRuntime()
           .addShutdownHook(new Thread(coordinator::close, "nyala-coordinator-stop"));

@@ -28,6 +28,7 @@ import io.nyala.spi.config.ClusterKeys;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.ProcessKeys;
 import io.nyala.spi.fault.FaultConfig;
+import io.nyala.spi.workload.ProcessorShares;
 import io.nyala.storage.compaction.CompactionConfig;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.transport.tls.TlsConfigKeys;
@@ -99,6 +100,49 @@ final class KnownKeys {
           section("Policy admin", orderedSet(POLICY_ADMIN), PolicyAdminKeys.all()),
           section("Fault injection for tests", COORDINATOR_AND_EXECUTOR, FaultConfig.KEYS));
 
+  /**
+   * Keys that an earlier release of the coordinator has read. The coordinator accepts them, so that
+   * site files stay valid after an upgrade, and logs that they have no effect.
+   */
+  static final List<ConfigKey<?>> IGNORED_BY_COORDINATOR =
+      List.of(ProcessorShares.RESERVED_PROCESSORS);
+
+  /** The optional keys that most sites set. The template shows them beside the required keys. */
+  static final Set<String> USUAL_OPTIONAL_KEYS =
+      Set.of(
+          "nyala.bind.host",
+          "nyala.kerberos.auth.to.local",
+          "nyala.zookeeper.root",
+          "nyala.internal.coordinator.principals",
+          "nyala.internal.port",
+          "nyala.internal.tls.truststore",
+          "nyala.thrift.port",
+          "nyala.thrift.zookeeper.namespace",
+          "nyala.thrift.http.port",
+          "nyala.thrift.ldap.port",
+          "nyala.ldap.url",
+          "nyala.ldap.user.base",
+          "nyala.tls.keystore",
+          "nyala.tls.keystore.password.file",
+          "nyala.session.limit.per.user",
+          "nyala.session.idle.timeout",
+          "nyala.engine.queries.concurrent",
+          "nyala.http.port",
+          "nyala.http.administrators",
+          "nyala.history.directory",
+          "nyala.group.provider",
+          "nyala.policy.service",
+          "nyala.policy.admin.tls.truststore",
+          "nyala.audit.directory",
+          "nyala.pools.file",
+          "nyala.executor.rack",
+          "nyala.engine.memory.query.bytes",
+          "nyala.engine.spill.directories",
+          "nyala.policy.admin.engines",
+          "nyala.policy.admin.jdbc.url",
+          "nyala.policy.admin.tls.keystore",
+          "nyala.policy.admin.tls.keystore.password.file");
+
   private KnownKeys() {}
 
   private static Set<String> orderedSet(String... processes) {
@@ -132,11 +176,15 @@ final class KnownKeys {
 
   /**
    * Returns the keys that the {@code nyala-site.xml} of a process may contain. These are the keys
-   * that the process reads, and all {@link SecurityKeys}, which every process accepts.
+   * that the process reads, all {@link SecurityKeys}, which every process accepts, and the keys
+   * that the process ignores.
    */
   static Collection<ConfigKey<?>> keysAcceptedBy(String process) {
     Set<ConfigKey<?>> keys = new LinkedHashSet<>(SecurityKeys.all());
     keys.addAll(keysReadBy(process));
+    if (process.equals(COORDINATOR)) {
+      keys.addAll(IGNORED_BY_COORDINATOR);
+    }
     return keys;
   }
 }

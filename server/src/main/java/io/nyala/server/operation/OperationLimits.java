@@ -3,7 +3,6 @@ package io.nyala.server.operation;
 import io.nyala.engine.config.Pools;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
-import io.nyala.spi.workload.ProcessorShares;
 import java.time.Duration;
 import java.util.List;
 
@@ -21,8 +20,6 @@ import java.util.List;
  * @param handleDelay how long an asynchronous request waits for its statement to compile before the
  *     operation handle is returned anyway
  * @param pools the resource pools, whose weights divide the capacity for statements among users
- * @param reservedProcessors the value of the configuration key {@link
- *     ProcessorShares#RESERVED_PROCESSORS}, which is passed to the statement scheduler
  */
 public record OperationLimits(
     long resultBufferBytes,
@@ -31,8 +28,7 @@ public record OperationLimits(
     int maxWaitingStatements,
     int maxEndedPerSession,
     Duration handleDelay,
-    Pools pools,
-    int reservedProcessors) {
+    Pools pools) {
   private static final int DEFAULT_MAX_ENDED_PER_SESSION = 1_000;
 
   public static final ConfigKey<Long> SPOOL_BYTES =
@@ -134,8 +130,7 @@ public record OperationLimits(
         maxWaitingStatements,
         maxEndedPerSession,
         handleDelay,
-        Pools.ONE_PER_USER,
-        ProcessorShares.DEFAULT_RESERVED_PROCESSORS);
+        Pools.ONE_PER_USER);
   }
 
   public static OperationLimits from(SiteConfiguration configuration) {
@@ -146,7 +141,6 @@ public record OperationLimits(
         configuration.get(MAX_WAITING),
         configuration.get(MAX_ENDED_PER_SESSION),
         Duration.ofMillis(configuration.get(HANDLE_DELAY)),
-        Pools.from(configuration),
-        configuration.get(ProcessorShares.RESERVED_PROCESSORS));
+        Pools.from(configuration));
   }
 }

@@ -112,11 +112,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
         new StatementCompilerAndRunner(limits, resultMemory, this::isOpen, this::journalAndLogEnd);
     this.compilations = new BackgroundCompilations(limits);
     this.scheduler =
-        new StatementScheduler(
-            limits.maxRunningStatements(),
-            limits.maxWaitingStatements(),
-            pools,
-            limits.reservedProcessors());
+        new StatementScheduler(limits.maxRunningStatements(), limits.maxWaitingStatements(), pools);
   }
 
   /**
@@ -304,7 +300,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
             .whenAllowedToCompile()
             .thenCompose(
                 previousCompiled -> accepted.whenWithinNameNodeBudget(operation.costMeter()))
-            .thenCompose(withinBudget -> accepted.submitCompilation(compilation))
+            .thenAccept(withinBudget -> accepted.submitCompilation(compilation))
             .exceptionally(
                 stopped -> {
                   failBeforeStart(operation, serverIsStoppingError(stopped));
@@ -427,9 +423,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
               .runInterruptibly(
                   () -> statementRunner.compile(operation, statementSession, compiler));
       operation.shortenStatement();
-      Runnable execution =
-          () -> statementRunner.run(operation, compiled, scheduler.processorGate());
-      accepted.submitExecution(() -> operation.costMeter().run(execution));
+      accepted.submitExecution(
+          () -> operation.costMeter().run(() -> statementRunner.run(operation, compiled)));
       operation.compilation().complete(Optional.empty());
     } catch (RejectedExecutionException e) {
       failBeforeStart(operation, serverIsStoppingError(e));

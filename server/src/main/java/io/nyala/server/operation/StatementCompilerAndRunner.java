@@ -7,7 +7,6 @@ import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.ResumeProperties;
 import io.nyala.server.statement.StatementSecrets;
-import io.nyala.server.workload.ProcessorGate;
 import io.nyala.spi.cost.Cost;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.vector.VectorBatch;
@@ -120,7 +119,7 @@ final class StatementCompilerAndRunner {
    * Runs a compiled statement to its end. If the statement fails, the error is stored in the
    * operation.
    */
-  void run(Operation operation, CompiledStatement compiled, ProcessorGate gate) {
+  void run(Operation operation, CompiledStatement compiled) {
     OperationLog log = operation.log();
     String queryId = operation.queryId();
     long start = System.nanoTime();
@@ -131,7 +130,7 @@ final class StatementCompilerAndRunner {
               + queryId
               + "): "
               + StatementSecrets.hideSecrets(operation.statement()));
-      long modifiedRows = compiled.run(resultConsumer(operation, gate), operation.cancellation());
+      long modifiedRows = compiled.run(resultConsumer(operation), operation.cancellation());
       operation.cancellation().check();
       operation.session().storeChanges(operation.id().guid());
       operation.setModifiedRows(modifiedRows);
@@ -189,39 +188,17 @@ final class StatementCompilerAndRunner {
     }
   }
 
-  /**
-   * Returns a consumer that fills the operation's result spool. If the resource pool has used up
-   * its CPU share, the consumer may pause before each batch (see {@link ProcessorGate#pause}).
-   */
-  private static ResultConsumer resultConsumer(Operation operation, ProcessorGate gate) {
+  /** Returns a consumer that fills the operation's result spool. */
+  private static ResultConsumer resultConsumer(Operation operation) {
     if (operation.resultSpool().isEmpty()) {
       return ResultConsumer.DISCARDING;
     }
     ResultSpool spool = operation.resultSpool().get();
     return new ResultConsumer() {
-      /**
-       * The total length of the pauses since the last batch. No further pause begins once it
-       * exceeds the maximum delay, so the result keeps moving.
-       */
-      private long pausedNanos;
-
-      @Override
-      public void yieldToOtherPools() {
-        if (pausedNanos < ProcessorGate.MAX_DELAY.toNanos()) {
-          long beginNanos = System.nanoTime();
-          gate.pause(operation.workload().poolName());
-          pausedNanos += System.nanoTime() - beginNanos;
-        }
-      }
-
-      @Override
-      public boolean expectsToYield() {
-        return gate.expectsPauses(operation.workload().poolName());
-      }
 
       @Override
       public void accept(VectorBatch batch) {
-        pausedNanos = 0;
+
         spool.accept(batch);
       }
 

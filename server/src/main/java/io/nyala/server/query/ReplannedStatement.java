@@ -184,16 +184,6 @@ final class ReplannedStatement implements CompiledStatement {
     }
 
     @Override
-    public void yieldToOtherPools() {
-      consumer.yieldToOtherPools();
-    }
-
-    @Override
-    public boolean expectsToYield() {
-      return consumer.expectsToYield();
-    }
-
-    @Override
     public void accept(VectorBatch batch) {
       hasDeliveredRows = true;
       consumer.accept(batch);

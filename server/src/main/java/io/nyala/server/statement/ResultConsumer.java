@@ -24,21 +24,6 @@ public interface ResultConsumer {
   void accept(VectorBatch batch);
 
   /**
-   * Pauses briefly if the statement's resource pool has used up its CPU share. A query calls this
-   * method before it reads a batch and before each {@link #accept}, and does not count the pause as
-   * a wait for the client.
-   */
-  default void yieldToOtherPools() {}
-
-  /**
-   * Returns whether {@link #yieldToOtherPools} is likely to pause soon. The query then fetches no
-   * rows in advance, because their transfer would go on during the pause.
-   */
-  default boolean expectsToYield() {
-    return false;
-  }
-
-  /**
    * Announces that all rows will be produced again, perhaps in another order. The consumer must
    * avoid duplicates: it discards the rows that it still holds, and skips in the next run the rows
    * that it has already passed on. Called on the thread that delivers the rows.

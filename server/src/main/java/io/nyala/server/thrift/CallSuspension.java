@@ -2,9 +2,7 @@ package io.nyala.server.thrift;
 
 import static java.util.Objects.requireNonNull;
 
-import io.nyala.server.workload.ProcessorGate;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -44,64 +42,16 @@ final class CallSuspension {
   /** The future that {@link #await} started in an earlier run of the current call. */
   private @Nullable CompletableFuture<?> awaitedFuture;
 
-  /**
-   * The turn that the current Thrift message holds or waits for; null if there is none. A turn is a
-   * permission to use a processor.
-   */
-  private ProcessorGate.@Nullable Turn turn;
-
-  private boolean hasRequestedTurn;
-  private boolean hasPaused;
-
   /** Prepares for a call that has not run yet. */
   void beginCall(Executor callWorkers) {
     workers = callWorkers;
-    hasRequestedTurn = false;
-    hasPaused = false;
+
     awaitedFuture = null;
   }
 
   /** Forgets the result of the call that has ended. */
   void endCall() {
     awaitedFuture = null;
-  }
-
-  /**
-   * Suspends the call until its resource pool may use a processor. A Thrift message can contain
-   * several calls. Only the first of them requests a turn, so a message waits at most once.
-   */
-  void awaitTurn(Supplier<Optional<ProcessorGate.Turn>> request) {
-    if (!hasRequestedTurn) {
-      hasRequestedTurn = true;
-      turn = request.get().orElse(null);
-    }
-    if (turn != null) {
-      suspendUntil(turn.whenGranted());
-    }
-  }
-
-  /**
-   * Suspends the call while its resource pool must leave the processors to other pools. A Thrift
-   * message pauses at most once, and not after it has requested a turn.
-   */
-  void awaitEndOfPause(Supplier<Optional<CompletableFuture<Void>>> pause) {
-    if (!hasPaused && !hasRequestedTurn) {
-      hasPaused = true;
-      pause.get().ifPresent(CallSuspension::suspendUntil);
-    }
-  }
-
-  /** Returns whether a call is suspended by {@link #awaitTurn}. */
-  boolean isWaitingForTurn(Suspended suspended) {
-    return turn != null && turn.whenGranted() == suspended.event();
-  }
-
-  /** Ends the message's turn, if it has one. */
-  void endTurn() {
-    if (turn != null) {
-      turn.end();
-      turn = null;
-    }
   }
 
   /** Returns the threads that serve the current call. */

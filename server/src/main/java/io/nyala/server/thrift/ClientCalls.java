@@ -123,7 +123,6 @@ final class ClientCalls extends MetadataCalls {
   private final Optional<DelegationTokens> delegationTokens;
   private final LoginAudit loginAudit;
   private final HandleResolver handleResolver;
-  private final ProcessorTurnRequester turnRequester;
   private final CallCostAttribution costAttribution;
   private final CallSuspension suspension = new CallSuspension();
   private final CallRepetition repetition;
@@ -178,7 +177,7 @@ final class ClientCalls extends MetadataCalls {
     this.metadata = metadata;
     this.identities = identities;
     this.delegationTokens = delegationTokens;
-    this.turnRequester = new ProcessorTurnRequester(sessions, operations);
+
     this.handleResolver = new HandleResolver(connectionId, sessions, operations, takeover);
     this.repetition =
         new CallRepetition(
@@ -266,16 +265,6 @@ final class ClientCalls extends MetadataCalls {
       identity = cachedIdentity;
     }
     return cachedIdentity;
-  }
-
-  @Override
-  void awaitProcessorTurn(@Nullable TSessionHandle handle) {
-    suspension.awaitTurn(
-        () -> turnRequester.requestForSession(Handles.parse(handle).guid(), identity()));
-  }
-
-  private void awaitEndOfPause(@Nullable TOperationHandle handle) {
-    suspension.awaitEndOfPause(() -> turnRequester.pauseBeforeCall(handle, identity()));
   }
 
   @Override
@@ -528,7 +517,6 @@ final class ClientCalls extends MetadataCalls {
     response.setStatus(
         runForStatusWithWarnings(
             () -> {
-              awaitEndOfPause(request.getOperationHandle());
               Operation operation =
                   suspension.await(() -> whenRowsOrTimeout(request.getOperationHandle()));
               costAttribution.chargeCallTo(operation);
@@ -599,7 +587,6 @@ final class ClientCalls extends MetadataCalls {
     TStatus status =
         runForStatusWithWarnings(
             () -> {
-              awaitEndOfPause(request.getOperationHandle());
               FoundOperation found = findOperation(request.getOperationHandle());
               fetchPositions().forgetPosition(found.id().guid());
               handleResolver.close(found);
@@ -616,7 +603,6 @@ final class ClientCalls extends MetadataCalls {
     response.setStatus(
         runForStatus(
             () -> {
-              awaitEndOfPause(request.getOperationHandle());
               Operation operation =
                   fetchPositions()
                       .ensureStarted(
@@ -653,10 +639,6 @@ final class ClientCalls extends MetadataCalls {
     response.setStatus(
         runForStatusWithWarnings(
             () -> {
-              suspension.awaitTurn(
-                  () ->
-                      turnRequester.requestForOperation(
-                          Handles.parse(request.getOperationHandle()).guid(), identity()));
               boolean fetchesLog = request.getFetchType() == 1;
               CallTarget target = resolveOperationOnce(request.getOperationHandle(), !fetchesLog);
               Operation operation = target.operation();

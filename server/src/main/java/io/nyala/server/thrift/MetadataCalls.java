@@ -57,12 +57,6 @@ abstract class MetadataCalls implements TCLIService.Iface {
   /** Returns the session of a handle, after checking that it belongs to the caller. */
   abstract Session requireSession(@Nullable TSessionHandle handle);
 
-  /**
-   * Suspends the call while the session's resource pool has used up its CPU share and other pools
-   * need the processors.
-   */
-  abstract void awaitProcessorTurn(@Nullable TSessionHandle handle);
-
   /** Suspends a failed call if it is to run again. Otherwise returns the error for the client. */
   abstract RuntimeException repeatOrGiveUp(RuntimeException failure);
 
@@ -81,7 +75,6 @@ abstract class MetadataCalls implements TCLIService.Iface {
       TSessionHandle handle, MetadataRequest call, Consumer<TOperationHandle> answer) {
     return runForStatus(
         () -> {
-          awaitProcessorTurn(handle);
           Session session = requireSession(handle);
           Operation operation =
               operations.runMetadataCall(session, call.kind(), () -> call.run(metadata, session));

@@ -66,7 +66,7 @@ final class ThriftMessage {
 
   private void runUntilSuspended() {
     try {
-      runRemainingCallsAndEndTurn();
+      runRemainingCalls();
       completedReplies.complete(replies.length() == 0 ? null : replies.toByteBuffer());
     } catch (CallSuspension.Suspended suspended) {
       var unused = suspended.event().whenComplete((result, failure) -> resume());
@@ -78,29 +78,11 @@ final class ThriftMessage {
     }
   }
 
-  /**
-   * Runs the calls, and then gives up the permission to use a processor (the turn). If a call is
-   * suspended, the turn ends too, unless the call is still waiting for that turn to be granted.
-   */
-  private void runRemainingCallsAndEndTurn() throws TException {
-    boolean waitsForTurn = false;
-    try {
-      runRemainingCalls();
-    } catch (CallSuspension.Suspended suspended) {
-      waitsForTurn = suspension.isWaitingForTurn(suspended);
-      throw suspended;
-    } finally {
-      if (!waitsForTurn) {
-        suspension.endTurn();
-      }
-    }
-  }
-
   private void resume() {
     try {
       workers.execute(this::runAndMeasureCost);
     } catch (RejectedExecutionException e) {
-      suspension.endTurn();
+
       completedReplies.completeExceptionally(e);
     }
   }

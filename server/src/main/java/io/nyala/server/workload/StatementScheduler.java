@@ -8,17 +8,12 @@ import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.workload.Claimant;
-import io.nyala.spi.workload.PoolShare;
 import io.nyala.spi.workload.SlotLimits;
 import io.nyala.transport.thread.FairThreadPool;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Accepts or refuses statements before any work is spent on them, and gives the accepted ones
@@ -63,12 +58,6 @@ public final class StatementScheduler implements AutoCloseable {
   private final FairThreadPool controlThreads =
       new FairThreadPool(CONTROL_THREAD_LIMITS, DaemonThreads.numberedFactory("nyala-control-", 1));
 
-  private final ScheduledExecutorService processorGateTimer =
-      Executors.newSingleThreadScheduledExecutor(
-          DaemonThreads.namedFactory("nyala-processor-gate"));
-  private final ProcessorGate processorGate;
-  private volatile Consumer<PoolShare> lightPoolListener = pool -> {};
-
   /**
    * A statement that the scheduler has accepted. It counts against the scheduler's limits until
    * {@link #end} is called.
@@ -81,7 +70,6 @@ public final class StatementScheduler implements AutoCloseable {
     private final Runnable releaseStatementCount;
     private final Runnable releaseTextReservation;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final Runnable reportEndToProcessorGate;
 
     private AcceptedStatement(
         StatementWorkload workload, String sessionId, String text, CancellationToken cancellation) {
@@ -98,7 +86,6 @@ public final class StatementScheduler implements AutoCloseable {
         releaseTextReservation.run();
         throw e;
       }
-      this.reportEndToProcessorGate = processorGate.beginStatement(claimant);
     }
 
     /**
@@ -122,34 +109,13 @@ public final class StatementScheduler implements AutoCloseable {
     }
 
     /**
-     * Runs the compilation on a thread of the scheduler, when the {@link ProcessorGate} permits. If
-     * the statement is cancelled while it waits, the task runs without waiting any longer, and must
-     * notice the cancellation at once.
+     * Runs the compilation on a thread of the scheduler. If the statement is cancelled while it
+     * waits, the task runs without waiting any longer, and must notice the cancellation at once.
      *
-     * @return a future that completes when the task is queued for a thread. It fails with a {@link
-     *     RejectedExecutionException} if the scheduler is closed
+     * @throws RejectedExecutionException if the scheduler is closed
      */
-    public CompletableFuture<Void> submitCompilation(Runnable task) {
-      if (processorGate.isLightWhileOthersActive(claimant.pool())) {
-        lightPoolListener.accept(workload.poolShare());
-      }
-      ProcessorGate.Turn turn = processorGate.request(claimant);
-      CompletableFuture<Void> ready = turn.whenGranted().copy();
-      if (isKill) {
-        ready.complete(null);
-      } else if (!ready.isDone()) {
-        var unused = ready.thenRun(cancellation.onCancel(() -> ready.complete(null))::close);
-      }
-      return ready.thenRun(() -> submit(compilationThreads, () -> compileInTurn(task, turn)));
-    }
-
-    private void compileInTurn(Runnable task, ProcessorGate.Turn turn) {
-      try {
-        task.run();
-      } finally {
-        turn.extendBriefly();
-        var unused = ended.thenRun(turn::end);
-      }
+    public void submitCompilation(Runnable task) {
+      submit(compilationThreads, task);
     }
 
     /**
@@ -207,7 +173,6 @@ public final class StatementScheduler implements AutoCloseable {
       releaseTextReservation.run();
       releaseStatementCount.run();
       ended.complete(null);
-      reportEndToProcessorGate.run();
     }
   }
 
@@ -234,14 +199,7 @@ public final class StatementScheduler implements AutoCloseable {
     }
   }
 
-  public StatementScheduler(
-      int maxRunning, int maxWaiting, ActivePools pools, int reservedProcessors) {
-    this.processorGate =
-        new ProcessorGate(
-            Runtime.getRuntime().availableProcessors(),
-            reservedProcessors,
-            System::nanoTime,
-            this::scheduleGateCheck);
+  public StatementScheduler(int maxRunning, int maxWaiting, ActivePools pools) {
     this.pools = pools;
     this.statementCountLimiter = new StatementCountLimiter(maxRunning, maxWaiting);
     int sharedCompilations = Math.min(maxRunning, MAX_SHARED_COMPILATIONS);
@@ -273,29 +231,6 @@ public final class StatementScheduler implements AutoCloseable {
     return pools;
   }
 
-  /**
-   * Sets a listener that is called before the compilation of a statement whose pool is below its
-   * CPU share, if other pools have work too. The listener must not block.
-   */
-  public void setLightPoolListener(Consumer<PoolShare> listener) {
-    lightPoolListener = listener;
-  }
-
-  /**
-   * Returns the component that makes compilations, metadata calls and fetches wait for a processor.
-   */
-  public ProcessorGate processorGate() {
-    return processorGate;
-  }
-
-  private void scheduleGateCheck(Runnable check, long delayNanos) {
-    try {
-      var unused = processorGateTimer.schedule(check, delayNanos, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException closed) {
-      // The coordinator is stopping, and cancels the statements that wait at the gate.
-    }
-  }
-
   /** Returns the number of compiled statements that wait for a thread. */
   public int waitingCount() {
     return statementThreads.waitingCount();
@@ -308,7 +243,7 @@ public final class StatementScheduler implements AutoCloseable {
 
   @Override
   public void close() {
-    processorGateTimer.shutdownNow();
+
     compilationThreads.stop(Duration.ZERO);
     statementThreads.stop(Duration.ZERO);
     controlThreads.stop(Duration.ZERO);

@@ -184,18 +184,6 @@ final class HistoryFilesTest {
   }
 
   @Test
-  void theWriterPausesForThePoolOfEachStatement() throws IOException {
-    Member writer = cluster.start("writer");
-    List<String> pools = new ArrayList<>();
-    writer.history.pauseWritesWith(pools::add);
-    String queryId = writer.run("alice", "SELECT 1");
-
-    writer.tick();
-
-    assertThat(pools).containsExactly(writer.as("alice").find(queryId).orElseThrow().pool());
-  }
-
-  @Test
   void onlyALargeSegmentThatBeginsShortlyBeforeTheLimitIsCountedWhole() {
     List<StoredQuery> statements =
         Stream.of(0L, 100_000L)

@@ -13,11 +13,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code -Dnyala.reference.rewrite=true} writes the two files rather than comparing them. */
 final class ConfigurationReferenceTest {
@@ -37,7 +40,7 @@ final class ConfigurationReferenceTest {
 
   @Test
   void theTemplateIsWhatTheCodeSays() throws IOException {
-    compare("conf/nyala-site.xml.template", reference.template());
+    compare("conf/nyala-site.xml.template", config(0, "--format", "template"));
     assertThat(SiteFile.read(TOP.resolve("conf/nyala-site.xml.template")).asMap().keySet())
         .as("keys that stand in the open are those that must be set")
         .containsExactlyInAnyOrderElementsOf(
@@ -46,6 +49,38 @@ final class ConfigurationReferenceTest {
                 .filter(key -> key.defaultText().isEmpty())
                 .map(ConfigKey::name)
                 .toList());
+  }
+
+  @Test
+  void theTemplateShowsTheUsualKeysAndAWordFindsTheOthers() {
+    assertThat(config(0, "--format", "template"))
+        .contains(
+            KnownKeys.USUAL_OPTIONAL_KEYS.stream().map(key -> "<name>" + key + "</name>").toList())
+        .doesNotContain("nyala.engine.time.slice");
+    assertThat(config(0, "--format", "template", "slice"))
+        .contains("<name>nyala.engine.time.slice</name>");
+  }
+
+  /**
+   * A line of a resource has the processes that read a key in that release, and the key with a
+   * value.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"78e58a47", "a4ceb9b5"})
+  void siteFilesOfReleasesStayValid(String release) throws IOException {
+    List<String> lines =
+        Files.readAllLines(Path.of("src/test/resources/released-keys", release + ".txt"));
+    for (String process : KnownKeys.processes()) {
+      Map<String, String> site = new HashMap<>();
+      for (String line : lines) {
+        String[] fields = line.split("[ =]", 3);
+        if (fields[0].contains(process)) {
+          site.put(fields[1], fields[2]);
+        }
+      }
+      assertThat(site).as(process).hasSizeGreaterThan(20);
+      new SiteConfiguration(site).requireKnownAndValidKeys(KnownKeys.keysAcceptedBy(process));
+    }
   }
 
   private static void compare(String name, String expected) throws IOException {

@@ -105,7 +105,7 @@ final class BusyClientsTest {
             new TestEndpoint(
                 compiler,
                 new TestEndpoint.SmallCatalog(),
-                new OperationLimits(16 << 20, 1 << 20, 6, 2, 100, Duration.ofDays(1), pools, 2)));
+                new OperationLimits(16 << 20, 1 << 20, 6, 2, 100, Duration.ofDays(1), pools)));
   }
 
   private <T extends AutoCloseable> T closeLater(T resource) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 final class StatementSchedulerTest {
   private final StatementScheduler scheduler =
-      new StatementScheduler(1, 20, new ActivePools(new Pools(Map.of(), Set.of("admin"))), 2);
+      new StatementScheduler(1, 20, new ActivePools(new Pools(Map.of(), Set.of("admin"))));
   private final CompletableFuture<Void> release = new CompletableFuture<>();
 
   @AfterEach

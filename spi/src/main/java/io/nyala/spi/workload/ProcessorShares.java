@@ -22,12 +22,8 @@ import java.util.function.LongSupplier;
  * that keeps processors reserved for long therefore becomes heavy itself, and cannot withhold more
  * than its share from the other pools. A pool that is alone never waits.
  *
- * <p>A <em>bulk</em> task produces a large result, usually far ahead of the client that reads it. A
- * light pool that has only bulk tasks goes before heavy pools, but it yields like a heavy pool
- * while another light pool has other work.
- *
  * <p>Each call that changes the state takes time in proportion to the number of recently active
- * pools. Not thread-safe, except for {@link #isHeavy} and {@link #mustYield}.
+ * pools. Not thread-safe, except for {@link #isHeavy}.
  */
 public final class ProcessorShares {
   public static final int DEFAULT_RESERVED_PROCESSORS = 2;
@@ -70,18 +66,13 @@ public final class ProcessorShares {
     private int weight;
     private int waitingTasks;
     private int runningTasks;
-    private int openStatements;
     private long graceEndNanos;
     private long lastWorkNanos;
-
-    /** How many of the waiting and running tasks are bulk tasks. */
-    private int bulkTasks;
 
     /** The moving average of the pool's use, as a fraction of all processors. */
     private double averageUse;
 
     private volatile boolean isHeavy;
-    private volatile boolean mustYield;
 
     private PoolUsage(long nowNanos) {
       graceEndNanos = nowNanos;
@@ -89,16 +80,7 @@ public final class ProcessorShares {
     }
 
     private boolean hasWork() {
-      return waitingTasks + runningTasks + openStatements > 0;
-    }
-
-    private boolean hasWorkBesidesBulk() {
-      return waitingTasks + runningTasks + openStatements > bulkTasks;
-    }
-
-    /** Returns whether the pool has work other than bulk tasks, or is in its grace period. */
-    private boolean isUrgentAt(long nanos) {
-      return hasWorkBesidesBulk() || graceEndNanos - nanos > 0;
+      return waitingTasks + runningTasks > 0;
     }
 
     private boolean isBusyAt(long nanos) {
@@ -117,8 +99,6 @@ public final class ProcessorShares {
 
   private int runningHeavyTasks;
   private int heavyTaskLimit = Integer.MAX_VALUE;
-  private int lightPoolCount;
-  private boolean hasUrgentPool;
 
   /**
    * @param reservedProcessors 0 makes all pools light, so that no pool waits
@@ -144,55 +124,19 @@ public final class ProcessorShares {
     return account;
   }
 
-  /** Like {@link #addTask}, for a bulk task. The caller ends it with {@link #endBulkTask}. */
-  public PoolUsage addBulkTask(String pool, int weight) {
-    PoolUsage account = recordUseAndGetAccount(pool, weight);
-    account.waitingTasks++;
-    account.bulkTasks++;
-    classifyPools();
-    return account;
-  }
-
-  /** Ends a bulk task. No grace period follows. */
-  public void endBulkTask(PoolUsage account) {
-    recordUse();
-    account.runningTasks--;
-    account.bulkTasks--;
-    account.lastWorkNanos = recordedUntilNanos;
-    classifyPools();
-  }
-
   /** Records that a waiting task of the pool has started to run. */
   public void startTask(PoolUsage account) {
     account.waitingTasks--;
     account.runningTasks++;
-    runningHeavyTasks += account.mustYield ? 1 : 0;
+    runningHeavyTasks += account.isHeavy ? 1 : 0;
   }
 
   public void endTask(PoolUsage account) {
     recordUse();
     account.runningTasks--;
-    beginGracePeriod(account);
-  }
-
-  private void beginGracePeriod(PoolUsage account) {
     account.lastWorkNanos = recordedUntilNanos;
     account.graceEndNanos = recordedUntilNanos + graceNanos;
     classifyPools();
-  }
-
-  /** Keeps a pool busy until {@link #closeStatement}, even while the pool has no task. */
-  public PoolUsage openStatement(String pool, int weight) {
-    PoolUsage account = recordUseAndGetAccount(pool, weight);
-    account.openStatements++;
-    classifyPools();
-    return account;
-  }
-
-  public void closeStatement(PoolUsage account) {
-    recordUse();
-    account.openStatements--;
-    beginGracePeriod(account);
   }
 
   /** Makes a pool heavy for the near future, for example because it has reached its CPU cap. */
@@ -217,30 +161,6 @@ public final class ProcessorShares {
     return account != null && account.isHeavy;
   }
 
-  /**
-   * Returns whether the tasks of a pool are subject to {@link #heavyTaskLimit}. This holds for a
-   * heavy pool, and for a light pool whose bulk tasks yield to another light pool. Thread-safe.
-   */
-  public boolean mustYield(String pool) {
-    PoolUsage account = accounts.get(pool);
-    return account != null && account.mustYield;
-  }
-
-  /** Returns whether any light pool has recently had work. */
-  public boolean hasLightPool() {
-    return lightPoolCount > 0;
-  }
-
-  /** Returns whether a light pool other than the given pool has recently had work. */
-  public boolean hasLightPoolBesides(PoolUsage account) {
-    return lightPoolCount > (account.isHeavy ? 0 : 1);
-  }
-
-  /** Returns whether a light pool has work other than bulk tasks, or is in its grace period. */
-  public boolean hasUrgentPool() {
-    return hasUrgentPool;
-  }
-
   public int runningHeavyTasks() {
     return runningHeavyTasks;
   }
@@ -257,9 +177,7 @@ public final class ProcessorShares {
   public long nanosUntilRefresh() {
     long nanos = MAX_REFRESH_NANOS;
     for (PoolUsage account : accounts.values()) {
-      if (!account.isHeavy
-          && !account.hasWorkBesidesBulk()
-          && account.isUrgentAt(recordedUntilNanos)) {
+      if (!account.isHeavy && !account.hasWork() && account.isBusyAt(recordedUntilNanos)) {
         nanos = Math.min(nanos, account.graceEndNanos - recordedUntilNanos);
       }
     }
@@ -267,7 +185,7 @@ public final class ProcessorShares {
   }
 
   /** Returns the number of pools that are tracked. */
-  public int poolCount() {
+  int poolCount() {
     return accounts.size();
   }
 
@@ -307,11 +225,11 @@ public final class ProcessorShares {
   private double chargeBusyPools(boolean heavy, double capacity, long begin, long end) {
     long busyWeight = 0;
     for (PoolUsage account : accounts.values()) {
-      busyWeight += account.mustYield == heavy && account.isBusyAt(begin) ? account.weight : 0;
+      busyWeight += account.isHeavy == heavy && account.isBusyAt(begin) ? account.weight : 0;
     }
     double used = 0;
     for (PoolUsage account : accounts.values()) {
-      if (account.mustYield == heavy && account.isBusyAt(begin) && end != begin) {
+      if (account.isHeavy == heavy && account.isBusyAt(begin) && end != begin) {
         int wanted = account.waitingTasks + account.runningTasks + reservedProcessors;
         double rate =
             Math.min((double) wanted / processors, capacity * account.weight / busyWeight);
@@ -336,29 +254,21 @@ public final class ProcessorShares {
       heavyWeight += account.isHeavy ? account.weight : 0;
       lightUse += account.isHeavy ? 0 : account.averageUse;
     }
-    hasUrgentPool = false;
-    lightPoolCount = 0;
+
     for (PoolUsage account : accounts.values()) {
       double share = shareOf(account, totalWeight, heavyWeight, lightUse);
       double threshold = account.isHeavy ? LIGHT_THRESHOLD : HEAVY_THRESHOLD;
       account.isHeavy = reservedProcessors > 0 && account.averageUse > threshold * share;
-      lightPoolCount += account.isHeavy ? 0 : 1;
-      hasUrgentPool |= !account.isHeavy && account.isUrgentAt(recordedUntilNanos);
     }
-    computeHeavyTaskLimit(hasUrgentPool && reservedProcessors > 0);
+    computeHeavyTaskLimit();
   }
 
-  /**
-   * @param bulkTasksYield whether a light pool is busy with work other than bulk tasks
-   */
-  private void computeHeavyTaskLimit(boolean bulkTasksYield) {
+  private void computeHeavyTaskLimit() {
     int lightTasks = 0;
     boolean isLightPoolBusy = false;
     runningHeavyTasks = 0;
     for (PoolUsage account : accounts.values()) {
-      account.mustYield =
-          account.isHeavy || (bulkTasksYield && !account.isUrgentAt(recordedUntilNanos));
-      if (account.mustYield) {
+      if (account.isHeavy) {
         runningHeavyTasks += account.runningTasks;
       } else {
         lightTasks += account.waitingTasks + account.runningTasks;

@@ -54,7 +54,6 @@ final class ProcessorSharesTest {
   void aPoolThatIsAloneHasNoLimit() {
     startNoisyPool(6);
     assertThat(shares.heavyTaskLimit()).isEqualTo(UNLIMITED);
-    assertThat(shares.hasLightPool()).isFalse();
   }
 
   @Test
@@ -91,9 +90,9 @@ final class ProcessorSharesTest {
   }
 
   @Test
-  void aStatementThatOnlyWaitsBlocksOtherPoolsForLessThanASecond() {
+  void aLongTaskBlocksOtherPoolsForLessThanASecond() {
     startNoisyPool(6);
-    shares.openStatement("blocked", 1);
+    start("blocked", 1);
     pass(1000);
     for (int i = 0; i < 100; i++) {
       assertThat(shares.heavyTaskLimit()).isEqualTo(UNLIMITED);

@@ -13,7 +13,6 @@ import io.nyala.security.ranger.client.RestPolicySource;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.process.SteadyClock;
 import io.nyala.spi.security.AccessControl;
-import io.nyala.spi.security.DecisionVerifier;
 import io.nyala.spi.security.PolicySubqueryRules;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -112,14 +111,6 @@ public final class PolicyEnforcement implements AutoCloseable {
             () -> refresher.refreshWithRetries(retryDuration),
             configuration.get(SecurityKeys.POLICY_SERVICE)),
         evaluations);
-  }
-
-  /**
-   * Returns the verifier of access decisions. Executors only verify the decisions of coordinators,
-   * so they call this method instead of {@link #open}.
-   */
-  public static DecisionVerifier createDecisionVerifier(SiteConfiguration configuration) {
-    return createDecisionSigner(configuration);
   }
 
   private static DecisionSigner createDecisionSigner(SiteConfiguration configuration) {

@@ -158,8 +158,6 @@ public final class DistributedQueryRunner implements QueryRunner {
       RunMeasurementCollector runProfile,
       Runnable reportProgress) {
     while (!results.isFinished()) {
-      consumer.yieldToOtherPools();
-      results.setFetchesAhead(!consumer.expectsToYield());
       VectorBatch batch = results.poll();
       if (batch != null) {
         runProfile.deliver(batch, consumer);

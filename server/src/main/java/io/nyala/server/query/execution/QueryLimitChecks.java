@@ -142,16 +142,6 @@ final class QueryLimitChecks {
       private long rows;
 
       @Override
-      public void yieldToOtherPools() {
-        client.yieldToOtherPools();
-      }
-
-      @Override
-      public boolean expectsToYield() {
-        return client.expectsToYield();
-      }
-
-      @Override
       public void accept(VectorBatch batch) {
         rows += batch.size();
         enforce(ROWS_RETURNED, CANCEL, rows, "it returns more rows", "Add a LIMIT or a filter.");

@@ -55,7 +55,7 @@ final class RunMeasurementCollector {
    * how long the query has to wait until the batch is accepted.
    */
   void deliver(VectorBatch batch, ResultConsumer consumer) {
-    consumer.yieldToOtherPools();
+
     synchronized (this) {
       deliveryStartNanos = System.nanoTime();
       isDelivering = true;

@@ -350,11 +350,6 @@ public final class SessionTakeover implements AutoCloseable {
     return true;
   }
 
-  /** Hands over every session that can be taken over, and returns how many sessions remain here. */
-  public int handOverAll() {
-    return (int) registry.openSessions().stream().filter(session -> !handOver(session)).count();
-  }
-
   /**
    * Returns whether a session still exists on any coordinator.
    *

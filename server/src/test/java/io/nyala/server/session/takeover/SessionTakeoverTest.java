@@ -259,7 +259,7 @@ final class SessionTakeoverTest {
       client.run("set big" + i + "=" + HexFormat.of().formatHex(noise));
     }
     assertError(client.at(pair.second).ping(), ErrorCode.TAKEOVER_FAILED, "too large");
-    assertThat(pair.first.takeover.handOverAll()).isEqualTo(1);
+    assertThat(handOverAllSessionsOfFirst()).isEqualTo(1);
 
     client.at(pair.first).run("set big0=small");
     client.run("set big1=small");
@@ -271,7 +271,7 @@ final class SessionTakeoverTest {
     MovingClient client = pair.open();
     client.run("use sales");
     pair.first.takeover.refuseTakeoversWhile(() -> true);
-    assertThat(pair.first.takeover.handOverAll()).isZero();
+    assertThat(handOverAllSessionsOfFirst()).isZero();
     assertThat(pair.first.sessions.openSessions()).isEmpty();
 
     assertError(client.ping(), ErrorCode.TRY_ANOTHER_COORDINATOR, "drained");
@@ -430,5 +430,12 @@ final class SessionTakeoverTest {
     identifier.setGuid(operation.id().guidBytes());
     identifier.setSecret(operation.secretForClient());
     return new TOperationHandle(identifier, TOperationType.EXECUTE_STATEMENT, true);
+  }
+
+  /** Returns how many sessions remain. */
+  private long handOverAllSessionsOfFirst() {
+    return pair.first.sessions.openSessions().stream()
+        .filter(session -> !pair.first.takeover.handOver(session))
+        .count();
   }
 }
