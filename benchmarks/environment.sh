@@ -2,6 +2,9 @@
 top=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 fail() { echo "benchmarks/$(basename "$0"): $*" >&2; exit 1; }
 
+# Coordinators and executors are measured with the options in conf/jvm alone.
+unset NYALA_SANDBOX_JAVA_OPTIONS
+
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 command -v "$java" >/dev/null 2>&1 || fail "a JDK 17 or newer is missing: install one or set JAVA_HOME"
 

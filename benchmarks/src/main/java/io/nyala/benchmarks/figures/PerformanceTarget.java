@@ -8,7 +8,6 @@ public enum PerformanceTarget {
   TPCH_CACHED_TO_DUCKDB("TPC-H, file cache ÷ DuckDB's native tables", Direction.AT_MOST, 1.0, 0.8),
   TPCH_TO_DUCKDB("TPC-H, no file cache ÷ DuckDB over Parquet", Direction.AT_MOST, 1.2, 1.0),
   TPCH_TO_TRINO("TPC-H, no file cache ÷ Trino", Direction.AT_MOST, 0.25, 0.2),
-  FIRST_RUN("TPC-H, first run in new processes ÷ hot run", Direction.AT_MOST, 3.0, 2.0),
   TWO_EXECUTORS(
       "TPC-H, two executors with one thread ÷ one with two", Direction.AT_MOST, 1.15, 1.05),
   TPCDS_TO_TRINO("TPC-DS, no file cache ÷ Trino", Direction.AT_MOST, 0.4, 0.25),
@@ -21,8 +20,6 @@ public enum PerformanceTarget {
   WRITE_TO_TRINO("writing ORC and Parquet ÷ Trino", Direction.AT_MOST, 0.5, null),
   SESSIONS_TO_TRINO("16 sessions, queries per hour ÷ Trino's", Direction.AT_LEAST, 3.0, 5.0),
   SESSIONS_TO_ONE("16 sessions, queries per hour ÷ one session's", Direction.AT_LEAST, 1.0, 1.2),
-  POINT_MEDIAN("point queries, one connection, p50 in ms", Direction.AT_MOST, 4.0, 2.0),
-  POINT_P99("point queries, one connection, p99 in ms", Direction.AT_MOST, 12.0, 5.0),
   PLANNING("planning TPC-DS, hot, CPU ms per query", Direction.AT_MOST, 15.0, 8.0),
   SCALE_RATIO("TPC-H, no file cache, scale 10 ÷ scale 1", Direction.AT_MOST, 10.0, 9.0);
 

@@ -1,5 +1,5 @@
 /**
- * Measures point queries and the fetching of large results through JDBC. {@link
+ * Measures the fetching of large results through JDBC. {@link
  * io.nyala.benchmarks.points.PointQueries} is the command. The engines are in {@code sidebyside}.
  */
 @NullMarked

@@ -113,9 +113,6 @@ public final class NyalaPeer implements PeerEngine {
     SandboxOptions options =
         SandboxOptions.of(services())
             .withExecutorSettings(settings.heapSize(), executorConfiguration);
-    if (setup == NyalaSetup.FIXED_HEAPS) {
-      options = options.withFixedHeaps();
-    }
     exitHook.register();
     boolean wasRunning = sandbox.isRunning();
     SandboxWarmUp.configure(sandbox, Duration.ofSeconds(30));

@@ -33,10 +33,6 @@ public enum NyalaSetup {
       "nyala-new-texts",
       "a different SQL text in every run, so no cached plan is reused",
       Map.of()),
-  FIXED_HEAPS(
-      "nyala-fixed-heaps",
-      "the coordinator has as much heap as the executor, and both take all of it at the start",
-      Map.of()),
   INTERPRETED(
       "nyala-interpreted",
       "expressions interpreted, not compiled",

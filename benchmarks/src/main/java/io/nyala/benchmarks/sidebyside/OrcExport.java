@@ -1,6 +1,5 @@
 package io.nyala.benchmarks.sidebyside;
 
-import io.nyala.benchmarks.suite.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -10,11 +9,6 @@ import java.nio.file.StandardCopyOption;
  * read the same bytes as Nyala.
  */
 public final class OrcExport {
-  /**
-   * Name of the directory to which the sample table {@code travel.flights} is exported, together
-   * with TPC-H. The directory has one subdirectory for each partition.
-   */
-  static final String FLIGHTS_DIRECTORY = "flights";
 
   private OrcExport() {}
 
@@ -36,10 +30,6 @@ public final class OrcExport {
     Path unfinished = target.resolveSibling("orc.unfinished");
     for (String table : settings.suite().columnsByTable().keySet()) {
       hdfs.downloadOrcFiles(nyala.tableLocation(table), unfinished.resolve(table));
-    }
-    if (settings.suite().equals(Suite.TPCH)) {
-      hdfs.downloadOrcFiles(
-          nyala.tableLocation("travel.flights"), unfinished.resolve(FLIGHTS_DIRECTORY));
     }
     Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
   }

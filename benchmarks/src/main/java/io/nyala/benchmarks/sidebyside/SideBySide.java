@@ -69,7 +69,7 @@ public final class SideBySide implements Callable<Integer> {
               + " are"
               + " duckdb (Parquet), duckdb-native, nyala, trino and spark. These variants of Nyala"
               + " change one setting: nyala-uncached, nyala-local-reads, nyala-two-executors,"
-              + " nyala-new-texts, nyala-fixed-heaps, nyala-interpreted, nyala-scale-1."
+              + " nyala-new-texts, nyala-interpreted, nyala-scale-1."
               + " Engines that are joined by +, as in duckdb+nyala, alternate their measured rounds."
               + " Unavailable engines are skipped and listed in the report.")
   private List<String> engineNames = List.of();

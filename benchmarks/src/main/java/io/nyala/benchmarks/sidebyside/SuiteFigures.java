@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /** Calculates the figures of the performance targets from a run of all queries of a suite. */
@@ -46,7 +45,6 @@ final class SuiteFigures {
       addRatio(PerformanceTarget.TPCH_TO_DUCKDB, UNCACHED, "duckdb", cpu);
       addRatio(PerformanceTarget.TPCH_TO_TRINO, UNCACHED, "trino", cpu);
       addRatio(PerformanceTarget.TWO_EXECUTORS, NyalaSetup.TWO_EXECUTORS.engineName(), CACHED, cpu);
-      add(PerformanceTarget.FIRST_RUN, List.of(CACHED), peers -> firstRunRatio(peers.get(0)));
       addRatio(PerformanceTarget.SCALE_RATIO, UNCACHED, NyalaSetup.SCALE_ONE.engineName(), cpu);
     } else if (suite.equals(Suite.TPCDS)) {
       addRatio(PerformanceTarget.TPCDS_TO_DUCKDB, UNCACHED, "duckdb", cpu);
@@ -58,16 +56,10 @@ final class SuiteFigures {
 
   private void addRatio(
       PerformanceTarget target,
-      String engine,
+      String measured,
       String baseline,
       ToLongFunction<Measurement> metric) {
-    add(target, List.of(engine, baseline), peers -> ratio(peers.get(0), peers.get(1), metric));
-  }
-
-  private void add(
-      PerformanceTarget target,
-      List<String> engines,
-      Function<List<PeerResult>, TargetFigure> formula) {
+    List<String> engines = List.of(measured, baseline);
     if (!selectedEngines.containsAll(engines)) {
       return;
     }
@@ -85,7 +77,7 @@ final class SuiteFigures {
       }
       peers.add(peer);
     }
-    figures.put(target, formula.apply(peers));
+    figures.put(target, ratio(peers.get(0), peers.get(1), metric));
   }
 
   private TargetFigure ratio(
@@ -98,11 +90,6 @@ final class SuiteFigures {
         common.size() == queries.size()
             ? ""
             : describeAnswers(baseline) + " The ratio covers only these statements.");
-  }
-
-  private TargetFigure firstRunRatio(PeerResult nyala) {
-    double hotSeconds = nyala.totalSeconds(queries, Measurement::cpuNanos);
-    return new TargetFigure(nyala.firstRunCpuSeconds() / hotSeconds, "0+1 / " + nyala.rounds(), "");
   }
 
   private List<String> answeredBy(PeerResult peer) {

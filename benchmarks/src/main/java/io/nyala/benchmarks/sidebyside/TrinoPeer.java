@@ -111,23 +111,6 @@ public final class TrinoPeer implements PeerEngine {
     Files.writeString(markerFile, "");
   }
 
-  /** Creates the partitioned table for point queries, unless an earlier run has created it. */
-  public void createFlightsTable() throws IOException {
-    if (client == null) {
-      throw new IllegalStateException("Trino has not been started; call start() first");
-    }
-    PeerProcess clientProcess = client;
-    run(
-        clientProcess,
-        "CREATE TABLE IF NOT EXISTS hive.tpch.flights (flight_time TIMESTAMP, delay INTEGER,"
-            + " distance INTEGER, origin VARCHAR, destination VARCHAR, month INTEGER)"
-            + " WITH (format = 'ORC', external_location = 'local:///orc/"
-            + OrcExport.FLIGHTS_DIRECTORY
-            + "', partitioned_by = ARRAY['month'])");
-    run(clientProcess, "CALL hive.system.sync_partition_metadata('tpch', 'flights', 'ADD')");
-    run(clientProcess, "ANALYZE hive.tpch.flights");
-  }
-
   private void run(PeerProcess clientProcess, String sql) throws IOException {
     Path file = settings.dataDirectory("trino").resolve("statement.sql");
     Files.writeString(file, sql);

@@ -27,12 +27,10 @@ public final class TargetSummary implements Callable<Integer> {
       """
       - Ratios compare the CPU time of all processes of an engine at scale 1, unless the row names another measure.
       - Each engine has two threads. Answers of the suites and written tables are checked against DuckDB.
-      - Suites compare geometric means of each query's median time. The first run is compared by total time. It follows
-        Nyala's built-in warm-up on made-up tables, whose CPU time is not counted.
+      - Suites compare geometric means of each query's median time.
       - In suites, the compared engines alternate their measured rounds. JIT and GC work between an engine's rounds is not
         counted. "Rounds" shows warm-up + measured rounds of both sides. A time limit gives slow engines fewer warm-up rounds.
       - Fetching and writing use all of `lineitem`. Writing shows the worst of INSERT and CREATE TABLE AS in both formats.
-      - Point queries show the worse of two series: one repeats a text, and the other changes a constant.
       """;
 
   @Mixin private PathOptions paths = new PathOptions();

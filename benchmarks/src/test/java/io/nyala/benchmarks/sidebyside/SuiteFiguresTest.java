@@ -58,11 +58,9 @@ class SuiteFiguresTest {
   }
 
   @Test
-  void nyalaAloneGivesOnlyTheFirstRun() {
+  void nyalaAloneGivesNoFigure() {
     PeerResult nyala = result("nyala", 1, 2, 3, 4);
-    nyala.setFirstRunCpuSeconds(30);
-    nyala.setRounds(9, 3);
     assertThat(SuiteFigures.calculate(Suite.TPCH, QUERIES, List.of("nyala"), List.of(nyala)))
-        .isEqualTo(Map.of(PerformanceTarget.FIRST_RUN, new TargetFigure(3, "0+1 / 9+3", "")));
+        .isEmpty();
   }
 }

@@ -44,10 +44,10 @@ class TargetSummaryTest {
 
   @Test
   void resultFollowsTheDirectionOfTheLimit() throws IOException {
-    store(PerformanceTarget.FIRST_RUN, 1, 3, "head");
+    store(PerformanceTarget.PLANNING, 1, 15, "head");
     store(PerformanceTarget.FETCH, 1, 0.5, "head");
     store(PerformanceTarget.TPCH_TO_TRINO, 1, 0.252, "head");
-    assertThat(row(PerformanceTarget.FIRST_RUN)).contains("| ≤ 3 | 2 | 3.00 | met |");
+    assertThat(row(PerformanceTarget.PLANNING)).contains("| ≤ 15 | 8 | 15.00 | met |");
     assertThat(row(PerformanceTarget.FETCH)).contains("| ≥ 1 | 2 | 0.50 | missed |");
     assertThat(row(PerformanceTarget.TPCH_TO_TRINO)).contains("| 0.2520 | missed |");
   }

@@ -20,16 +20,13 @@ import java.util.TreeSet;
  *     its {@code hdfs-site.xml}.
  * @param encryptsHadoopCalls whether calls to the HDFS daemons and the metastore are encrypted.
  *     These calls are always authenticated, and file contents are always encrypted.
- * @param hasFixedHeaps whether coordinators and executors take their whole heap when they start.
- *     Coordinators then get the same heap size as executors
  */
 public record SandboxOptions(
     Set<String> services,
     boolean separateNameNodeProcesses,
     String executorHeap,
     Map<String, String> executorSettings,
-    boolean encryptsHadoopCalls,
-    boolean hasFixedHeaps) {
+    boolean encryptsHadoopCalls) {
   /** The service name of the Kafka broker. */
   public static final String KAFKA = "kafka";
 
@@ -86,7 +83,7 @@ public record SandboxOptions(
 
   /** Returns the options for some services only. */
   public static SandboxOptions of(Set<String> services) {
-    return new SandboxOptions(services, false, DEFAULT_EXECUTOR_HEAP, Map.of(), true, false);
+    return new SandboxOptions(services, false, DEFAULT_EXECUTOR_HEAP, Map.of(), true);
   }
 
   /** Returns these options with one more service. */
@@ -94,12 +91,7 @@ public record SandboxOptions(
     Set<String> more = new TreeSet<>(services);
     more.add(service);
     return new SandboxOptions(
-        more,
-        separateNameNodeProcesses,
-        executorHeap,
-        executorSettings,
-        encryptsHadoopCalls,
-        hasFixedHeaps);
+        more, separateNameNodeProcesses, executorHeap, executorSettings, encryptsHadoopCalls);
   }
 
   /** Returns these options with one or two coordinators. */
@@ -113,14 +105,13 @@ public record SandboxOptions(
 
   /** Returns these options with a separate process for each NameNode. */
   public SandboxOptions withSeparateNameNodeProcesses() {
-    return new SandboxOptions(
-        services, true, executorHeap, executorSettings, encryptsHadoopCalls, hasFixedHeaps);
+    return new SandboxOptions(services, true, executorHeap, executorSettings, encryptsHadoopCalls);
   }
 
   /** Returns these options with the given heap size and settings for executors. */
   public SandboxOptions withExecutorSettings(String heap, Map<String, String> settings) {
     return new SandboxOptions(
-        services, separateNameNodeProcesses, heap, settings, encryptsHadoopCalls, hasFixedHeaps);
+        services, separateNameNodeProcesses, heap, settings, encryptsHadoopCalls);
   }
 
   /**
@@ -130,17 +121,6 @@ public record SandboxOptions(
    */
   public SandboxOptions withUnencryptedHadoopCalls() {
     return new SandboxOptions(
-        services, separateNameNodeProcesses, executorHeap, executorSettings, false, hasFixedHeaps);
-  }
-
-  /** Returns these options with heaps that neither grow nor shrink, as on a production cluster. */
-  public SandboxOptions withFixedHeaps() {
-    return new SandboxOptions(
-        services,
-        separateNameNodeProcesses,
-        executorHeap,
-        executorSettings,
-        encryptsHadoopCalls,
-        true);
+        services, separateNameNodeProcesses, executorHeap, executorSettings, false);
   }
 }

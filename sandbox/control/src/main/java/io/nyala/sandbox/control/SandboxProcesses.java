@@ -148,7 +148,7 @@ final class SandboxProcesses {
         "coordinator",
         name,
         "io.nyala.server.launcher.CoordinatorMain",
-        heapOptions(options.hasFixedHeaps() ? options.executorHeap() : "1g"),
+        List.of("-Xmx1g"),
         List.of());
   }
 
@@ -158,14 +158,8 @@ final class SandboxProcesses {
         "executor",
         name,
         "io.nyala.executor.daemon.ExecutorMain",
-        heapOptions(options.executorHeap()),
+        List.of("-Xmx" + options.executorHeap()),
         List.of());
-  }
-
-  private List<String> heapOptions(String size) {
-    return options.hasFixedHeaps()
-        ? List.of("-Xms" + size, "-Xmx" + size, "-XX:+AlwaysPreTouch")
-        : List.of("-Xmx" + size);
   }
 
   private List<ProcessSpecification> filterRequested(ProcessSpecification... all) {

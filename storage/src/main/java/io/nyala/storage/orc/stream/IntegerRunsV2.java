@@ -158,9 +158,8 @@ final class IntegerRunsV2 extends IntegerRunDecoder {
   }
 
   /**
-   * Continues {@link #parseSimpleRun}, which must stay small enough to be inlined, and has the same
-   * result. A long repeat is a delta run with the width code 0: a varint with the value, and a zero
-   * byte.
+   * Continues {@link #parseSimpleRun}, and has the same result. A long repeat is a delta run with
+   * the width code 0: a varint with the value, and a zero byte.
    */
   private int parseLongRepeat(byte[] data, int position, int header) {
     long word = (long) ByteWindow.LITTLE_ENDIAN_LONGS.get(data, position + 2);

@@ -92,8 +92,7 @@ final class SandboxCommand implements Runnable {
               separateNameNodeProcesses,
               executorHeap,
               executorSettings,
-              /* encryptsHadoopCalls= */ true,
-              /* hasFixedHeaps= */ false);
+              /* encryptsHadoopCalls= */ true);
       for (String service : SandboxOptions.OPTIONAL_SERVICES) {
         if (services == null && sandbox.layout().hasEverStarted(service)) {
           options = options.withService(service);

@@ -42,14 +42,6 @@ public final class Tags {
   }
 
   /**
-   * Returns all tag definitions. A tag definition gives the name of a tag type and lists the
-   * attributes of that type.
-   */
-  public List<RangerTagDef> tagDefinitions() {
-    return transactions.read(Tables.TAG_DEFINITIONS::listAll);
-  }
-
-  /**
    * Returns all tags of a service.
    *
    * @throws PolicyAdminException 404 if there is no such service
