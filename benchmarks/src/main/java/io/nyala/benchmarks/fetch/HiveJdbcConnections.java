@@ -1,4 +1,4 @@
-package io.nyala.benchmarks.points;
+package io.nyala.benchmarks.fetch;
 
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.data.KerberosUser;

@@ -1,4 +1,4 @@
-package io.nyala.benchmarks.points;
+package io.nyala.benchmarks.fetch;
 
 import io.nyala.benchmarks.machine.ProcessCpu;
 import io.nyala.benchmarks.sidebyside.Connector;

@@ -1,4 +1,4 @@
-package io.nyala.benchmarks.points;
+package io.nyala.benchmarks.fetch;
 
 import io.nyala.benchmarks.figures.FigureStore;
 import io.nyala.benchmarks.figures.PerformanceTarget;
@@ -44,7 +44,7 @@ import picocli.CommandLine.ParameterException;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = "Measures the CPU time of fetching a whole table from a local test cluster.")
-public final class PointQueries implements Callable<Integer> {
+public final class FetchRates implements Callable<Integer> {
   private static final String FETCH_QUERY = "SELECT * FROM lineitem";
   private static final String NYALA_WITH_HIVE_JDBC = "nyala, hive-jdbc";
   private static final String HIVE = "hive, hive-jdbc";
@@ -95,10 +95,10 @@ public final class PointQueries implements Callable<Integer> {
   private final List<String> failures = new ArrayList<>();
   private boolean hasFailed;
 
-  private PointQueries() {}
+  private FetchRates() {}
 
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new PointQueries()).execute(arguments));
+    System.exit(new CommandLine(new FetchRates()).execute(arguments));
   }
 
   private void validateOptions() {
