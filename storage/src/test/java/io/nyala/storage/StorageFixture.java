@@ -2,7 +2,6 @@ package io.nyala.storage;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
-import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.fault.FaultPoints;
@@ -21,8 +20,6 @@ import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.config.StorageConfig;
-import io.nyala.storage.metastore.model.NewTable;
-import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.split.HdfsBatchSourceFactory;
 import java.io.File;
 import java.nio.file.Path;
@@ -80,26 +77,6 @@ public final class StorageFixture {
       columns.add(new Column((String) namesAndTypes[i], (DataType) namesAndTypes[i + 1], ""));
     }
     return columns;
-  }
-
-  /** A table over ORC files without buckets. */
-  public static NewTable orcTable(
-      TableName name,
-      String owner,
-      Optional<String> location,
-      List<Column> stored,
-      List<Column> keys) {
-    return new NewTable(
-        name,
-        false,
-        owner,
-        location,
-        StorageFormats.orc(Map.of()),
-        stored,
-        keys,
-        Optional.empty(),
-        Optional.empty(),
-        Map.of());
   }
 
   /** A scan of all stored columns. */

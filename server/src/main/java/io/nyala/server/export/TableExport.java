@@ -37,6 +37,7 @@ import io.nyala.storage.export.ExportDirectory;
 import io.nyala.storage.export.ExportedTable;
 import io.nyala.storage.export.PortableProperties;
 import io.nyala.storage.export.StagingFileCopier;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
@@ -114,7 +115,7 @@ final class TableExport implements CompiledStatement {
         table.transactionalType() == TransactionalType.FULL
             || !partitionsHaveFormatOfTable()
             || !mayCopyFilesUnchanged();
-    if (rewritesRows && StorageFormats.isRegex(table.storage())) {
+    if (rewritesRows && SerdeClasses.isRegex(table.storage())) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Cannot export "

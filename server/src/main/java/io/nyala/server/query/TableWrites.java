@@ -22,9 +22,9 @@ import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.avro.schema.AvroWriteSchema;
 import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.commit.TableCreationRollback;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.NewTable;
-import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
@@ -221,7 +221,7 @@ final class TableWrites {
           newTable.partitionColumns(),
           newTable.storage().withTableParameters(newTable.parameters()).serdeProperties());
     }
-    if (format == StorageFormat.Kind.UNSUPPORTED || StorageFormats.isRegex(newTable.storage())) {
+    if (format == StorageFormat.Kind.UNSUPPORTED || SerdeClasses.isRegex(newTable.storage())) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Table "

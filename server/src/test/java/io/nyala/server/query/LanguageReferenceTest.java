@@ -24,8 +24,8 @@ import io.nyala.spi.security.SecurableObject.GlobalObject;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.metastore.model.FileFormat;
-import io.nyala.storage.metastore.model.StorageFormats;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -130,7 +130,7 @@ final class LanguageReferenceTest {
         {"1":{"str":"t"},"2":{"str":"d"},"7":{"rec":{"1":{"lst":["rec",1,{"1":{"str":"a"},"2":{"str":"int"}}]},\
         "3":{"str":"%s"},"7":{"rec":{"2":{"str":"%s"}}}}},"12":{"str":"MANAGED_TABLE"}}\
         """
-            .formatted(FileFormat.TEXTFILE.inputFormat(), StorageFormats.LAZY_SIMPLE_SERDE);
+            .formatted(FileFormat.TEXTFILE.inputFormat(), SerdeClasses.LAZY_SIMPLE_SERDE);
     Files.writeString(
         export.resolve("_metadata"),
         "{\"version\":\"0.2\",\"table\":\"" + table.replace("\"", "\\\"") + "\"}");

@@ -13,8 +13,8 @@ import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.avro.schema.AvroWriteSchema;
 import io.nyala.storage.format.RecordDecoder;
 import io.nyala.storage.format.RecordEncoder;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.metastore.model.KafkaColumns;
-import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.text.TextFiles;
 import io.nyala.storage.text.TextRecords;
 import java.nio.ByteBuffer;
@@ -45,9 +45,9 @@ final class ValueFormat {
           StorageFormat.Kind.JSON,
           "org.apache.hive.hcatalog.data.JsonSerDe",
           StorageFormat.Kind.JSON,
-          StorageFormats.OPEN_CSV_SERDE,
+          SerdeClasses.OPEN_CSV_SERDE,
           StorageFormat.Kind.CSV,
-          StorageFormats.LAZY_SIMPLE_SERDE,
+          SerdeClasses.LAZY_SIMPLE_SERDE,
           StorageFormat.Kind.TEXT,
           KafkaColumns.AVRO_SERDE,
           StorageFormat.Kind.AVRO);

@@ -15,10 +15,10 @@ import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.avro.AvroFileWriter;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.filesystem.UploadingFileSystem;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.iceberg.files.IcebergFileFactory;
 import io.nyala.storage.metastore.model.HiveProperty;
-import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.orc.OrcFileWriter;
 import io.nyala.storage.parquet.ParquetTableWriter;
 import io.nyala.storage.rcfile.RcFileWriter;
@@ -171,7 +171,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
     HiveProperty.requireWritesSupported(
         write.table(),
         write.storage().withTableParameters(write.tableParameters()).serdeProperties());
-    if (StorageFormats.isRegex(write.storage())) {
+    if (SerdeClasses.isRegex(write.storage())) {
       throw notWritableError(
           write, "RegexSerDe can only read data. Write to a table with another format instead");
     }

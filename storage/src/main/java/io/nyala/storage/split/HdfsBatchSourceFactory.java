@@ -49,6 +49,12 @@ import org.apache.hadoop.hdfs.client.HdfsDataInputStream;
  * #actingAs} derives factories for other users, and these share the caches of the first factory.
  */
 public final class HdfsBatchSourceFactory implements BatchSourceFactory {
+  /**
+   * The SerDe property in which a split of a text table can carry its lines instead of naming a
+   * file.
+   */
+  public static final String INLINE_LINES_PROPERTY = "nyala.inline.lines";
+
   /** The cache of deleted row ids may use at most 1/32 of the maximum heap size. */
   private static final int DELETED_ROWS_HEAP_DIVISOR = 32;
 
@@ -276,7 +282,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
 
   private ReadAheadSource.ReaderOpener textOpener(
       ScanSpec scan, Split split, SourceContext context) {
-    String lines = InlineRowSplits.linesOf(split);
+    String lines = split.storage().serdeProperties().get(INLINE_LINES_PROPERTY);
     return lines == null
         ? () ->
             TextReader.open(

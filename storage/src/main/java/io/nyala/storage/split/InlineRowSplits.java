@@ -12,16 +12,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates splits that contain their rows, as lines of text, instead of referring to a file. Used
  * for tables whose rows are in memory and not in files, such as system tables.
  */
 final class InlineRowSplits {
-  /** The SerDe property in which a split carries its lines. */
-  private static final String LINES_PROPERTY = "nyala.inline.lines";
-
   /** A split is complete as soon as it contains at least this many characters. */
   private static final int TARGET_SPLIT_CHARACTERS = 1 << 20;
 
@@ -75,7 +71,7 @@ final class InlineRowSplits {
       TableName table, PartitionSnapshot partition, int ordinal, StringBuilder text) {
     StorageFormat format = partition.storage();
     Map<String, String> properties = new HashMap<>(format.serdeProperties());
-    properties.put(LINES_PROPERTY, text.toString());
+    properties.put(HdfsBatchSourceFactory.INLINE_LINES_PROPERTY, text.toString());
     long length = text.length();
     text.setLength(0);
     return new Split(
@@ -97,10 +93,5 @@ final class InlineRowSplits {
         partition.values(),
         OptionalInt.empty(),
         KindDetails.PLAIN);
-  }
-
-  /** Returns the lines of a split, or null if the split refers to a file. */
-  static @Nullable String linesOf(Split split) {
-    return split.storage().serdeProperties().get(LINES_PROPERTY);
   }
 }

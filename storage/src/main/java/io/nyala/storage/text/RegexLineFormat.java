@@ -21,8 +21,8 @@ import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.Vector;
 import io.nyala.storage.format.Decimal128Converter;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.format.TextTruncation;
-import io.nyala.storage.metastore.model.StorageFormats;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -142,7 +142,7 @@ final class RegexLineFormat implements LineFormat {
   }
 
   private static boolean isHiveContribSerde(StorageFormat storage) {
-    return storage.serdeLibrary().equals(StorageFormats.CONTRIB_REGEX_SERDE);
+    return storage.serdeLibrary().equals(SerdeClasses.CONTRIB_REGEX_SERDE);
   }
 
   /**

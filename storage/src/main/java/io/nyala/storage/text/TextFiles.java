@@ -2,7 +2,7 @@ package io.nyala.storage.text;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.format.SerdeClasses;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +26,7 @@ public final class TextFiles {
   public static void requireSupportedProperties(StorageFormat storage) {
     switch (storage.kind()) {
       case TEXT, SEQUENCE -> {
-        if (StorageFormats.isRegex(storage)) {
+        if (SerdeClasses.isRegex(storage)) {
           var unused = RegexLineFormat.countGroups(storage);
         } else {
           var unused = TextLayout.of(storage);
@@ -57,7 +57,7 @@ public final class TextFiles {
    *     column's type
    */
   public static void requireReadableColumn(Column column, StorageFormat storage) {
-    if (StorageFormats.isRegex(storage)) {
+    if (SerdeClasses.isRegex(storage)) {
       RegexLineFormat.requireSupportedType(storage, column.name(), column.type());
     }
   }

@@ -3,7 +3,7 @@ package io.nyala.storage.text;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.format.SerdeClasses;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ public record TextLayout(
           ErrorCode.NOT_SUPPORTED,
           "LINES TERMINATED BY only supports newline '\\n' right now, not '" + line + "'");
     }
-    if (StorageFormats.isMultiDelimited(storage)) {
+    if (SerdeClasses.isMultiDelimited(storage)) {
       // Hive's MultiDelimitSerDe ignores four settings, so use their defaults: whether the last
       // column takes the rest of the line, extended boolean literals, Base64 decoding, and
       // timestamp formats.

@@ -17,7 +17,7 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.FileReader;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.format.SerdeClasses;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,7 +79,7 @@ public final class TextReader implements FileReader {
     this.columns = scan.outputColumns().stream().filter(ScanColumn::isStored).toList();
     if (storage.kind() == StorageFormat.Kind.JSON) {
       this.format = new JsonLineFormat(columns, storage.serdeProperties(), false);
-    } else if (StorageFormats.isRegex(storage)) {
+    } else if (SerdeClasses.isRegex(storage)) {
       EvaluationContext evaluation =
           EvaluationContext.of(context.constants(), context.cancellation());
       this.format = new RegexLineFormat(scan, columns, storage, split, evaluation);

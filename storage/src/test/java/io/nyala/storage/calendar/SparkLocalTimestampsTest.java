@@ -12,7 +12,6 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.storage.metastore.model.FileFormat;
-import io.nyala.storage.metastore.model.StorageFormats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -82,7 +81,7 @@ class SparkLocalTimestampsTest {
               .append("instant", JULIAN_MICROS)
               .append("local", GREGORIAN_MICROS));
     }
-    assertBothAreFirstOfMarch(file, StorageFormats.parquet(Map.of()));
+    assertBothAreFirstOfMarch(file, FileFormat.PARQUET.toStorageFormat(Map.of()));
   }
 
   @Test

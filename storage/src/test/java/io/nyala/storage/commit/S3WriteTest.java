@@ -4,8 +4,8 @@ import static io.nyala.storage.StorageFixture.columns;
 import static io.nyala.storage.StorageFixture.config;
 import static io.nyala.storage.StorageFixture.context;
 import static io.nyala.storage.StorageFixture.drain;
-import static io.nyala.storage.StorageFixture.orcTable;
 import static io.nyala.storage.StorageFixture.scan;
+import static io.nyala.storage.metastore.model.NewTables.orcTable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.metastore.model.FileFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -83,7 +83,7 @@ class DamagedStripesTest {
     return read(
         config(),
         scan(columns("id", DataType.BIGINT), Map.of()),
-        whole(file, StorageFormats.orc(Map.of())),
+        whole(file, FileFormat.ORC.toStorageFormat(Map.of())),
         30);
   }
 

@@ -19,7 +19,7 @@ import io.nyala.spi.expression.Expression.Special;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.config.StorageConfig;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.metastore.model.FileFormat;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rows are found in files whose writers left out or got wrong what readers skip rows by. */
 class FaultyOrcWritersTest {
-  private static final StorageFormat ORC = StorageFormats.orc(Map.of());
+  private static final StorageFormat ORC = FileFormat.ORC.toStorageFormat(Map.of());
   private static final DataType.DecimalType MONEY = new DataType.DecimalType(10, 2);
   private static final List<Column> COLUMNS =
       columns(

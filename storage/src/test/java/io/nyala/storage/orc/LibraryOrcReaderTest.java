@@ -31,7 +31,7 @@ import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.TestMemory;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.metastore.model.FileFormat;
 import io.nyala.storage.split.HdfsBatchSourceFactory;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -56,7 +56,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LibraryOrcReaderTest {
-  private static final StorageFormat ORC = StorageFormats.orc(Map.of());
+  private static final StorageFormat ORC = FileFormat.ORC.toStorageFormat(Map.of());
   private static final DataType.DecimalType MONEY = new DataType.DecimalType(12, 2);
   private static final List<Column> COLUMNS =
       columns("id", DataType.BIGINT, "name", DataType.STRING, "day", DataType.DATE, "price", MONEY);

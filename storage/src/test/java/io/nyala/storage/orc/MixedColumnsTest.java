@@ -23,7 +23,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.storage.Rows;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.ColumnView;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.metastore.model.FileFormat;
 import io.nyala.storage.split.HdfsBatchSourceFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * what orc-core gives of all.
  */
 class MixedColumnsTest {
-  private static final StorageFormat ORC = StorageFormats.orc(Map.of());
+  private static final StorageFormat ORC = FileFormat.ORC.toStorageFormat(Map.of());
   private static final StorageConfig OWN = config("nyala.storage.orc.decoders", "true");
   private static final StorageConfig LIBRARY = config("nyala.storage.orc.decoders", "false");
   private static final int ROWS = 20_000;

@@ -26,7 +26,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.TestMemory;
 import io.nyala.storage.config.StorageConfig;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.metastore.model.FileFormat;
 import io.nyala.storage.split.HdfsBatchSourceFactory;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -70,7 +70,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 class OwnDecodersTest {
-  private static final StorageFormat ORC = StorageFormats.orc(Map.of());
+  private static final StorageFormat ORC = FileFormat.ORC.toStorageFormat(Map.of());
   private static final StorageConfig OWN = config("nyala.storage.orc.decoders", "true");
   private static final StorageConfig LIBRARY = config("nyala.storage.orc.decoders", "false");
   private static final int ROWS = 6_000;

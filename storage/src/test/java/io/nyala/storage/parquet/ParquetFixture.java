@@ -14,7 +14,7 @@ import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.Rows;
 import io.nyala.storage.format.ColumnView;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.metastore.model.FileFormat;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -28,7 +28,7 @@ import org.apache.hadoop.fs.FileSystem;
 
 /** Random rows of all types, and files of them that our writer makes. */
 final class ParquetFixture {
-  static final StorageFormat PARQUET = StorageFormats.parquet(Map.of());
+  static final StorageFormat PARQUET = FileFormat.PARQUET.toStorageFormat(Map.of());
 
   static final List<Column> COLUMNS =
       columns(

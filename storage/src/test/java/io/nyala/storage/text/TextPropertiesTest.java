@@ -21,7 +21,6 @@ import io.nyala.storage.Rows;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.metastore.model.FileFormat;
-import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.PartitionValues;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -74,9 +73,15 @@ class TextPropertiesTest {
 
   @Test
   void aByteOrderMarkIsNoData() throws IOException {
-    assertThat(lines(StorageFormats.text(Map.of()), DataType.INT, utf8("\ufeff1\n2\n")))
+    assertThat(
+            lines(
+                FileFormat.TEXTFILE.toStorageFormat(Map.of()), DataType.INT, utf8("\ufeff1\n2\n")))
         .containsExactly(1L, 2L);
-    assertThat(lines(StorageFormats.csv(Map.of()), DataType.STRING, utf8("\ufeff\"a,b\"\n\ufeffc")))
+    assertThat(
+            lines(
+                FileFormat.CSV.toStorageFormat(Map.of()),
+                DataType.STRING,
+                utf8("\ufeff\"a,b\"\n\ufeffc")))
         .containsExactly("a,b", "\ufeffc");
     assertThat(
             lines(
@@ -88,7 +93,8 @@ class TextPropertiesTest {
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
       out.write(utf8("\ufeff7"));
     }
-    assertThat(values(packed, StorageFormats.text(Map.of()), DataType.INT, Map.of()))
+    assertThat(
+            values(packed, FileFormat.TEXTFILE.toStorageFormat(Map.of()), DataType.INT, Map.of()))
         .containsExactly(7L);
   }
 
@@ -100,7 +106,7 @@ class TextPropertiesTest {
       read(
               config(),
               scan(columns("c", DataType.INT), Map.of()),
-              split(file, StorageFormats.text(Map.of()), at, 2),
+              split(file, FileFormat.TEXTFILE.toStorageFormat(Map.of()), at, 2),
               100)
           .forEach(row -> rows.add(row.get(0)));
     }
@@ -136,7 +142,7 @@ class TextPropertiesTest {
   @Test
   void aRecordDelimiterEndsRowsInsteadOfLineEnds() throws IOException {
     String key = "textinputformat.record.delimiter";
-    StorageFormat bar = StorageFormats.text(Map.of(key, "|"));
+    StorageFormat bar = FileFormat.TEXTFILE.toStorageFormat(Map.of(key, "|"));
     assertThat(lines(bar, DataType.STRING, utf8("1|2||3\n|"))).containsExactly("1", "2", "", "3\n");
     assertThat(TextFiles.isSplittable("f", bar, Map.of())).isFalse();
 
@@ -144,7 +150,7 @@ class TextPropertiesTest {
     List<String> rows = IntStream.range(0, 200_000).mapToObj(i -> i + "<").toList();
     Path file = Files.writeString(directory.resolve("d"), "head<>" + String.join("<>", rows));
     Map<String, String> table = Map.of(key, "<>", "skip.header.line.count", "1");
-    StorageFormat text = StorageFormats.text(Map.of());
+    StorageFormat text = FileFormat.TEXTFILE.toStorageFormat(Map.of());
     assertThat(values(file, text, DataType.STRING, table)).isEqualTo(rows);
     assertThat(write(text, table, "a\nb", "c")).hasContent("<>a\nb<>c<>");
   }
@@ -152,7 +158,7 @@ class TextPropertiesTest {
   @Test
   void mapsKeepTheFirstEntryOfEachKey() throws IOException {
     StorageFormat format =
-        StorageFormats.text(Map.of("collection.delim", ",", "mapkey.delim", ":"));
+        FileFormat.TEXTFILE.toStorageFormat(Map.of("collection.delim", ",", "mapkey.delim", ":"));
     DataType type = new DataType.MapType(DataType.INT, DataType.STRING);
     assertThat(lines(format, type, utf8("1:a,x:b,01:c,2:d\n\\N:e\n\\N\n1:f\n")))
         .isEqualTo(lines(format, type, utf8("1:a,2:d\n\n\\N\n1:f\n")));
@@ -183,8 +189,8 @@ class TextPropertiesTest {
     Map<String, String> encoding = Map.of("serialization.encoding", name);
     for (StorageFormat format :
         List.of(
-            StorageFormats.text(encoding),
-            StorageFormats.csv(encoding),
+            FileFormat.TEXTFILE.toStorageFormat(encoding),
+            FileFormat.CSV.toStorageFormat(encoding),
             FileFormat.JSON.toStorageFormat(encoding),
             FileFormat.SEQUENCEFILE.toStorageFormat(encoding))) {
       Path file = write(format, Map.of(), written, "a");
@@ -206,7 +212,8 @@ class TextPropertiesTest {
   @ParameterizedTest
   @CsvSource({"UTF-16, line ends", "IBM037, line ends", "nonsense, not a known character set"})
   void characterSetsThatCannotBeReadAreRefused(String name, String reason) {
-    StorageFormat format = StorageFormats.text(Map.of("serialization.encoding", name));
+    StorageFormat format =
+        FileFormat.TEXTFILE.toStorageFormat(Map.of("serialization.encoding", name));
     assertThatThrownBy(() -> lines(format, DataType.STRING, utf8("a")))
         .isInstanceOf(NyalaException.class)
         .hasMessageContaining("serialization.encoding")
@@ -236,7 +243,7 @@ class TextPropertiesTest {
     String json = "{\"c\":\"" + text + "\"}";
     for (Object value :
         List.of(
-            lines(StorageFormats.text(formats), DataType.TIMESTAMP, utf8(text)),
+            lines(FileFormat.TEXTFILE.toStorageFormat(formats), DataType.TIMESTAMP, utf8(text)),
             lines(FileFormat.JSONFILE.toStorageFormat(formats), DataType.TIMESTAMP, utf8(json)))) {
       assertThat((List<?>) value)
           .extracting(
@@ -247,7 +254,8 @@ class TextPropertiesTest {
 
   @Test
   void patternsThatAreNoneAreRefused() {
-    StorageFormat format = StorageFormats.text(Map.of("timestamp.formats", "yyyy-bb"));
+    StorageFormat format =
+        FileFormat.TEXTFILE.toStorageFormat(Map.of("timestamp.formats", "yyyy-bb"));
     assertThatThrownBy(() -> lines(format, DataType.TIMESTAMP, utf8("a")))
         .hasMessageContaining("timestamp.formats")
         .hasMessageContaining("yyyy-bb");
@@ -257,7 +265,7 @@ class TextPropertiesTest {
   @Test
   void blanksBesideNumbers() throws IOException {
     byte[] lines = utf8("12 \n 13\n\t14 \n1 5\n");
-    StorageFormat text = StorageFormats.text(Map.of());
+    StorageFormat text = FileFormat.TEXTFILE.toStorageFormat(Map.of());
     assertThat(lines(text, new DataType.DecimalType(10, 2), lines).toString())
         .isEqualTo("[12.00, 13.00, 14.00, null]");
     assertThat(lines(text, new DataType.DecimalType(30, 2), lines).toString())
@@ -269,10 +277,10 @@ class TextPropertiesTest {
   @Test
   void binaryIsBase64OrWhatItIs() throws IOException {
     byte[] lines = utf8("YWJj\namerican history\nYW Jj\na-b_\n");
-    assertThat(lines(StorageFormats.text(Map.of()), DataType.BINARY, lines))
+    assertThat(lines(FileFormat.TEXTFILE.toStorageFormat(Map.of()), DataType.BINARY, lines))
         .containsExactly(hex("abc"), hex("american history"), hex("YW Jj"), hex("a-b_"));
     Map<String, String> raw = Map.of("hive.serialization.decode.binary.as.base64", "false");
-    assertThat(lines(StorageFormats.text(raw), DataType.BINARY, utf8("YWJj")))
+    assertThat(lines(FileFormat.TEXTFILE.toStorageFormat(raw), DataType.BINARY, utf8("YWJj")))
         .containsExactly(hex("YWJj"));
   }
 
@@ -302,7 +310,7 @@ class TextPropertiesTest {
   void quotedLinesAreCutAsByHive(String line, String characters, String expected)
       throws IOException {
     StorageFormat format =
-        StorageFormats.csv(
+        FileFormat.CSV.toStorageFormat(
             Map.of(
                 "separatorChar", characters.substring(0, 1),
                 "quoteChar", characters.substring(1, 2),
@@ -324,7 +332,7 @@ class TextPropertiesTest {
         text.append("ab\"\\,' é".charAt(random.nextInt(8)));
       }
       Map<String, String> escape = Map.of("escapeChar", i % 2 == 0 ? "\"" : "'");
-      StorageFormat format = StorageFormats.csv(escape);
+      StorageFormat format = FileFormat.CSV.toStorageFormat(escape);
       assertThat(
               values(
                   write(format, Map.of(), text.toString(), "x"), format, DataType.STRING, Map.of()))
@@ -334,7 +342,8 @@ class TextPropertiesTest {
 
   @Test
   void oneCharacterHasOneMeaning() {
-    StorageFormat format = StorageFormats.csv(Map.of("quoteChar", "'", "escapeChar", "'"));
+    StorageFormat format =
+        FileFormat.CSV.toStorageFormat(Map.of("quoteChar", "'", "escapeChar", "'"));
     assertThatThrownBy(() -> lines(format, DataType.STRING, utf8("a")))
         .hasMessageContaining("escapeChar");
   }
@@ -343,7 +352,7 @@ class TextPropertiesTest {
   @Test
   void parametersOfTheTableComeBeforeThoseOfItsSerde() throws IOException {
     Path file = Files.write(directory.resolve("f"), utf8("1;2,3\n"));
-    StorageFormat format = StorageFormats.text(Map.of("field.delim", ","));
+    StorageFormat format = FileFormat.TEXTFILE.toStorageFormat(Map.of("field.delim", ","));
     assertThat(values(file, format, DataType.STRING, Map.of("field.delim", ";")))
         .containsExactly("1");
   }

@@ -14,7 +14,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.storage.config.StorageConfig;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.metastore.model.FileFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
@@ -31,7 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TextReaderTest {
-  private static final StorageFormat COMMA = StorageFormats.text(Map.of("field.delim", ","));
+  private static final StorageFormat COMMA =
+      FileFormat.TEXTFILE.toStorageFormat(Map.of("field.delim", ","));
   private static final List<Column> TWO = columns("a", DataType.INT, "b", DataType.STRING);
 
   @TempDir Path directory;
@@ -199,7 +200,7 @@ class TextReaderTest {
   @Test
   void escapesAndNullSequence() throws IOException {
     StorageFormat storage =
-        StorageFormats.text(
+        FileFormat.TEXTFILE.toStorageFormat(
             Map.of("field.delim", "|", "escape.delim", "\\", "serialization.null.format", "NULL"));
     Path file = file("t", "1|a\\|b\\\\c\\nd\nNULL|NULL\n2|plain\n");
     assertThat(read(config(), scan(TWO, Map.of()), whole(file, storage), 4096))
@@ -210,7 +211,11 @@ class TextReaderTest {
   void defaultDelimiterIsControlA() throws IOException {
     Path file = file("t", "1\u0001x\n");
     assertThat(
-            read(config(), scan(TWO, Map.of()), whole(file, StorageFormats.text(Map.of())), 4096))
+            read(
+                config(),
+                scan(TWO, Map.of()),
+                whole(file, FileFormat.TEXTFILE.toStorageFormat(Map.of())),
+                4096))
         .containsExactly(asList(1L, "x"));
   }
 
@@ -247,7 +252,9 @@ class TextReaderTest {
         Map.of("skip.header.line.count", "2", "skip.footer.line.count", "2");
     assertThat(read(config(), scan(TWO, parameters), whole(file, COMMA), batchSize))
         .containsExactly(asList(1L, "a"), asList(2L, "b"), asList(3L, "c"));
-    assertThat(TextFiles.isSplittable("t", StorageFormats.text(Map.of()), parameters)).isFalse();
+    assertThat(
+            TextFiles.isSplittable("t", FileFormat.TEXTFILE.toStorageFormat(Map.of()), parameters))
+        .isFalse();
   }
 
   @Test
@@ -258,12 +265,14 @@ class TextReaderTest {
     }
     assertThat(read(config(), scan(TWO, Map.of()), whole(file, COMMA), 4096))
         .containsExactly(asList(1L, "a"), asList(2L, "b"));
-    assertThat(TextFiles.isSplittable("t.gz", StorageFormats.text(Map.of()), Map.of())).isFalse();
+    assertThat(
+            TextFiles.isSplittable("t.gz", FileFormat.TEXTFILE.toStorageFormat(Map.of()), Map.of()))
+        .isFalse();
   }
 
   @Test
   void quotedLinesFollowOpenCsv() throws IOException {
-    StorageFormat csv = StorageFormats.csv(Map.of());
+    StorageFormat csv = FileFormat.CSV.toStorageFormat(Map.of());
     List<Column> three = columns("a", DataType.STRING, "b", DataType.STRING, "c", DataType.STRING);
     Path file =
         file("t", "1,\"x, y\",\"say \"\"hi\"\"\"\n\"a\\\"b\",,\n\nonly\n\"open,x\n1,  \"q\",r\n");

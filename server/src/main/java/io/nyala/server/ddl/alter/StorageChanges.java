@@ -25,6 +25,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.FileFormat;
 import io.nyala.storage.metastore.model.HiveProperty;
@@ -283,8 +284,8 @@ final class StorageChanges {
    */
   private static StorageFormat formatWithSerde(StorageFormat current, SetSerde set) {
     return switch (set.serde()) {
-      case StorageFormats.OPEN_CSV_SERDE -> StorageFormats.csv(set.properties());
-      case StorageFormats.LAZY_SIMPLE_SERDE -> StorageFormats.text(set.properties());
+      case SerdeClasses.OPEN_CSV_SERDE -> StorageFormats.csv(set.properties());
+      case SerdeClasses.LAZY_SIMPLE_SERDE -> StorageFormats.text(set.properties());
       default ->
           FileFormat.ofSerde(set.serde(), Optional.of(current.inputFormat()))
               .orElseThrow(

@@ -9,9 +9,9 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.metastore.model.FileFormat;
 import io.nyala.storage.metastore.model.NewTable;
-import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.text.TextFiles;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class TableClauses {
     Optional<FileFormat> namedFormat = FileFormat.fromKeyword(formatName);
     Optional<String> effectiveSerde =
         clause.inputFormat().isPresent()
-            ? clause.serde().or(() -> Optional.of(StorageFormats.LAZY_SIMPLE_SERDE))
+            ? clause.serde().or(() -> Optional.of(SerdeClasses.LAZY_SIMPLE_SERDE))
             : clause.serde();
     if (effectiveSerde.isPresent() && namedFormat.isPresent()) {
       String serde = effectiveSerde.get();

@@ -2,6 +2,7 @@ package io.nyala.storage.metastore.model;
 
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.StorageFormat.Kind;
+import io.nyala.storage.format.SerdeClasses;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
@@ -17,18 +18,18 @@ public enum FileFormat {
       Kind.TEXT,
       SharedClassNames.TEXT_INPUT_FORMAT,
       SharedClassNames.TEXT_OUTPUT_FORMAT,
-      StorageFormats.LAZY_SIMPLE_SERDE),
+      SerdeClasses.LAZY_SIMPLE_SERDE),
   /** Text files that are declared with ROW FORMAT SERDE OpenCSVSerde. */
   CSV(
       Kind.CSV,
       SharedClassNames.TEXT_INPUT_FORMAT,
       SharedClassNames.TEXT_OUTPUT_FORMAT,
-      StorageFormats.OPEN_CSV_SERDE),
+      SerdeClasses.OPEN_CSV_SERDE),
   ORC(
       Kind.ORC,
       "org.apache.hadoop.hive.ql.io.orc.OrcInputFormat",
       "org.apache.hadoop.hive.ql.io.orc.OrcOutputFormat",
-      StorageFormats.ORC_SERDE,
+      SerdeClasses.ORC_SERDE,
       "ORCFILE"),
   PARQUET(
       Kind.PARQUET,
@@ -51,31 +52,31 @@ public enum FileFormat {
       Kind.SEQUENCE,
       "org.apache.hadoop.mapred.SequenceFileInputFormat",
       "org.apache.hadoop.hive.ql.io.HiveSequenceFileOutputFormat",
-      StorageFormats.LAZY_SIMPLE_SERDE),
+      SerdeClasses.LAZY_SIMPLE_SERDE),
 
   /** Text files whose lines are split into columns by a regular expression. */
-  REGEX(TEXTFILE, StorageFormats.REGEX_SERDE),
+  REGEX(TEXTFILE, SerdeClasses.REGEX_SERDE),
 
   /** Like {@link #REGEX}, in sequence files. */
-  REGEX_SEQUENCE(SEQUENCEFILE, StorageFormats.REGEX_SERDE),
+  REGEX_SEQUENCE(SEQUENCEFILE, SerdeClasses.REGEX_SERDE),
 
   /** Like {@link #REGEX}, with the SerDe class from Hive's contrib module. */
-  CONTRIB_REGEX(TEXTFILE, StorageFormats.CONTRIB_REGEX_SERDE),
+  CONTRIB_REGEX(TEXTFILE, SerdeClasses.CONTRIB_REGEX_SERDE),
 
   /** Like {@link #CONTRIB_REGEX}, in sequence files. */
-  CONTRIB_REGEX_SEQUENCE(SEQUENCEFILE, StorageFormats.CONTRIB_REGEX_SERDE),
+  CONTRIB_REGEX_SEQUENCE(SEQUENCEFILE, SerdeClasses.CONTRIB_REGEX_SERDE),
 
   /** Text files whose field delimiter may have several characters. */
-  MULTI_DELIMIT(TEXTFILE, StorageFormats.MULTI_DELIMIT_SERDE),
+  MULTI_DELIMIT(TEXTFILE, SerdeClasses.MULTI_DELIMIT_SERDE),
 
   /** Like {@link #MULTI_DELIMIT}, in sequence files. */
-  MULTI_DELIMIT_SEQUENCE(SEQUENCEFILE, StorageFormats.MULTI_DELIMIT_SERDE),
+  MULTI_DELIMIT_SEQUENCE(SEQUENCEFILE, SerdeClasses.MULTI_DELIMIT_SERDE),
 
   /** Like {@link #MULTI_DELIMIT}, with the SerDe class from Hive's contrib module. */
-  CONTRIB_MULTI_DELIMIT(TEXTFILE, StorageFormats.CONTRIB_MULTI_DELIMIT_SERDE),
+  CONTRIB_MULTI_DELIMIT(TEXTFILE, SerdeClasses.CONTRIB_MULTI_DELIMIT_SERDE),
 
   /** Like {@link #CONTRIB_MULTI_DELIMIT}, in sequence files. */
-  CONTRIB_MULTI_DELIMIT_SEQUENCE(SEQUENCEFILE, StorageFormats.CONTRIB_MULTI_DELIMIT_SERDE),
+  CONTRIB_MULTI_DELIMIT_SEQUENCE(SEQUENCEFILE, SerdeClasses.CONTRIB_MULTI_DELIMIT_SERDE),
   AVRO(
       Kind.AVRO,
       "org.apache.hadoop.hive.ql.io.avro.AvroContainerInputFormat",
@@ -86,7 +87,7 @@ public enum FileFormat {
       Kind.RCFILE,
       "org.apache.hadoop.hive.ql.io.RCFileInputFormat",
       "org.apache.hadoop.hive.ql.io.RCFileOutputFormat",
-      StorageFormats.BINARY_COLUMNAR_SERDE),
+      SerdeClasses.BINARY_COLUMNAR_SERDE),
   /** RC files whose values are text. */
   RCTEXT(RCFILE, "org.apache.hadoop.hive.serde2.columnar.ColumnarSerDe");
 

@@ -3,6 +3,7 @@ package io.nyala.storage.metastore.model;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.avro.schema.AvroTableSchema;
+import io.nyala.storage.format.SerdeClasses;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +37,7 @@ public final class KafkaColumns {
    * @throws IllegalArgumentException if the Avro schema is invalid
    */
   public static List<Column> derive(List<Column> stored, Map<String, String> properties) {
-    if (StorageFormats.OPEN_CSV_SERDE.equals(properties.getOrDefault(SERDE_KEY, "").strip())) {
+    if (SerdeClasses.OPEN_CSV_SERDE.equals(properties.getOrDefault(SERDE_KEY, "").strip())) {
       return stored.stream()
           .map(column -> new Column(column.name(), DataType.STRING, column.comment()))
           .toList();

@@ -7,6 +7,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
+import io.nyala.storage.format.SerdeClasses;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ public final class RcFileTypeChanges {
 
   /** Returns whether the format uses LazyBinaryColumnarSerDe. */
   public static boolean isBinaryColumnar(StorageFormat format) {
-    return format.serdeLibrary().equals(StorageFormats.BINARY_COLUMNAR_SERDE);
+    return format.serdeLibrary().equals(SerdeClasses.BINARY_COLUMNAR_SERDE);
   }
 
   /** Returns whether values that were written with one type can be read with another. */

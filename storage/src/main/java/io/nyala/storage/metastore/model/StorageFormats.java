@@ -13,23 +13,6 @@ import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
  * writers support.
  */
 public final class StorageFormats {
-  public static final String LAZY_SIMPLE_SERDE =
-      "org.apache.hadoop.hive.serde2.lazy.LazySimpleSerDe";
-  public static final String OPEN_CSV_SERDE = "org.apache.hadoop.hive.serde2.OpenCSVSerde";
-  public static final String REGEX_SERDE = "org.apache.hadoop.hive.serde2.RegexSerDe";
-  public static final String CONTRIB_REGEX_SERDE =
-      "org.apache.hadoop.hive.contrib.serde2.RegexSerDe";
-  public static final String MULTI_DELIMIT_SERDE =
-      "org.apache.hadoop.hive.serde2.MultiDelimitSerDe";
-
-  /** The name of MultiDelimitSerDe before Hive 4.0. */
-  public static final String CONTRIB_MULTI_DELIMIT_SERDE =
-      "org.apache.hadoop.hive.contrib.serde2.MultiDelimitSerDe";
-
-  public static final String BINARY_COLUMNAR_SERDE =
-      "org.apache.hadoop.hive.serde2.columnar.LazyBinaryColumnarSerDe";
-  public static final String ORC_SERDE = "org.apache.hadoop.hive.ql.io.orc.OrcSerde";
-
   private static final String TEXT_OUTPUT_FORMAT =
       "org.apache.hadoop.hive.ql.io.HiveIgnoreKeyTextOutputFormat";
 
@@ -60,21 +43,6 @@ public final class StorageFormats {
   /** Returns the format of ROW FORMAT SERDE OpenCSVSerde with STORED AS TEXTFILE. */
   public static StorageFormat csv(Map<String, String> serdeProperties) {
     return FileFormat.CSV.toStorageFormat(serdeProperties);
-  }
-
-  /**
-   * Returns whether the format uses RegexSerDe, which reads each column from a capturing group of a
-   * regular expression.
-   */
-  public static boolean isRegex(StorageFormat format) {
-    return format.serdeLibrary().equals(REGEX_SERDE)
-        || format.serdeLibrary().equals(CONTRIB_REGEX_SERDE);
-  }
-
-  /** Returns whether the delimiter between fields is a string instead of one byte. */
-  public static boolean isMultiDelimited(StorageFormat format) {
-    return format.serdeLibrary().equals(MULTI_DELIMIT_SERDE)
-        || format.serdeLibrary().equals(CONTRIB_MULTI_DELIMIT_SERDE);
   }
 
   /**

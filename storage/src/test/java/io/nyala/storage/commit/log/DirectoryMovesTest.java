@@ -2,7 +2,7 @@ package io.nyala.storage.commit.log;
 
 import static io.nyala.storage.StorageFixture.columns;
 import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.orcTable;
+import static io.nyala.storage.metastore.model.NewTables.orcTable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
