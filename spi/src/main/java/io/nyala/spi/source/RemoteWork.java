@@ -2,6 +2,7 @@ package io.nyala.spi.source;
 
 import io.nyala.spi.catalog.RemoteTable;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Tells an executor what to read from or write to a remote table, such as a Kafka or JDBC table.
@@ -20,5 +21,10 @@ public record RemoteWork(RemoteTable table, Map<String, String> details)
   @Override
   public String kind() {
     return KIND;
+  }
+
+  @Override
+  public Optional<String> signedLocation() {
+    return Optional.of(WriteSpec.remoteLocation(table.name()));
   }
 }

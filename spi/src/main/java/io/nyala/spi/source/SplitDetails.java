@@ -2,6 +2,7 @@ package io.nyala.spi.source;
 
 import io.nyala.spi.expression.Expression.Literal;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link Split} that depends on the kind of its table. */
 public sealed interface SplitDetails
@@ -15,6 +16,11 @@ public sealed interface SplitDetails
    */
   default Map<Integer, Literal> partitionValues() {
     return Map.of();
+  }
+
+  /** Returns the value of the virtual column FILE__PATH; null if the kind has no such column. */
+  default @Nullable String recordedPath() {
+    return null;
   }
 
   /** Returns whether other files list deleted rows of the split. */

@@ -2,6 +2,7 @@ package io.nyala.spi.source;
 
 import io.nyala.spi.catalog.Column;
 import java.util.List;
+import java.util.Optional;
 
 /** The part of a {@link WriteSpec} that depends on the kind of its table. */
 public sealed interface WriteDetails permits KindDetails, AcidWrite, IcebergWrite, RemoteWork {
@@ -54,6 +55,15 @@ public sealed interface WriteDetails permits KindDetails, AcidWrite, IcebergWrit
    */
   default boolean writesOneFilePerBucket() {
     return false;
+  }
+
+  /**
+   * Returns the location that a signed access decision must name, if these details decide where the
+   * rows go. Otherwise the staging location decides, and only a write as another user needs a
+   * decision.
+   */
+  default Optional<String> signedLocation() {
+    return Optional.empty();
   }
 
   /** Returns the details for the task with the given index among the tasks of the write. */

@@ -84,24 +84,6 @@ public final class OrcReaders {
   }
 
   /**
-   * Opens a reader for the split. The scan (the columns to read and the filter) is the same for
-   * every file. To adapt the scan to each file's schema, use the overload that takes a {@link
-   * FileScanChooser}.
-   */
-  public static FileReader open(
-      FileSystem fileSystem,
-      Configuration hadoop,
-      StorageConfig config,
-      ScanSpec scan,
-      Split split,
-      DeletedRowsReader deletes,
-      int batchSize,
-      MemoryContext memory)
-      throws IOException {
-    return open(fileSystem, hadoop, config, fields -> scan, split, deletes, batchSize, memory);
-  }
-
-  /**
    * Opens a reader for the split. First reads the file's tail, which holds the footer and other
    * file metadata. {@code scanForFile} can then adapt the scan to the file's schema.
    *
@@ -113,7 +95,6 @@ public final class OrcReaders {
       StorageConfig config,
       FileScanChooser scanForFile,
       Split split,
-      DeletedRowsReader deletes,
       int batchSize,
       MemoryContext memory)
       throws IOException {
@@ -124,18 +105,7 @@ public final class OrcReaders {
       ScanSpec scan = scanForFile.choose(() -> OrcFields.of(file.getSchema()));
       List<ScanColumn> rowNumberColumns =
           RowNumbers.isRequestedBy(scan) ? List.of(RowNumbers.COLUMN) : List.of();
-      return !(split.details() instanceof AcidRowVisibility)
-          ? open(file, fileSystem, config, scan, split, rowNumberColumns, batchSize, memory)
-          : openTransactional(
-              file,
-              fileSystem,
-              config,
-              scan,
-              split,
-              (AcidRowVisibility) split.details(),
-              deletes,
-              batchSize,
-              memory);
+      return open(file, fileSystem, config, scan, split, rowNumberColumns, batchSize, memory);
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;
@@ -221,9 +191,10 @@ public final class OrcReaders {
     return file;
   }
 
-  private static FileReader openTransactional(
-      ReaderImpl file,
+  /** Opens a reader that returns only the visible rows of a file of a full ACID table. */
+  public static FileReader openTransactional(
       FileSystem fileSystem,
+      Configuration hadoop,
       StorageConfig config,
       ScanSpec scan,
       Split split,
@@ -232,9 +203,12 @@ public final class OrcReaders {
       int batchSize,
       MemoryContext memory)
       throws IOException {
+    OrcFile.ReaderOptions options = createReaderOptions(fileSystem, hadoop, split);
+    ReaderImpl file = openOrFailIfNotOrc(fileSystem, split, options);
     MemoryContext account = memory.createChild("deleted rows");
     boolean filtered = false;
     try {
+      StripeCheck.requireConsistentFooter(options.getOrcTail(), split.path());
       RequiredKeyColumns keys =
           RequiredKeyColumns.of(
               file, split.path(), versions, deletes.read(account), rowIdPositionInOutput(scan));
@@ -244,6 +218,9 @@ public final class OrcReaders {
       return keys.visibleRowFilter() == null
           ? reader
           : new FilteredReader(reader, keys.visibleRowFilter(), account);
+    } catch (IOException | RuntimeException e) {
+      file.close();
+      throw e;
     } finally {
       if (!filtered) {
         account.close();

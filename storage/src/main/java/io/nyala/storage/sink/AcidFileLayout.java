@@ -31,14 +31,14 @@ import org.apache.hadoop.fs.Path;
  *   <li>inserted rows
  * </ol>
  */
-final class AcidFileLayout implements FileLayout {
+public final class AcidFileLayout implements FileLayout {
   private static final int MAX_BUCKETS = AcidFileNames.MAX_BUCKET_OR_STATEMENT_NUMBER + 1;
   private static final int FIRST_UPDATE_SLOT = MAX_BUCKETS;
   private static final int FIRST_INSERT_SLOT = 2 * MAX_BUCKETS;
 
   /** Opens a writer for an ORC file of ACID events, which are inserts or deletes with row keys. */
   @FunctionalInterface
-  interface EventWriterFactory {
+  public interface EventWriterFactory {
     FileWriter open(Path file, AcidEventEncoder events) throws IOException;
   }
 
@@ -59,7 +59,8 @@ final class AcidFileLayout implements FileLayout {
   private long lastBucketId;
   private long lastRowId;
 
-  AcidFileLayout(WriteSpec writeSpec, AcidWrite acidWrite, EventWriterFactory writerFactory) {
+  public AcidFileLayout(
+      WriteSpec writeSpec, AcidWrite acidWrite, EventWriterFactory writerFactory) {
     this.writeSpec = writeSpec;
     this.acidWrite = acidWrite;
     this.writerFactory = writerFactory;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * occurrence. Partitions are looked up by a hash of their values, without creating an object for
  * each row. Not thread-safe.
  */
-final class DynamicPartitions {
+public final class DynamicPartitions {
   private final String staticPartition;
   private final List<Column> dynamicColumns;
   private final int maxPartitions;
@@ -71,7 +71,7 @@ final class DynamicPartitions {
    */
   @SuppressWarnings(
       "ArrayRecordComponent") // Arrays break equals(), but nothing calls equals() on this record.
-  record Partition(
+  public record Partition(
       int hash,
       String name,
       List<String> values,

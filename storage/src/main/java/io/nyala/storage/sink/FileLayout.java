@@ -14,7 +14,7 @@ import org.apache.hadoop.fs.Path;
  * that are open in one partition; for example, each bucket is a slot. A slot has at most one open
  * file at a time. Not thread-safe.
  */
-interface FileLayout {
+public interface FileLayout {
   /** The slot number of a row that is not written to any file. */
   int NO_SLOT = -1;
 
@@ -80,8 +80,8 @@ interface FileLayout {
   default void onFileCompleted(FileWriter writer) {}
 
   /**
-   * Returns the encoded descriptions of the written files and deleted rows of an Iceberg table;
-   * empty for other tables. The sink reports them in {@link SinkReport#icebergRecords}. Called
+   * Returns the encoded descriptions of the written files and deleted rows, for a kind whose commit
+   * lists them in its metadata. The sink reports them in {@link SinkReport#icebergRecords}. Called
    * after all files were completed.
    */
   default List<ByteString> icebergRecords() {

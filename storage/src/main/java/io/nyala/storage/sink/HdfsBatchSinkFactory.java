@@ -5,10 +5,9 @@ import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessDecision;
-import io.nyala.spi.source.AcidWrite;
 import io.nyala.spi.source.BatchSink;
 import io.nyala.spi.source.BatchSinkFactory;
-import io.nyala.spi.source.IcebergWrite;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.TypeKind;
@@ -17,7 +16,6 @@ import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.filesystem.UploadingFileSystem;
 import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.hdfs.HdfsAccess;
-import io.nyala.storage.iceberg.files.IcebergFileFactory;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.orc.OrcFileWriter;
 import io.nyala.storage.parquet.ParquetTableWriter;
@@ -59,20 +57,59 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
   }
 
   @Override
-  public BatchSinkFactory actingAs(AccessDecision decision) {
+  public HdfsBatchSinkFactory actingAs(AccessDecision decision) {
     return new HdfsBatchSinkFactory(hdfs.asUser(decision.hdfsUser()), config, executor);
   }
 
+  /** Returns the access to HDFS as the user who writes the files. */
+  public HdfsAccess hdfs() {
+    return hdfs;
+  }
+
+  public StorageConfig config() {
+    return config;
+  }
+
   /**
-   * Opens a sink.
+   * Opens a sink for plain files.
    *
    * @throws NyalaException NOT_SUPPORTED for tables that cannot be written
    */
   @Override
   public BatchSink open(WriteSpec write, String taskAttempt, SourceContext context) {
+    if (!write.details().equals(KindDetails.PLAIN)) {
+      throw new IllegalArgumentException(write.table() + " is not a plain table");
+    }
     if (write.statistics().writesNoFiles()) {
       return new StatisticsSink(write, context);
     }
+    String prefix = StagingSink.filePrefix(context.constants().queryId(), taskAttempt);
+    return openStaged(
+        write,
+        taskAttempt,
+        context,
+        fileSystems -> new HiveFileLayout(write, prefix, writerFactory(write, fileSystems)));
+  }
+
+  /** Opens a sink whose layout creates the files at their final paths. */
+  public BatchSink open(
+      WriteSpec write, String taskAttempt, SourceContext context, FileLayout layout) {
+    return new StagingSink(
+        write, taskAttempt, context, layout, hdfs, executor, config.write(), () -> 0);
+  }
+
+  /**
+   * Opens a sink whose files stay in the staging directory until the commit.
+   *
+   * @param createLayout receives the function that returns the file system for a new file
+   */
+  public BatchSink openStaged(
+      WriteSpec write,
+      String taskAttempt,
+      SourceContext context,
+      Function<Function<Path, FileSystem>, FileLayout> createLayout) {
+    requireWritable(write);
+
     // Insert-only tables cannot use multipart uploads to an object store. An upload computes the
     // file's final path from its staged path. The files of an insert-only table belong in a delta
     // directory, but their staged paths do not contain that directory. The upload would thus put
@@ -80,18 +117,9 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
     boolean isInsertOnly =
         TransactionalType.of(write.tableParameters()) == TransactionalType.INSERT_ONLY;
     Optional<UploadingFileSystem> uploads =
-        write.details() instanceof IcebergWrite || isInsertOnly
-            ? Optional.empty()
-            : uploadingFileSystem(new Path(write.stagingLocation()));
+        isInsertOnly ? Optional.empty() : uploadingFileSystem(new Path(write.stagingLocation()));
     FileLayout layout =
-        write.details() instanceof IcebergWrite
-            ? new IcebergFileLayout(
-                write, new IcebergFileFactory(hdfs, config, write), context.constants().queryId())
-            : hiveLayout(
-                write,
-                taskAttempt,
-                context,
-                path -> uploads.isPresent() ? uploads.get() : hdfs.fileSystem(path));
+        createLayout.apply(path -> uploads.isPresent() ? uploads.get() : hdfs.fileSystem(path));
     return new StagingSink(
         write,
         taskAttempt,
@@ -116,49 +144,26 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
                     hdfs.fileSystem(staging), uploads, hdfs.fileSystems()::followViewFsLink));
   }
 
-  private FileLayout hiveLayout(
-      WriteSpec write,
-      String taskAttempt,
-      SourceContext context,
-      Function<Path, FileSystem> fileSystemForPath) {
-    requireWritable(write);
-    StagingSink.WriterFactory writerFactory =
-        switch (write.storage().kind()) {
-          case ORC ->
-              path ->
-                  OrcFileWriter.create(
-                      fileSystemForPath.apply(path), hdfs.configuration(), config, write, path);
-          case PARQUET ->
-              path -> ParquetTableWriter.create(fileSystemForPath.apply(path), config, write, path);
-          case TEXT, SEQUENCE ->
-              path -> TextFileWriter.create(fileSystemForPath.apply(path), write, path);
-          case JSON -> path -> JsonFileWriter.create(fileSystemForPath.apply(path), write, path);
-          case CSV -> path -> CsvFileWriter.create(fileSystemForPath.apply(path), write, path);
-          case AVRO -> path -> AvroFileWriter.create(fileSystemForPath.apply(path), write, path);
-          case RCFILE -> path -> RcFileWriter.create(fileSystemForPath.apply(path), write, path);
-          case UNSUPPORTED ->
-              throw notWritableError(
-                  write,
-                  "its format is "
-                      + write.storage().serdeLibrary()
-                      + ", which Nyala does not support");
-        };
-    return write.details() instanceof AcidWrite
-        ? new AcidFileLayout(
-            write,
-            (AcidWrite) write.details(),
-            (path, events) ->
-                OrcFileWriter.create(
-                    fileSystemForPath.apply(path),
-                    hdfs.configuration(),
-                    config,
-                    write,
-                    path,
-                    events))
-        : new HiveFileLayout(
-            write,
-            StagingSink.filePrefix(context.constants().queryId(), taskAttempt),
-            writerFactory);
+  private StagingSink.WriterFactory writerFactory(
+      WriteSpec write, Function<Path, FileSystem> fileSystemForPath) {
+    return switch (write.storage().kind()) {
+      case ORC ->
+          path ->
+              OrcFileWriter.create(
+                  fileSystemForPath.apply(path), hdfs.configuration(), config, write, path);
+      case PARQUET ->
+          path -> ParquetTableWriter.create(fileSystemForPath.apply(path), config, write, path);
+      case TEXT, SEQUENCE ->
+          path -> TextFileWriter.create(fileSystemForPath.apply(path), write, path);
+      case JSON -> path -> JsonFileWriter.create(fileSystemForPath.apply(path), write, path);
+      case CSV -> path -> CsvFileWriter.create(fileSystemForPath.apply(path), write, path);
+      case AVRO -> path -> AvroFileWriter.create(fileSystemForPath.apply(path), write, path);
+      case RCFILE -> path -> RcFileWriter.create(fileSystemForPath.apply(path), write, path);
+      case UNSUPPORTED ->
+          throw notWritableError(
+              write,
+              "its format is " + write.storage().serdeLibrary() + ", which Nyala does not support");
+    };
   }
 
   /**

@@ -25,7 +25,7 @@ import org.apache.hadoop.fs.Path;
  * that a commit lists. For UPDATE, DELETE and MERGE, this class also records the data file and row
  * position of each changed row.
  */
-final class IcebergFileLayout implements FileLayout {
+public final class IcebergFileLayout implements FileLayout {
   /**
    * Number of batches between two measurements of the heap size of {@link #changedRowPositions}.
    */
@@ -49,11 +49,12 @@ final class IcebergFileLayout implements FileLayout {
   private long batchCount;
   private long changedRowPositionsHeapBytes;
 
-  IcebergFileLayout(WriteSpec writeSpec, IcebergFileFactory fileFactory, String queryId) {
+  public IcebergFileLayout(WriteSpec writeSpec, IcebergFileFactory fileFactory, String queryId) {
     this.writeSpec = writeSpec;
     this.fileFactory = fileFactory;
     this.changedRowPositions = new ChangedRowPositions(writeSpec.table());
-    this.filePrefix = StagingSink.filePrefix(queryId) + UUID.randomUUID() + "-";
+    this.filePrefix =
+        HdfsBatchSinkFactory.queryMarkerInFileNames(queryId) + UUID.randomUUID() + "-";
   }
 
   @Override

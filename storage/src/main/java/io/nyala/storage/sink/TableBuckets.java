@@ -8,12 +8,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Computes the bucket number of each row that is written to a table. Not thread-safe. */
-final class TableBuckets {
+public final class TableBuckets {
   private final int bucketCount;
   private final int[] bucketColumnIndexes;
   private final BucketNumbers bucketNumbers;
 
-  TableBuckets(WriteSpec write) {
+  public TableBuckets(WriteSpec write) {
     List<String> names = write.columns().stream().map(Column::name).toList();
     this.bucketCount = write.buckets().map(BucketSpec::count).orElse(1);
     this.bucketColumnIndexes =
@@ -29,7 +29,7 @@ final class TableBuckets {
   }
 
   /** Returns the number of buckets; 1 for a table without buckets. */
-  int count() {
+  public int count() {
     return bucketCount;
   }
 
@@ -38,7 +38,7 @@ final class TableBuckets {
    *
    * @param defaultBucket the bucket of all rows if the table has no buckets
    */
-  int[] bucketsOf(ColumnView[] columns, int size, int defaultBucket) {
+  public int[] bucketsOf(ColumnView[] columns, int size, int defaultBucket) {
     int[] buckets = new int[size];
     if (bucketColumnIndexes.length == 0) {
       Arrays.fill(buckets, defaultBucket);

@@ -6,27 +6,25 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.security.AccessDecision;
-import io.nyala.spi.source.AcidRowVisibility;
 import io.nyala.spi.source.BatchSource;
 import io.nyala.spi.source.BatchSourceFactory;
-import io.nyala.spi.source.IcebergFile;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.Split;
+import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.storage.acid.DeletedRows;
 import io.nyala.storage.acid.DeletedRowsCache;
 import io.nyala.storage.avro.AvroReader;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.filesystem.FileIdentity;
+import io.nyala.storage.format.FileReader;
 import io.nyala.storage.hdfs.FileCache;
 import io.nyala.storage.hdfs.FileCache.FileVersion;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.IoPools;
 import io.nyala.storage.hdfs.TailPrefetchFileSystem;
-import io.nyala.storage.iceberg.rows.IcebergReaders;
-import io.nyala.storage.orc.DeleteDeltaReader;
 import io.nyala.storage.orc.OrcReaders;
 import io.nyala.storage.parquet.ParquetReaders;
 import io.nyala.storage.rcfile.RcFileReader;
@@ -37,12 +35,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hdfs.client.HdfsDataInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens readers for files of every supported format. A process creates one factory. {@link
@@ -64,8 +64,15 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
   private final FileCache fileCache;
   private final DeletedRowsCache deletedRowsCache;
 
-  /** The HDFS user who reads the files; empty for the service's own user. */
-  private final String hdfsUser;
+  /** Opens the reader of a split's file, on an I/O thread unless the whole file is cached. */
+  @FunctionalInterface
+  public interface FileOpener {
+    /**
+     * @param fileSystem serves the file, which is unchanged since planning
+     * @param memory accounts for the reader's buffers
+     */
+    FileReader open(FileSystem fileSystem, MemoryContext memory) throws IOException;
+  }
 
   /**
    * Creates a factory that reads files as the user that Nyala itself runs as.
@@ -108,7 +115,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     this.hdfs = hdfs;
     this.config = config;
     this.executorForHost = executorForHost;
-    this.hdfsUser = "";
+
     long configuredCacheBytes = config.read().fileCacheBytes();
     this.fileCache =
         new FileCache(
@@ -127,27 +134,108 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     this.executorForHost = original.executorForHost;
     this.fileCache = original.fileCache;
     this.deletedRowsCache = original.deletedRowsCache;
-    this.hdfsUser = hdfsUser;
   }
 
   @Override
-  public BatchSourceFactory actingAs(AccessDecision decision) {
-    return decision.hdfsUser().equals(hdfsUser)
+  public HdfsBatchSourceFactory actingAs(AccessDecision decision) {
+    return decision.hdfsUser().equals(hdfs.user())
         ? this
         : new HdfsBatchSourceFactory(this, decision.hdfsUser());
   }
 
+  /** Returns the access to HDFS as the user who reads the files. */
+  public HdfsAccess hdfs() {
+    return hdfs;
+  }
+
+  public StorageConfig config() {
+    return config;
+  }
+
+  public DeletedRowsCache deletedRowsCache() {
+    return deletedRowsCache;
+  }
+
   /**
-   * Opens a reader for a split.
+   * Opens a reader for a plain split.
    *
    * @throws NyalaException NOT_SUPPORTED for formats and column types that cannot be read
    */
   @Override
   public BatchSource open(ScanSpec scan, Split split, SourceContext context) {
+    if (!split.details().equals(KindDetails.PLAIN)) {
+      throw new IllegalArgumentException(split.path() + " is not a plain file");
+    }
+    requireTypesSupported(scan, split, split.storage().kind()::supports);
+    requireOffsetsSupported(scan, split);
+    if (scan.outputColumns().stream().anyMatch(ScanColumn::dependsOnRowPosition)) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "The virtual columns for row position and row lineage cannot be read from an Iceberg"
+              + " metadata table."
+              + " Remove these columns from the query");
+    }
+    Configuration hadoop = hdfs.configuration();
+    int batchSize = context.batchSize();
+    FileOpener opener =
+        switch (split.storage().kind()) {
+          case ORC ->
+              (files, memory) ->
+                  OrcReaders.open(files, hadoop, config, fields -> scan, split, batchSize, memory);
+          case PARQUET ->
+              (files, memory) -> ParquetReaders.open(files, scan, split, batchSize, memory);
+          case AVRO -> (files, memory) -> AvroReader.open(files, scan, split, batchSize);
+          case RCFILE ->
+              (files, memory) -> RcFileReader.open(files, config, scan, split, context, memory);
+          case TEXT, CSV, JSON, SEQUENCE ->
+              (files, memory) -> TextReader.open(files, hadoop, config, scan, split, context);
+          case UNSUPPORTED ->
+              throw new NyalaException(
+                  ErrorCode.NOT_SUPPORTED,
+                  "Files with the input format "
+                      + split.storage().inputFormat()
+                      + " and the SerDe "
+                      + split.storage().serdeLibrary()
+                      + " cannot be read, because Nyala does not support this format");
+        };
+    return start(scan, split, context, opener);
+  }
+
+  /** Opens a source for a file that a kind of table reads with a reader of its own. */
+  public BatchSource open(ScanSpec scan, Split split, SourceContext context, FileOpener opener) {
+    requireTypesSupported(scan, split, type -> true);
+    requireOffsetsSupported(scan, split);
+    return start(scan, split, context, opener);
+  }
+
+  private BatchSource start(ScanSpec scan, Split split, SourceContext context, FileOpener opener) {
+    AtomicLong cachedBytes = new AtomicLong();
+    // Read a cached file on the calling worker thread, unless memory is short. When memory is
+    // short, the reader may have to wait for a reservation, and worker threads must never block.
+    boolean readOnCallingThread = isFullyCached(split) && !context.memory().isNearLimit();
+    MemoryContext memory =
+        readOnCallingThread
+            ? context.memory()
+            : new WaitingMemoryContext(context.memory(), context.cancellation());
+    String lines = inlineLines(split);
+    ReadAheadSource.ReaderOpener reader =
+        lines != null
+            ? () -> TextReader.of(lines, config, scan, split, context)
+            : () ->
+                opener.open(
+                    isCacheable(split)
+                        ? cachingFileSystem(split, cachedBytes, memory)
+                        : requireUnchanged(split),
+                    memory);
+    Executor executor =
+        readOnCallingThread ? Runnable::run : executorForHost.apply(firstHostOf(split));
+    return new ReadAheadSource(reader, scan, split, context, executor, cachedBytes, false).start();
+  }
+
+  private static void requireTypesSupported(
+      ScanSpec scan, Split split, Predicate<DataType> isSupported) {
     for (ScanColumn column : scan.outputColumns()) {
-      if (column.type().kind() == TypeKind.UNSUPPORTED
-          || (!(split.details() instanceof IcebergFile)
-              && !split.storage().kind().supports(column.type()))) {
+      if (column.type().kind() == TypeKind.UNSUPPORTED || !isSupported.test(column.type())) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "Column "
@@ -158,106 +246,6 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
                 + split.storage().serdeLibrary());
       }
     }
-    requireOffsetsSupported(scan, split);
-    if (!(split.details() instanceof IcebergFile)
-        && scan.outputColumns().stream().anyMatch(ScanColumn::dependsOnRowPosition)) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          "The virtual columns for row position and row lineage cannot be read from an Iceberg"
-              + " metadata table."
-              + " Remove these columns from the query");
-    }
-    AtomicLong cachedBytes = new AtomicLong();
-    // Read a cached file on the calling worker thread, unless memory is short. When memory is
-    // short, the reader may have to wait for a reservation, and worker threads must never block.
-    boolean readOnCallingThread = isFullyCached(split) && !context.memory().isNearLimit();
-    MemoryContext memory =
-        readOnCallingThread
-            ? context.memory()
-            : new WaitingMemoryContext(context.memory(), context.cancellation());
-    ReadAheadSource.ReaderOpener opener =
-        switch (split.storage().kind()) {
-          case ORC ->
-              () ->
-                  OrcReaders.open(
-                      cachingFileSystem(split, cachedBytes, memory),
-                      hdfs.configuration(),
-                      config,
-                      scan,
-                      split,
-                      account -> loadDeletedRows(split, context, account),
-                      context.batchSize(),
-                      memory);
-          case PARQUET ->
-              () ->
-                  ParquetReaders.open(
-                      cachingFileSystem(split, cachedBytes, memory),
-                      scan,
-                      split,
-                      context.batchSize(),
-                      memory);
-          case AVRO ->
-              () -> AvroReader.open(requireUnchanged(split), scan, split, context.batchSize());
-          case RCFILE ->
-              () ->
-                  RcFileReader.open(requireUnchanged(split), config, scan, split, context, memory);
-          case TEXT, CSV, JSON, SEQUENCE -> textOpener(scan, split, context);
-          case UNSUPPORTED ->
-              throw new NyalaException(
-                  ErrorCode.NOT_SUPPORTED,
-                  "Files with the input format "
-                      + split.storage().inputFormat()
-                      + " and the SerDe "
-                      + split.storage().serdeLibrary()
-                      + " cannot be read, because Nyala does not support this format");
-        };
-    if (split.details() instanceof IcebergFile) {
-      opener = icebergOpener(scan, split, context, cachedBytes, memory);
-    }
-    Executor executor =
-        readOnCallingThread ? Runnable::run : executorForHost.apply(firstHostOf(split));
-    return new ReadAheadSource(opener, scan, split, context, executor, cachedBytes).start();
-  }
-
-  private ReadAheadSource.ReaderOpener icebergOpener(
-      ScanSpec scan,
-      Split split,
-      SourceContext context,
-      AtomicLong cachedBytes,
-      MemoryContext memory) {
-    IcebergReaders readers =
-        new IcebergReaders(hdfs, config, deletedRowsCache, this::requireUnchanged, context, memory);
-    return () ->
-        readers.open(
-            split.storage().kind() == StorageFormat.Kind.AVRO
-                ? requireUnchanged(split)
-                : cachingFileSystem(split, cachedBytes, memory),
-            scan,
-            split);
-  }
-
-  /**
-   * Loads the ids of the deleted rows for a split of a transactional table. The ids come from the
-   * delete deltas (files that list deleted rows) that may apply to the split's file.
-   */
-  private DeletedRows loadDeletedRows(Split split, SourceContext context, MemoryContext account)
-      throws IOException {
-    if (!split.details().hasDeleteFiles()) {
-      return DeletedRows.NONE;
-    }
-    return deletedRowsCache.get(
-        hdfsUser,
-        (AcidRowVisibility) split.details(),
-        account,
-        (file, visibleWrites, into) -> {
-          DeleteDeltaReader.read(
-              hdfs.fileSystem(new Path(file.path())),
-              hdfs.configuration(),
-              file,
-              visibleWrites,
-              context.cancellation()::check,
-              into);
-        });
   }
 
   /**
@@ -280,14 +268,17 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     }
   }
 
-  private ReadAheadSource.ReaderOpener textOpener(
-      ScanSpec scan, Split split, SourceContext context) {
-    String lines = split.storage().serdeProperties().get(INLINE_LINES_PROPERTY);
-    return lines == null
-        ? () ->
-            TextReader.open(
-                requireUnchanged(split), hdfs.configuration(), config, scan, split, context)
-        : () -> TextReader.of(lines, config, scan, split, context);
+  private static @Nullable String inlineLines(Split split) {
+    return switch (split.storage().kind()) {
+      case TEXT, CSV, JSON, SEQUENCE ->
+          split.storage().serdeProperties().get(INLINE_LINES_PROPERTY);
+      default -> null;
+    };
+  }
+
+  private static boolean isCacheable(Split split) {
+    return split.storage().kind() == StorageFormat.Kind.ORC
+        || split.storage().kind() == StorageFormat.Kind.PARQUET;
   }
 
   /**
@@ -311,7 +302,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     if (!fileCache.isEnabled() || split.fileId() == 0 || status.isEncrypted()) {
       return new TailPrefetchFileSystem(fileSystem, path, split.fileLength(), memory);
     }
-    if (!hdfsUser.isEmpty()) {
+    if (!hdfs.user().isEmpty()) {
       // Check the permission on every open: the user may have lost read access since the bytes were
       // cached.
       hdfs.requireReadable(path);
@@ -335,11 +326,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
    * I/O.
    */
   private boolean isFullyCached(Split split) {
-    if (split.storage().kind() != StorageFormat.Kind.ORC
-        && split.storage().kind() != StorageFormat.Kind.PARQUET) {
-      return false;
-    }
-    if (split.details().hasDeleteFiles()) {
+    if (!isCacheable(split) || split.details().hasDeleteFiles()) {
       return false;
     }
     FileVersion version = fileVersion(new Path(split.path()), split);
@@ -351,7 +338,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
   }
 
   /** Checks that the split's file has not changed since planning, and returns its file system. */
-  private FileSystem requireUnchanged(Split split) throws IOException {
+  public FileSystem requireUnchanged(Split split) throws IOException {
     Path path = new Path(split.path());
     FileSystem fileSystem = hdfs.fileSystem(path);
     requireUnchanged(fileSystem, path, split);
@@ -400,7 +387,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
         split.fileId(),
         split.fileLength(),
         split.modificationTime(),
-        hdfsUser,
+        hdfs.user(),
         split.details().usesProlepticGregorianCalendar());
   }
 }

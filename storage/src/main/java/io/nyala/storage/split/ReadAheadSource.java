@@ -10,8 +10,6 @@ import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.source.BatchSource;
-import io.nyala.spi.source.IcebergFile;
-import io.nyala.spi.source.RemoteWork;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
@@ -41,14 +39,14 @@ import org.slf4j.LoggerFactory;
  * all rows of a file. The source reserves memory in its {@link SourceContext} for the reader's
  * buffers and for the batch that it has read ahead.
  */
-final class ReadAheadSource implements BatchSource {
+public final class ReadAheadSource implements BatchSource {
   private static final Logger LOG = LoggerFactory.getLogger(ReadAheadSource.class);
   private static final CompletableFuture<Void> NOT_BLOCKED =
       CompletableFuture.completedFuture(null);
 
   /** Opens the reader. Called on an I/O thread. */
   @FunctionalInterface
-  interface ReaderOpener {
+  public interface ReaderOpener {
     FileReader open() throws IOException;
   }
 
@@ -58,6 +56,7 @@ final class ReadAheadSource implements BatchSource {
   private final SourceContext context;
   private final Executor executor;
   private final AtomicLong cachedBytes;
+  private final boolean readsFromServer;
   private final MemoryContext memory;
   private final Object lock = new Object();
 
@@ -88,7 +87,9 @@ final class ReadAheadSource implements BatchSource {
       Split split,
       SourceContext context,
       Executor executor,
-      AtomicLong cachedBytes) {
+      AtomicLong cachedBytes,
+      boolean readsFromServer) {
+    this.readsFromServer = readsFromServer;
     this.cachedBytes = cachedBytes;
     this.opener = opener;
     this.scan = scan;
@@ -96,6 +97,13 @@ final class ReadAheadSource implements BatchSource {
     this.context = context;
     this.executor = executor;
     this.memory = context.memory().createChild("read-ahead");
+  }
+
+  /** Starts a source whose reader gets its rows from another server instead of a file. */
+  public static BatchSource ofServer(
+      ReaderOpener opener, ScanSpec scan, Split split, SourceContext context, Executor executor) {
+    return new ReadAheadSource(opener, scan, split, context, executor, new AtomicLong(), true)
+        .start();
   }
 
   /** Starts reading. Called once, right after construction. */
@@ -135,7 +143,7 @@ final class ReadAheadSource implements BatchSource {
       problem = staleSplitError("was removed", e);
     } catch (IOException e) {
       problem =
-          split.details() instanceof RemoteWork
+          readsFromServer
               ? new NyalaException(
                   ErrorCode.REMOTE_SERVER_ERROR,
                   "Cannot read " + split.path() + ": " + HdfsAccess.firstLineOfMessage(e),
@@ -148,7 +156,7 @@ final class ReadAheadSource implements BatchSource {
       problem =
           new NyalaException(
               ErrorCode.CORRUPT_FILE,
-              (split.details() instanceof RemoteWork ? "" : "File ")
+              (readsFromServer ? "" : "File ")
                   + split.path()
                   + " cannot be decoded: "
                   + HdfsAccess.firstLineOfMessage(e),
@@ -261,8 +269,7 @@ final class ReadAheadSource implements BatchSource {
           case INPUT__FILE__NAME -> split.path();
           case ROW__IS__DELETED -> false;
           case ROW__ID -> null;
-          case FILE__PATH ->
-              split.details() instanceof IcebergFile file ? file.recordedPath() : null;
+          case FILE__PATH -> split.details().recordedPath();
           case BLOCK__OFFSET__INSIDE__FILE,
               ROW__POSITION,
               ROW__LINEAGE__ID,
@@ -329,7 +336,14 @@ final class ReadAheadSource implements BatchSource {
   public Part divide() {
     FileReader rows = requireNonNull(reader).divide();
     return newContext ->
-        new ReadAheadSource(() -> rows, scan, split, newContext, Runnable::run, new AtomicLong())
+        new ReadAheadSource(
+                () -> rows,
+                scan,
+                split,
+                newContext,
+                Runnable::run,
+                new AtomicLong(),
+                readsFromServer)
             .start();
   }
 

@@ -18,6 +18,7 @@ import io.nyala.spi.source.Split;
 import io.nyala.spi.source.SplitDetails;
 import io.nyala.storage.StorageFixture;
 import io.nyala.storage.TestMemory;
+import io.nyala.storage.acid.AcidSources;
 import io.nyala.storage.acid.TransactionalDataFile;
 import io.nyala.storage.acid.TransactionalFileFinder;
 import io.nyala.storage.acid.TransactionalFileFinder.PartitionListing;
@@ -28,7 +29,6 @@ import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.IoPools;
 import io.nyala.storage.metastore.VisibleWrites;
 import io.nyala.storage.partition.DataFile;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -200,8 +200,7 @@ record LocalPartition(Path directory, TableSnapshot table) {
     output.addAll(StorageFixture.scan(table.columns(), Map.of()).outputColumns());
     ScanSpec scan =
         new ScanSpec(table.columns(), output, List.of(), table.parameters(), Optional.empty());
-    BatchSourceFactory sources =
-        new HdfsBatchSourceFactory(HADOOP, StorageFixture.config(), Runnable::run);
+    BatchSourceFactory sources = AcidSources.create(HADOOP);
     List<List<Object>> rows = new ArrayList<>();
     for (TransactionalDataFile found :
         files().findVisibleFiles(table.location(), visible, full, full).orElseThrow()) {

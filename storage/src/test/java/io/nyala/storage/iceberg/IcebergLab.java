@@ -19,6 +19,7 @@ import io.nyala.storage.StorageFixture;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.Locations;
+import io.nyala.storage.iceberg.table.IcebergIo;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.split.HdfsBatchSourceFactory;
@@ -45,7 +46,9 @@ final class IcebergLab {
             config,
             table -> List.of(),
             Runnable::run);
-    this.sources = new HdfsBatchSourceFactory(hadoop, config, Runnable::run);
+    HdfsBatchSourceFactory files = new HdfsBatchSourceFactory(hadoop, config, Runnable::run);
+    this.sources =
+        (scan, split, context) -> new IcebergIo().openSource(scan, split, context, files);
   }
 
   static TableSnapshot table(String location, String metadata, Map<String, String> more) {

@@ -8,7 +8,6 @@ import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.acid.DeletedRows;
 import io.nyala.storage.avro.AvroReader;
 import io.nyala.storage.format.FileReader;
 import io.nyala.storage.orc.OrcReaders;
@@ -110,9 +109,8 @@ public final class ColumnarFile {
               storage.fileSystem(),
               storage.hadoop(),
               storage.config(),
-              scan,
+              fields -> scan,
               split,
-              account -> DeletedRows.NONE,
               BATCH_ROWS,
               new LocalStorage.HeapMemoryContext());
     };

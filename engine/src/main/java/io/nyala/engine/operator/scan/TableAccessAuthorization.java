@@ -12,6 +12,7 @@ import io.nyala.spi.source.WriteSpec;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,12 +29,22 @@ public final class TableAccessAuthorization {
 
   /**
    * Verifies the signed access decision of a write. The decision names the HDFS user that writes
-   * the files. A write without a decision uses the server's own account, and is not checked here.
+   * the files. A write without a decision uses the server's own account, and is refused only if its
+   * details demand a decision.
    *
    * @throws NyalaException INVALID_DECISION if the access decision is for another user, or does not
    *     permit writing to the staging directory
    */
   public void checkAuthorized(WriteSpec write, QueryConstants constants) {
+    Optional<String> location = write.details().signedLocation();
+    if (location.isPresent()
+        && write.decision().filter(signed -> signed.allowsWritingTo(location.get())).isEmpty()) {
+      throw new NyalaException(
+          ErrorCode.INVALID_DECISION,
+          "Cannot write to table "
+              + write.table()
+              + ": the coordinator has not signed an authorization for it. Run the query again");
+    }
     if (write.decision().isEmpty()) {
       return;
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
@@ -12,8 +14,10 @@ import io.nyala.spi.plan.PlanNode.TableScan;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.source.KindDetails;
+import io.nyala.spi.source.RemoteWork;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.StatisticsSpec;
+import io.nyala.spi.source.WriteDetails;
 import io.nyala.spi.source.WriteSpec;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -38,6 +42,10 @@ class WriteAuthorizationTest {
           });
 
   private static WriteSpec write(AccessDecision decision) {
+    return write(Optional.of(decision), KindDetails.PLAIN);
+  }
+
+  private static WriteSpec write(Optional<AccessDecision> decision, WriteDetails details) {
     return new WriteSpec(
         new TableName("d", "t"),
         "hdfs://c/t",
@@ -51,8 +59,8 @@ class WriteAuthorizationTest {
         1,
         false,
         StatisticsSpec.NONE,
-        Optional.of(decision),
-        KindDetails.PLAIN);
+        decision,
+        details);
   }
 
   private static AccessDecision decision(String user, String queryId, String staging) {
@@ -90,5 +98,29 @@ class WriteAuthorizationTest {
             writing);
     assertThatThrownBy(() -> authorization.checkAuthorized(scan, ANN))
         .hasMessageContaining("permits only writing");
+  }
+
+  @Test
+  void aRemoteWriteNeedsADecisionForTheTableInItsDetails() {
+    TableName name = new TableName("d", "t");
+    RemoteWork work =
+        new RemoteWork(
+            new RemoteTable(RemoteTableKind.KAFKA, name, "ann", List.of(), Map.of()), Map.of());
+    AccessDecision right = decision("ann", "q", WriteSpec.remoteLocation(name));
+    assertThatCode(
+            () ->
+                authorization.checkAuthorized(
+                    WriteSpec.ofRemote(work, right.withMac("signed")), ANN))
+        .doesNotThrowAnyException();
+    for (WriteSpec refused :
+        List.of(
+            WriteSpec.ofRemote(work, right),
+            write(Optional.empty(), work),
+            write(Optional.of(decision("ann", "q", STAGING).withMac("signed")), work))) {
+      assertThatThrownBy(() -> authorization.checkAuthorized(refused, ANN))
+          .isInstanceOfSatisfying(
+              NyalaException.class,
+              e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_DECISION));
+    }
   }
 }

@@ -32,13 +32,13 @@ import io.nyala.spi.process.Drain;
 import io.nyala.spi.process.DrainSocket;
 import io.nyala.spi.process.SteadyClock;
 import io.nyala.spi.rpc.RpcAddress;
+import io.nyala.storage.ExecutorStorage;
 import io.nyala.storage.RemoteStorage;
 import io.nyala.storage.cost.CountingRpcEngine;
 import io.nyala.storage.cost.StorageCounters;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.IoPools;
-import io.nyala.storage.sink.HdfsBatchSinkFactory;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.table.TableIoRegistry;
 import io.nyala.transport.rpc.NettyRpcClientFactory;
 import io.nyala.transport.rpc.NettyRpcServer;
 import io.nyala.transport.rpc.RpcOptions;
@@ -224,6 +224,8 @@ public final class ExecutorProcess implements AutoCloseable {
                 + EngineConfig.PROCESS_MEMORY.name()
                 + " and the executors' heap.");
     RemoteStorage remote = registerForClose(new RemoteStorage(hdfs, settings.storage()));
+    TableIoRegistry tables =
+        ExecutorStorage.create(hdfs, settings.storage(), pools, heap, remote.tables());
     return new EngineServices(
         settings.engine(),
         queries,
@@ -231,10 +233,8 @@ public final class ExecutorProcess implements AutoCloseable {
         settings.engine().rowsBeforeCompilation() == EngineConfig.NEVER_COMPILED
             ? new InterpretedExpressions()
             : CompiledExpressions.createAndWarmUp(settings.engine().rowsBeforeCompilation()),
-        remote.createSourceFactory(
-            new HdfsBatchSourceFactory(hdfs, settings.storage(), pools, heap), pools),
-        remote.createSinkFactory(
-            new HdfsBatchSinkFactory(hdfs, settings.storage(), pools.executorForHost("")), pools),
+        tables,
+        tables,
         new TableAccessAuthorization(verifier),
         TaskProtocol.createPageFetcher(clients),
         TaskProtocol.createPeerClient(clients),

@@ -1,5 +1,6 @@
 package io.nyala.inprocess.secrecy;
 
+import io.nyala.engine.memory.MemoryPool;
 import io.nyala.engine.testing.RowLists;
 import io.nyala.engine.testing.TestCluster;
 import io.nyala.inprocess.differential.QueryLab;
@@ -43,6 +44,7 @@ import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.ExecutorStorage;
 import io.nyala.storage.commit.AcidWriter;
 import io.nyala.storage.commit.WriteTransaction;
 import io.nyala.storage.commit.WriteTransactionService;
@@ -56,9 +58,8 @@ import io.nyala.storage.metastore.StoredFunction;
 import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.metastore.WriterTransactions.WriteOperation;
 import io.nyala.storage.metastore.model.StorageFormats;
-import io.nyala.storage.sink.HdfsBatchSinkFactory;
 import io.nyala.storage.snapshot.QuerySnapshot;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.table.TableIoRegistry;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -236,23 +237,16 @@ public final class LocalServer implements AutoCloseable {
     this.secondStorage =
         () -> new CoordinatorStorage(hadoop, config, "second", "nyala", point -> {});
     this.pools = new IoPools(4, 4);
+    TableIoRegistry tables =
+        ExecutorStorage.create(
+            new HdfsAccess(hadoop, config.fileSystems()),
+            config,
+            pools,
+            MemoryPool.root("the caches", Long.MAX_VALUE, ""),
+            storage.remoteStorage().tables());
     this.cluster =
         new TestCluster(
-            1,
-            TestCluster.config(1024, 1L << 28),
-            storage
-                .remoteStorage()
-                .createSourceFactory(
-                    new HdfsBatchSourceFactory(hadoop, config, pools.executorForHost("")), pools),
-            storage
-                .remoteStorage()
-                .createSinkFactory(
-                    new HdfsBatchSinkFactory(
-                        new HdfsAccess(hadoop, config.fileSystems()),
-                        config,
-                        pools.executorForHost("")),
-                    pools),
-            new ExecutorFaults());
+            1, TestCluster.config(1024, 1L << 28), tables, tables, new ExecutorFaults());
   }
 
   private final class ExecutorFaults implements FaultPoints {

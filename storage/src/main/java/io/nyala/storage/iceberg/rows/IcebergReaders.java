@@ -20,7 +20,6 @@ import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.acid.DeletedRows;
 import io.nyala.storage.acid.DeletedRowsCache;
 import io.nyala.storage.avro.AvroReader;
 import io.nyala.storage.config.StorageConfig;
@@ -252,15 +251,8 @@ public final class IcebergReaders {
       FileSystem fileSystem, FileScanChooser scan, Split split, int batchSize) throws IOException {
     return switch (split.storage().kind()) {
       case ORC ->
-          OrcReaders.open(
-              fileSystem,
-              hdfs.configuration(),
-              config,
-              scan,
-              split,
-              account -> DeletedRows.NONE,
-              batchSize,
-              memory);
+          OrcReaders.open(fileSystem, hdfs.configuration(), config, scan, split, batchSize, memory);
+
       case PARQUET -> ParquetReaders.open(fileSystem, scan, split, batchSize, memory);
       case AVRO -> {
         List<FileField> fields = AvroReader.readFileFields(fileSystem, split);
