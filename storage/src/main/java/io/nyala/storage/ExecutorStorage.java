@@ -14,7 +14,7 @@ import io.nyala.storage.plain.PlainIo;
 import io.nyala.storage.remote.RemoteIo;
 import io.nyala.storage.remote.RemoteTables;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import io.nyala.storage.table.TableIoRegistry;
 
 /** Registers the kinds of tables that an executor reads and writes. */

@@ -11,7 +11,7 @@
  *   <li>the catalog, as coordinators use it: {@link io.nyala.storage.metastore.MetastoreCatalog}
  *   <li>what one query sees of the catalog and of the files: {@link
  *       io.nyala.storage.snapshot.QuerySnapshot}
- *   <li>reading on executors: {@link io.nyala.storage.split.HdfsBatchSourceFactory}
+ *   <li>reading on executors: {@link io.nyala.storage.source.HdfsBatchSourceFactory}
  *   <li>writing on executors: {@link io.nyala.storage.sink.HdfsBatchSinkFactory}
  *   <li>making written files visible: {@link io.nyala.storage.commit.WriteTransactionService}
  * </ul>

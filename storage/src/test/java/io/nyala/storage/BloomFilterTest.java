@@ -1,12 +1,12 @@
 package io.nyala.storage;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.context;
-import static io.nyala.storage.StorageFixture.drain;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.context;
+import static io.nyala.storage.format.testing.StorageFixture.drain;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,10 +26,12 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
+import io.nyala.storage.format.testing.Rows;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.orc.OrcFileWriter;
 import io.nyala.storage.parquet.ParquetTableWriter;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

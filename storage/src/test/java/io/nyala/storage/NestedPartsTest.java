@@ -1,11 +1,11 @@
 package io.nyala.storage;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.context;
-import static io.nyala.storage.StorageFixture.drain;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.context;
+import static io.nyala.storage.format.testing.StorageFixture.drain;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static java.util.Arrays.asList;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,9 +23,11 @@ import io.nyala.spi.type.DataType.ArrayType;
 import io.nyala.spi.type.DataType.MapType;
 import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.DataType.StructType.Field;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.FileFormat;
+import io.nyala.storage.format.testing.Rows;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

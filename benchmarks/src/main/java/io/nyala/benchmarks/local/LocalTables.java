@@ -21,7 +21,7 @@ import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@
  * changed. A DELETE writes the keys of the deleted rows into a "delete delta" directory.
  * Compactions merge directories. A reader uses only the directories of writes that were committed
  * when the reader began. Read {@link io.nyala.storage.acid.VisibleDirectories} first, then {@link
- * io.nyala.storage.acid.VisibleRowFilter}.
+ * io.nyala.storage.format.deletes.VisibleRowFilter}.
  */
 @NullMarked
 package io.nyala.storage.acid;

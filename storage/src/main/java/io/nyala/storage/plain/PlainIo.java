@@ -7,7 +7,7 @@ import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import io.nyala.storage.table.TableIo;
 
 /** Reads and writes files that hold nothing but their rows. */

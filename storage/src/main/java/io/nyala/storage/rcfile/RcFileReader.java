@@ -14,7 +14,6 @@ import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.ByteOutputBuffer;
 import io.nyala.storage.format.FileReader;
-import io.nyala.storage.metastore.model.RcFileTypeChanges;
 import io.nyala.storage.sequence.DamagedRecordException;
 import io.nyala.storage.sequence.SyncMarkerInput;
 import io.nyala.storage.sequence.WritableCursor;

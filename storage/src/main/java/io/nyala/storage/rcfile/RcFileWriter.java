@@ -10,7 +10,6 @@ import io.nyala.storage.format.ByteOutputBuffer;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.format.OutputCompression;
-import io.nyala.storage.metastore.model.RcFileTypeChanges;
 import io.nyala.storage.sequence.HadoopCodec;
 import io.nyala.storage.sequence.SequenceOrRcHeader;
 import io.nyala.storage.sequence.SyncMarkerOutput;

@@ -9,8 +9,8 @@ import io.nyala.spi.source.Split;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.hdfs.IoPools;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
-import io.nyala.storage.split.ReadAheadSource;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
+import io.nyala.storage.source.ReadAheadSource;
 import io.nyala.storage.table.TableIo;
 import java.util.concurrent.Executor;
 

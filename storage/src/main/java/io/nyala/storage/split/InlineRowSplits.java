@@ -7,6 +7,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.Split;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

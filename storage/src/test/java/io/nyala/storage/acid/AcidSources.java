@@ -3,11 +3,11 @@ package io.nyala.storage.acid;
 import io.nyala.spi.source.AcidRowVisibility;
 import io.nyala.spi.source.BatchSourceFactory;
 import io.nyala.spi.source.KindDetails;
-import io.nyala.storage.StorageFixture;
 import io.nyala.storage.acid.table.AcidIo;
+import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.plain.PlainIo;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import io.nyala.storage.table.TableIoRegistry;
 import org.apache.hadoop.conf.Configuration;
 

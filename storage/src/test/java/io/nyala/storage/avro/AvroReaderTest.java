@@ -1,11 +1,11 @@
 package io.nyala.storage.avro;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.split;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.split;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static java.util.Arrays.asList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,7 +23,7 @@ import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.DataType.VarcharType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.storage.avro.schema.AvroTableSchema;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.FileFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;

@@ -2,8 +2,8 @@ package io.nyala.storage.avro;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.storage.TypePairs;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.FileFormat;
+import io.nyala.storage.format.testing.TypePairs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.nyala.storage.avro;
 
-import io.nyala.storage.TypePairs;
+import io.nyala.storage.format.testing.TypePairs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

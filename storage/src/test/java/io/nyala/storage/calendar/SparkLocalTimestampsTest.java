@@ -1,17 +1,17 @@
 package io.nyala.storage.calendar;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.FileFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.nyala.storage.commit;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.context;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.context;
 import static io.nyala.storage.metastore.model.NewTables.orcTable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,11 +24,11 @@ import io.nyala.spi.source.WrittenFile;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.GuardedFiles;
-import io.nyala.storage.Rows;
-import io.nyala.storage.StorageFixture;
-import io.nyala.storage.TestMemory;
 import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.format.testing.Rows;
+import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.metastore.edit.CatalogEditor.NewPartition;

@@ -2,7 +2,7 @@ package io.nyala.storage.compaction;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.StorageFixture;
+import io.nyala.storage.format.testing.StorageFixture;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

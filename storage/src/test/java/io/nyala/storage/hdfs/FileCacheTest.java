@@ -3,8 +3,8 @@ package io.nyala.storage.hdfs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nyala.storage.TestMemory;
 import io.nyala.storage.hdfs.FileCache.FileVersion;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;

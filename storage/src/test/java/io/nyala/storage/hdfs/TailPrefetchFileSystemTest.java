@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.memory.MemoryContext;
-import io.nyala.storage.TestMemory;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;

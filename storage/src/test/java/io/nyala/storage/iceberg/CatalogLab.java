@@ -7,7 +7,7 @@ import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.StorageFixture;
+import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;

@@ -1,6 +1,6 @@
 package io.nyala.storage.iceberg;
 
-import io.nyala.storage.StorageFixture;
+import io.nyala.storage.format.testing.StorageFixture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import io.nyala.spi.expression.Expression.Special;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.storage.StorageFixture;
+import io.nyala.storage.format.testing.StorageFixture;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import io.nyala.spi.expression.Expression.Call;
 import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.StorageFixture;
+import io.nyala.storage.format.testing.StorageFixture;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

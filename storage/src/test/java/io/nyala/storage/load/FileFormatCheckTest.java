@@ -1,12 +1,12 @@
 package io.nyala.storage.load;
 
-import static io.nyala.storage.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.load.SourceFiles.SourceFile;
-import io.nyala.storage.metastore.model.FileFormat;
 import java.io.File;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package io.nyala.storage.metastore;
 
-import io.nyala.storage.StorageFixture;
+import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.hdfs.TemporaryDirectories;

@@ -3,7 +3,7 @@ package io.nyala.storage.metastore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.TableName;
-import io.nyala.storage.StorageFixture;
+import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.client.NotificationLogCheck;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
-import io.nyala.storage.StorageFixture;
 import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.BytesVector;
-import io.nyala.storage.StorageFixture;
-import io.nyala.storage.TestMemory;
 import io.nyala.storage.column.ColumnRowReader;
 import io.nyala.storage.column.PackedColumn;
+import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.CachedFileSystem;
 import io.nyala.storage.hdfs.FileCache;
 import io.nyala.storage.hdfs.FileCache.FileVersion;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import io.nyala.storage.orc.stream.OrcDecodingContext;
 import io.nyala.storage.orc.stream.RawStream;
 import io.nyala.storage.orc.stream.StoredColumn;

@@ -1,11 +1,11 @@
 package io.nyala.storage.orc;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.Column;
@@ -19,7 +19,7 @@ import io.nyala.spi.expression.Expression.Special;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.config.StorageConfig;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.FileFormat;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.ArrayVector;
 import io.nyala.spi.vector.LongVector;
-import io.nyala.storage.TestMemory;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import io.nyala.storage.orc.stream.CorruptStreamException;
 import io.nyala.storage.orc.stream.OrcColumnDecoder;
 import io.nyala.storage.orc.stream.OrcDecodingContext;

@@ -1,11 +1,11 @@
 package io.nyala.storage.orc;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.split;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.split;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,10 +20,10 @@ import io.nyala.spi.expression.Expression.Special;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.Rows;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.ColumnView;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.FileFormat;
+import io.nyala.storage.format.testing.Rows;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.nyala.storage.orc;
 
-import static io.nyala.storage.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.StorageFixture;
+import io.nyala.storage.format.testing.StorageFixture;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;

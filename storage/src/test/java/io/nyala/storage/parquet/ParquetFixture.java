@@ -1,8 +1,8 @@
 package io.nyala.storage.parquet;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
@@ -12,9 +12,9 @@ import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.Rows;
 import io.nyala.storage.format.ColumnView;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.FileFormat;
+import io.nyala.storage.format.testing.Rows;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

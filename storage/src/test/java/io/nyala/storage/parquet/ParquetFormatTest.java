@@ -1,12 +1,12 @@
 package io.nyala.storage.parquet;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.split;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.split;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static io.nyala.storage.parquet.ParquetFixture.COLUMNS;
 import static io.nyala.storage.parquet.ParquetFixture.PARQUET;
 import static java.util.Arrays.asList;

@@ -1,10 +1,10 @@
 package io.nyala.storage.parquet;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static io.nyala.storage.parquet.ParquetFixture.PARQUET;
 import static java.util.Arrays.asList;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +17,7 @@ import io.nyala.spi.type.DataType.ArrayType;
 import io.nyala.spi.type.DataType.MapType;
 import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.DataType.StructType.Field;
-import io.nyala.storage.TestMemory;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

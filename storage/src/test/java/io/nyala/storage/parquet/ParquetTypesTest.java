@@ -2,7 +2,7 @@ package io.nyala.storage.parquet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.storage.TypePairs;
+import io.nyala.storage.format.testing.TypePairs;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

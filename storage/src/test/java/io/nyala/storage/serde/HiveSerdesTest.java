@@ -1,8 +1,8 @@
 package io.nyala.storage.serde;
 
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static io.nyala.storage.serde.SerdeFiles.RESOURCES;
 import static io.nyala.storage.serde.SerdeFiles.batches;
 import static io.nyala.storage.serde.SerdeFiles.columns;
@@ -19,8 +19,8 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.type.DataType;
+import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.format.OutputCompression;
-import io.nyala.storage.metastore.model.FileFormat;
 import io.nyala.storage.sequence.HadoopCodec;
 import java.io.IOException;
 import java.nio.file.Files;

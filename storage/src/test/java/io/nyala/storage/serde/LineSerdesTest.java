@@ -1,10 +1,10 @@
 package io.nyala.storage.serde;
 
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.context;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.context;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static io.nyala.storage.serde.SerdeFiles.RESOURCES;
 import static io.nyala.storage.serde.SerdeFiles.columns;
 import static io.nyala.storage.serde.SerdeFiles.rows;
@@ -19,9 +19,9 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.BatchSource;
 import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.vector.LazyVector;
-import io.nyala.storage.TestMemory;
-import io.nyala.storage.metastore.model.FileFormat;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.format.FileFormat;
+import io.nyala.storage.hdfs.testing.TestMemory;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.nyala.storage.serde;
 
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.context;
-import static io.nyala.storage.StorageFixture.drain;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.split;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.context;
+import static io.nyala.storage.format.testing.StorageFixture.drain;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.split;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
@@ -16,12 +16,12 @@ import io.nyala.spi.source.BatchSource;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.TypeNameParser;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.TestMemory;
 import io.nyala.storage.avro.AvroFileWriter;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import io.nyala.storage.rcfile.RcFileWriter;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import io.nyala.storage.text.JsonFileWriter;
 import io.nyala.storage.text.TextFileWriter;
 import java.io.IOException;

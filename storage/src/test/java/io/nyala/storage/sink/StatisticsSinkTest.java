@@ -1,6 +1,6 @@
 package io.nyala.storage.sink;
 
-import static io.nyala.storage.StorageFixture.context;
+import static io.nyala.storage.format.testing.StorageFixture.context;
 import static java.util.Arrays.asList;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,8 +12,8 @@ import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.Rows;
-import io.nyala.storage.TestMemory;
+import io.nyala.storage.format.testing.Rows;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.statistics.ColumnSummary;
 import io.nyala.storage.statistics.HiveColumnStatistics;

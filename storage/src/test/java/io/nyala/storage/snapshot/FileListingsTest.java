@@ -3,8 +3,8 @@ package io.nyala.storage.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.TableName;
-import io.nyala.storage.StorageFixture;
 import io.nyala.storage.commit.log.PendingCommits;
+import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.partition.DataFile;
 import java.io.IOException;

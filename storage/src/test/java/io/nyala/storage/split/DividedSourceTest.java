@@ -1,12 +1,12 @@
 package io.nyala.storage.split;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.context;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.numbered;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.context;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.numbered;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,13 +20,14 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.Rows;
-import io.nyala.storage.TestMemory;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
+import io.nyala.storage.format.testing.Rows;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.orc.OrcFileWriter;
 import io.nyala.storage.parquet.ParquetTableWriter;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

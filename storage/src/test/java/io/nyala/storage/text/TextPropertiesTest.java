@@ -1,12 +1,12 @@
 package io.nyala.storage.text;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.split;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.split;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,10 +17,10 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
-import io.nyala.storage.Rows;
 import io.nyala.storage.format.ColumnView;
+import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.format.FileWriter;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.testing.Rows;
 import io.nyala.storage.partition.PartitionValues;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,11 +1,11 @@
 package io.nyala.storage.text;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.split;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.split;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static java.util.Arrays.asList;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.storage.config.StorageConfig;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.FileFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;

@@ -4,7 +4,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.storage.config.StorageConfig;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.FileFormat;
 import io.nyala.transfer.TransferFormat;
 import java.io.IOException;
 import java.net.URI;

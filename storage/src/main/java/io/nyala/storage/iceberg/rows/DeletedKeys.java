@@ -2,8 +2,8 @@ package io.nyala.storage.iceberg.rows;
 
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.acid.DeletedRowsCache;
 import io.nyala.storage.format.ColumnView;
+import io.nyala.storage.format.deletes.DeletedRowsCache;
 import java.util.Arrays;
 
 /**

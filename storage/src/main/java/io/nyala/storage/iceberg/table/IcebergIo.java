@@ -7,10 +7,10 @@ import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.iceberg.files.IcebergFileFactory;
+import io.nyala.storage.iceberg.files.IcebergFileLayout;
 import io.nyala.storage.iceberg.rows.IcebergReaders;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
-import io.nyala.storage.sink.IcebergFileLayout;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import io.nyala.storage.table.TableIo;
 
 /** Reads and writes the data files of Iceberg tables. */

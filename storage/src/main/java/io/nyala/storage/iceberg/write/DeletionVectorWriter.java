@@ -6,7 +6,7 @@ import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.source.IcebergFile;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
-import io.nyala.storage.acid.DeletedRowsCache;
+import io.nyala.storage.format.deletes.DeletedRowsCache;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.iceberg.ScannedFile;
 import io.nyala.storage.iceberg.rows.IcebergReaders;

@@ -20,6 +20,7 @@ import io.nyala.spi.type.TypeNameParser;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
+import io.nyala.storage.rcfile.RcFileTypeChanges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -3,6 +3,7 @@ package io.nyala.storage.metastore.model;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.StorageFormat.Kind;
 import io.nyala.spi.catalog.TransactionalType;
+import io.nyala.storage.format.FileFormat;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.hive.metastore.api.SerDeInfo;

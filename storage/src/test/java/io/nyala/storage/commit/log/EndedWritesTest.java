@@ -1,7 +1,7 @@
 package io.nyala.storage.commit.log;
 
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.TableName;

@@ -1,6 +1,6 @@
 package io.nyala.storage.metastore.edit;
 
-import static io.nyala.storage.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.Column;
@@ -9,7 +9,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.StorageFixture;
+import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.ParallelCalls;
 import io.nyala.storage.metastore.InMemoryMetastore;

@@ -1,6 +1,6 @@
 package io.nyala.storage.metastore.statistics;
 
-import static io.nyala.storage.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,4 +1,4 @@
-package io.nyala.storage.metastore.model;
+package io.nyala.storage.rcfile;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
@@ -79,7 +79,7 @@ public final class RcFileTypeChanges {
    * @param columnsInPartition the data columns as the partition's storage descriptor records them
    * @param table the table's current data columns
    */
-  static StorageFormat markChangedColumns(
+  public static StorageFormat markChangedColumns(
       StorageFormat format, List<Column> columnsInPartition, List<Column> table) {
     Map<String, String> marks = new HashMap<>();
     for (int i = 0; i < Math.min(columnsInPartition.size(), table.size()); i++) {

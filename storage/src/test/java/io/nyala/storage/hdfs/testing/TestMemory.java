@@ -1,4 +1,4 @@
-package io.nyala.storage;
+package io.nyala.storage.hdfs.testing;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;

@@ -1,4 +1,4 @@
-package io.nyala.storage.split;
+package io.nyala.storage.source;
 
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.VirtualColumn;
@@ -15,11 +15,11 @@ import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.storage.acid.DeletedRowsCache;
 import io.nyala.storage.avro.AvroReader;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.filesystem.FileIdentity;
 import io.nyala.storage.format.FileReader;
+import io.nyala.storage.format.deletes.DeletedRowsCache;
 import io.nyala.storage.hdfs.FileCache;
 import io.nyala.storage.hdfs.FileCache.FileVersion;
 import io.nyala.storage.hdfs.HdfsAccess;

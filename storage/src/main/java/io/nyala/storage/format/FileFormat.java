@@ -1,8 +1,7 @@
-package io.nyala.storage.metastore.model;
+package io.nyala.storage.format;
 
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.StorageFormat.Kind;
-import io.nyala.storage.format.SerdeClasses;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;

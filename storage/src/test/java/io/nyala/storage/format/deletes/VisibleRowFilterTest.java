@@ -1,4 +1,4 @@
-package io.nyala.storage.acid;
+package io.nyala.storage.format.deletes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,7 @@ import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.TestMemory;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

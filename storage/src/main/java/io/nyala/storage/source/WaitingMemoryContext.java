@@ -1,4 +1,4 @@
-package io.nyala.storage.split;
+package io.nyala.storage.source;
 
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.session.CancellationToken;

@@ -1,4 +1,4 @@
-package io.nyala.storage;
+package io.nyala.storage.format.testing;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
@@ -20,7 +20,8 @@ import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.config.StorageConfig;
-import io.nyala.storage.split.HdfsBatchSourceFactory;
+import io.nyala.storage.hdfs.testing.TestMemory;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Instant;

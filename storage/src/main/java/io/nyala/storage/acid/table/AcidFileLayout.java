@@ -1,4 +1,4 @@
-package io.nyala.storage.sink;
+package io.nyala.storage.acid.table;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
@@ -10,6 +10,9 @@ import io.nyala.storage.acid.AcidFileNames;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.orc.AcidEventEncoder;
+import io.nyala.storage.sink.DynamicPartitions;
+import io.nyala.storage.sink.FileLayout;
+import io.nyala.storage.sink.TableBuckets;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.nyala.storage.split;
+package io.nyala.storage.source;
 
 import static java.util.Objects.requireNonNull;
 

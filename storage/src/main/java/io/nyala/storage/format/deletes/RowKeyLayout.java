@@ -1,4 +1,4 @@
-package io.nyala.storage.acid;
+package io.nyala.storage.format.deletes;
 
 /**
  * Describes where to find the three parts of a row key of a transactional table: write id, bucket

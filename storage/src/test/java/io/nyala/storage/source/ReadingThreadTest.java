@@ -1,13 +1,13 @@
-package io.nyala.storage.split;
+package io.nyala.storage.source;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.context;
-import static io.nyala.storage.StorageFixture.drain;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.numbered;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.context;
+import static io.nyala.storage.format.testing.StorageFixture.drain;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.numbered;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,8 +19,8 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.TestMemory;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.format.FileFormat;
+import io.nyala.storage.hdfs.testing.TestMemory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReadingThreadTest {
-  private static final StorageFormat ORC = StorageFormats.orc(Map.of());
+  private static final StorageFormat ORC = FileFormat.ORC.toStorageFormat(Map.of());
   private static final List<Column> COLUMNS = columns("a", DataType.BIGINT);
 
   @TempDir Path directory;
@@ -53,7 +53,7 @@ class ReadingThreadTest {
   void linesBecomeColumnsOnTheThreadThatAsksForThem() throws Exception {
     Path file = Files.writeString(directory.resolve("f.txt"), "1\n2\n");
     HdfsBatchSourceFactory factory = new HdfsBatchSourceFactory(hadoop(), config(), Runnable::run);
-    Split split = whole(file, StorageFormats.text(Map.of()));
+    Split split = whole(file, FileFormat.TEXTFILE.toStorageFormat(Map.of()));
     try (BatchSource source =
         factory.open(scan(COLUMNS, Map.of()), split, context(100, new TestMemory(1L << 30)))) {
       VectorBatch batch = requireNonNull(source.poll());

@@ -1,4 +1,4 @@
-package io.nyala.storage.sink;
+package io.nyala.storage.iceberg.files;
 
 import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.source.AcidWrite;
@@ -7,9 +7,9 @@ import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
-import io.nyala.storage.iceberg.files.ChangedRowPositions;
-import io.nyala.storage.iceberg.files.IcebergFileFactory;
-import io.nyala.storage.iceberg.files.IcebergFileWriter;
+import io.nyala.storage.sink.DynamicPartitions;
+import io.nyala.storage.sink.FileLayout;
+import io.nyala.storage.sink.HdfsBatchSinkFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,11 +1,11 @@
-package io.nyala.storage.split;
+package io.nyala.storage.source;
 
-import static io.nyala.storage.StorageFixture.columns;
-import static io.nyala.storage.StorageFixture.config;
-import static io.nyala.storage.StorageFixture.hadoop;
-import static io.nyala.storage.StorageFixture.read;
-import static io.nyala.storage.StorageFixture.scan;
-import static io.nyala.storage.StorageFixture.whole;
+import static io.nyala.storage.format.testing.StorageFixture.columns;
+import static io.nyala.storage.format.testing.StorageFixture.config;
+import static io.nyala.storage.format.testing.StorageFixture.hadoop;
+import static io.nyala.storage.format.testing.StorageFixture.read;
+import static io.nyala.storage.format.testing.StorageFixture.scan;
+import static io.nyala.storage.format.testing.StorageFixture.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.airlift.compress.hadoop.HadoopStreams;
@@ -16,7 +16,7 @@ import io.airlift.compress.zstd.ZstdHadoopStreams;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.metastore.model.FileFormat;
+import io.nyala.storage.format.FileFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.nyala.storage.column;
+package io.nyala.storage.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,8 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.Rows;
+import io.nyala.storage.column.PackedColumn;
+import io.nyala.storage.format.testing.Rows;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

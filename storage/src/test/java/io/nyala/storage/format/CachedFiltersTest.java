@@ -1,4 +1,4 @@
-package io.nyala.storage.column;
+package io.nyala.storage.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.format.DeletedRowRemover;
+import io.nyala.storage.column.PackedColumn;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.nyala.storage;
+package io.nyala.storage.format.testing;
 
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;

@@ -1,4 +1,4 @@
-package io.nyala.storage;
+package io.nyala.storage.format.testing;
 
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.expression.Expression.Literal;

@@ -1,4 +1,4 @@
-package io.nyala.storage.acid;
+package io.nyala.storage.format.deletes;
 
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.source.AcidRowVisibility;
