@@ -2,7 +2,6 @@ package io.nyala.server.ddl;
 
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.server.ddl.alter.AlterStatements;
-import io.nyala.server.ddl.connector.ConnectorStatements;
 import io.nyala.server.ddl.function.FunctionStatements;
 import io.nyala.server.ddl.function.JarAccessCheck;
 import io.nyala.server.ddl.inspect.InspectionStatements;
@@ -15,6 +14,7 @@ import io.nyala.server.ddl.task.FileRewrites;
 import io.nyala.server.ddl.view.MaterializedViewStatements;
 import io.nyala.server.ddl.view.ViewStatements;
 import io.nyala.server.function.UserFunctions;
+import io.nyala.server.remote.ConnectorStatements;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.statement.SiteDefaults;

@@ -1,7 +1,7 @@
 /**
  * Presents the tables of other database servers as JDBC tables. Nyala reaches these servers through
  * connectors, which are Hive 4's named connections. Connections and SQL are handled in {@code
- * io.nyala.storage.jdbc}, and privileges in {@code io.nyala.server.ddl.connector}. Read {@link
+ * io.nyala.storage.jdbc}, and privileges in {@code io.nyala.server.remote}. Read {@link
  * io.nyala.storage.connector.ConnectorTables} first.
  */
 @NullMarked

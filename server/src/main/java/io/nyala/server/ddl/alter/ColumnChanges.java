@@ -47,7 +47,7 @@ import java.util.function.UnaryOperator;
  * changes of a column's type are allowed, according to its setting {@code
  * metastore.disallow.incompatible.col.type.changes}.
  */
-final class ColumnChanges {
+public final class ColumnChanges {
   private final TableEditor editor;
   private final TableChangeCompiler changeCompiler;
   private final PartitionSpecs partitionSpecs;
@@ -301,7 +301,7 @@ final class ColumnChanges {
     return tagsByColumn;
   }
 
-  static Column toColumn(ColumnDefinition definition) {
+  public static Column toColumn(ColumnDefinition definition) {
     return new Column(definition.name().name(), definition.type(), definition.comment().orElse(""));
   }
 
@@ -402,11 +402,11 @@ final class ColumnChanges {
     return StorageFormats.kindOfFiles(table.storage()) == StorageFormat.Kind.ORC;
   }
 
-  static NyalaException duplicateColumnError(String name) {
+  public static NyalaException duplicateColumnError(String name) {
     return HiveErrors.ddlTaskError(ErrorCode.DUPLICATE_COLUMN, "Duplicate column name: " + name);
   }
 
-  static NyalaException unknownColumnError(String name) {
+  public static NyalaException unknownColumnError(String name) {
     return HiveErrors.ddlTaskError(
         ErrorCode.INVALID_COLUMN_REFERENCE, "Invalid column reference " + name);
   }

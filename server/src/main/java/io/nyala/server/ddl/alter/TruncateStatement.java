@@ -3,7 +3,7 @@ package io.nyala.server.ddl.alter;
 import io.nyala.planner.parser.DefinitionStatement.TruncateTable;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
-import io.nyala.server.ddl.task.IcebergChangeCompiler;
+import io.nyala.server.iceberg.IcebergChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.ForeignObjects;

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /**
  * Formats the lines of {@code SHOW CREATE TABLE} as Hive prints them, including trailing spaces.
  */
-final class CreateTableText {
+public final class CreateTableText {
   /**
    * Table parameters that are omitted from TBLPROPERTIES. Some are printed as separate clauses,
    * such as COMMENT. The others are internal to Nyala.
@@ -181,7 +181,7 @@ final class CreateTableText {
   }
 
   /** Formats a type as valid SQL, with the names of struct fields in back quotes. */
-  static String formatType(DataType type) {
+  public static String formatType(DataType type) {
     List<String> parts = new ArrayList<>();
     if (type instanceof DataType.StructType struct) {
       struct
@@ -216,7 +216,7 @@ final class CreateTableText {
    * Returns a string as a SQL literal. Escapes quotes, backslashes, semicolons and control
    * characters.
    */
-  static String quoteLiteral(String text) {
+  public static String quoteLiteral(String text) {
     StringBuilder quoted = new StringBuilder("'");
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);

@@ -29,6 +29,7 @@ import io.nyala.planner.parser.SessionStatement.AbortTransactions;
 import io.nyala.server.ddl.function.FunctionStatements;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.health.HdfsStatements;
+import io.nyala.server.iceberg.IcebergInspection;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.spi.security.SecurableObject.ColumnObject;

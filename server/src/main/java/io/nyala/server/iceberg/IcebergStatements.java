@@ -1,4 +1,4 @@
-package io.nyala.server.ddl.alter;
+package io.nyala.server.iceberg;
 
 import static io.nyala.spi.security.AccessAction.UPDATE;
 
@@ -19,7 +19,6 @@ import io.nyala.planner.parser.AlterStatement.TableChange;
 import io.nyala.semantics.text.InstantText;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
-import io.nyala.server.ddl.task.IcebergChangeCompiler;
 import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
@@ -55,7 +54,7 @@ import java.util.function.Consumer;
  * are refused if a row filter or mask applies to the user. Forms that change or delete rows or
  * files also need the UPDATE privilege.
  */
-final class IcebergStatements {
+public final class IcebergStatements {
   /**
    * An orphan file is a file that the table's metadata does not refer to. Without an OLDER THAN
    * clause, DELETE ORPHAN-FILES deletes the orphan files that are older than this duration. The
@@ -73,13 +72,13 @@ final class IcebergStatements {
   private final IcebergChangeCompiler changeCompiler;
   private final InstantSource clock;
 
-  IcebergStatements(CoordinatorStorage storage, InstantSource clock) {
+  public IcebergStatements(CoordinatorStorage storage, InstantSource clock) {
     this.storage = storage;
     this.changeCompiler = new IcebergChangeCompiler(storage);
     this.clock = clock;
   }
 
-  void addTo(Section tables) {
+  public void addTo(Section tables) {
     tables
         .change(
             ConvertToIceberg.class,

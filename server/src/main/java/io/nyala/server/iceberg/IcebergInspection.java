@@ -1,12 +1,13 @@
-package io.nyala.server.ddl.inspect;
+package io.nyala.server.iceberg;
 
 import static io.nyala.server.ddl.inspect.CreateTableText.quoteLiteral;
 import static io.nyala.spi.catalog.Identifiers.quoteName;
 
 import io.nyala.planner.parser.InspectionStatement.ShowCreateTable;
 import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
+import io.nyala.server.ddl.inspect.CreateTableText;
+import io.nyala.server.ddl.inspect.TableDetails;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
-import io.nyala.server.ddl.task.IcebergChangeCompiler;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
@@ -33,12 +34,12 @@ import java.util.Map;
 import java.util.SortedSet;
 
 /** Implements the parts of SHOW and DESCRIBE that need the metadata of an Iceberg table. */
-final class IcebergInspection {
+public final class IcebergInspection {
   private final IcebergChangeCompiler icebergChangeCompiler;
   private final HdfsAccess hdfs;
   private final ExternalCatalogs externalCatalogs;
 
-  IcebergInspection(CoordinatorStorage storage) {
+  public IcebergInspection(CoordinatorStorage storage) {
     this.icebergChangeCompiler = new IcebergChangeCompiler(storage);
     this.hdfs = storage.hdfs();
     this.externalCatalogs = storage.catalog().metastore().externalCatalogs();
@@ -49,7 +50,7 @@ final class IcebergInspection {
    * state. Users cannot set these properties, so the printed CREATE TABLE statement would fail if
    * it contained them.
    */
-  CompiledStatement compileShowCreateTable(
+  public CompiledStatement compileShowCreateTable(
       StatementContext context, TableSnapshot table, ShowCreateTable statement) {
     String name =
         statement.table().database().map(database -> quoteName(database) + ".").orElse("")
@@ -117,7 +118,7 @@ final class IcebergInspection {
    * lists a transform only if the user may see its source column. Adds nothing if the Iceberg
    * metadata cannot be read, so that DESCRIBE still works for the table.
    */
-  void addPartitionTransformSection(
+  public void addPartitionTransformSection(
       StatementContext context, TableSnapshot table, TableDetails details) {
     List<PartitionTransform> transforms;
     try {
@@ -156,7 +157,7 @@ final class IcebergInspection {
    * can contain values of current, renamed and dropped columns. The user therefore needs SELECT on
    * all these columns, and no row filter or column mask may apply to the user.
    */
-  CompiledStatement compileShowPartitions(
+  public CompiledStatement compileShowPartitions(
       StatementContext context, TableSnapshot table, ShowPartitions statement) {
     TableSnapshot unused = icebergChangeCompiler.authorizeAllColumnVersions(context, table);
     if (!statement.partition().isEmpty()

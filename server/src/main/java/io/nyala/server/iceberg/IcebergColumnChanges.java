@@ -1,13 +1,13 @@
-package io.nyala.server.ddl.alter;
+package io.nyala.server.iceberg;
 
 import io.nyala.planner.parser.AlterStatement.AddColumns;
 import io.nyala.planner.parser.AlterStatement.ChangeColumn;
 import io.nyala.planner.parser.AlterStatement.ReplaceColumns;
 import io.nyala.planner.parser.DefinitionStatement.ColumnDefinition;
 import io.nyala.planner.parser.Identifier;
+import io.nyala.server.ddl.alter.ColumnChanges;
 import io.nyala.server.ddl.table.PolicyPreservation;
 import io.nyala.server.ddl.task.DdlErrors;
-import io.nyala.server.ddl.task.IcebergChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
@@ -27,14 +27,14 @@ import java.util.Set;
  * columns of data files by field id, so a column keeps its values when it is renamed or moved. The
  * CASCADE clause is accepted but has no effect.
  */
-final class IcebergColumnChanges {
+public final class IcebergColumnChanges {
   private final IcebergChangeCompiler changeCompiler;
 
-  IcebergColumnChanges(IcebergChangeCompiler changeCompiler) {
+  public IcebergColumnChanges(IcebergChangeCompiler changeCompiler) {
     this.changeCompiler = changeCompiler;
   }
 
-  CompiledStatement compileAddColumns(
+  public CompiledStatement compileAddColumns(
       StatementContext context, TableSnapshot table, AddColumns add) {
     Set<String> names = new HashSet<>(table.columns().stream().map(Column::name).toList());
     List<Column> addedColumns = new ArrayList<>();
@@ -52,7 +52,7 @@ final class IcebergColumnChanges {
    * Compiles REPLACE COLUMNS. On an Iceberg table, this statement can only drop columns: it drops
    * those that it does not list. As in Hive, any other change to the columns is rejected.
    */
-  CompiledStatement compileReplaceColumns(
+  public CompiledStatement compileReplaceColumns(
       StatementContext context, TableSnapshot table, ReplaceColumns replace) {
     List<ColumnDefinition> remainingColumns = replace.columns();
     List<String> droppedNames = new ArrayList<>();
@@ -84,7 +84,7 @@ final class IcebergColumnChanges {
         && definition.comment().map(column.comment()::equals).orElse(true);
   }
 
-  CompiledStatement compileChangeColumn(
+  public CompiledStatement compileChangeColumn(
       StatementContext context, TableSnapshot table, ChangeColumn change) {
     if (change.constraint().isPresent()) {
       table.requireNotIceberg("A constraint");

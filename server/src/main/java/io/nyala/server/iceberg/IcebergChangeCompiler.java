@@ -1,5 +1,7 @@
-package io.nyala.server.ddl.task;
+package io.nyala.server.iceberg;
 
+import io.nyala.server.ddl.task.CatalogStatementFactory;
+import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.TableName;

@@ -1,4 +1,4 @@
-package io.nyala.server.ddl.table;
+package io.nyala.server.iceberg;
 
 import io.nyala.planner.parser.DefinitionStatement.CreateTable;
 import io.nyala.planner.parser.DefinitionStatement.CreateTableLike;
@@ -6,7 +6,6 @@ import io.nyala.planner.parser.DefinitionStatement.StorageClause;
 import io.nyala.planner.parser.DefinitionStatement.TransactionalKeyword;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
-import io.nyala.server.ddl.task.IcebergChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.PartitionTransform;
@@ -29,10 +28,10 @@ import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 
 /** Implements the parts of CREATE TABLE that differ for tables that are STORED BY ICEBERG. */
-final class IcebergCreation {
+public final class IcebergCreation {
   private final CoordinatorStorage storage;
 
-  IcebergCreation(CoordinatorStorage storage) {
+  public IcebergCreation(CoordinatorStorage storage) {
     this.storage = storage;
   }
 
@@ -41,7 +40,7 @@ final class IcebergCreation {
    *
    * @throws NyalaException NOT_SUPPORTED if the statement has such a clause
    */
-  static void requireSupportedClauses(CreateTable statement) {
+  public static void requireSupportedClauses(CreateTable statement) {
     rejectUnsupportedKeywords(statement.temporary(), statement.transactionalKeyword());
     if (statement.buckets().isPresent() || statement.skew().isPresent()) {
       throw unsupportedClauseError(
@@ -76,7 +75,7 @@ final class IcebergCreation {
    *
    * @param fileFormat the format name in the STORED AS clause
    */
-  static Map<String, String> validatedProperties(
+  public static Map<String, String> validatedProperties(
       TableName table, Map<String, String> declaredProperties, Optional<String> fileFormat) {
     Map<String, String> properties = new HashMap<>(declaredProperties);
     fileFormat.ifPresent(
@@ -108,7 +107,7 @@ final class IcebergCreation {
    * @return empty if the table belongs to an Iceberg REST catalog, because that catalog chooses the
    *     directory
    */
-  Optional<String> chooseLocation(
+  public Optional<String> chooseLocation(
       StatementContext context, TableName table, Optional<String> declaredLocation) {
     ExternalCatalogs externalCatalogs = storage.catalog().metastore().externalCatalogs();
     if (declaredLocation.isPresent()) {
@@ -162,7 +161,8 @@ final class IcebergCreation {
    * use. A new non-Iceberg table would read the Iceberg table's files, and DROP TABLE would delete
    * them.
    */
-  static void requireNoIcebergTableAt(StatementContext context, TableName table, String location) {
+  public static void requireNoIcebergTableAt(
+      StatementContext context, TableName table, String location) {
     if (context.overlappingTables().apply(location).stream()
         .flatMap(name -> context.snapshot().table(name).stream())
         .anyMatch(
@@ -188,7 +188,7 @@ final class IcebergCreation {
    * Compiles a CREATE TABLE LIKE that the caller has already authorized. The new table gets the
    * columns and the partitioning of the source table.
    */
-  CompiledStatement compileCreateLike(
+  public CompiledStatement compileCreateLike(
       StatementContext context,
       CreateTableLike statement,
       TableSnapshot source,
@@ -215,7 +215,7 @@ final class IcebergCreation {
   }
 
   /** Returns a statement that creates a table without rows. */
-  CompiledStatement compile(
+  public CompiledStatement compile(
       StatementContext context,
       NewTable table,
       List<PartitionTransform> partitioning,

@@ -1,7 +1,8 @@
-package io.nyala.server.ddl.table;
+package io.nyala.server.remote;
 
 import io.nyala.planner.parser.DefinitionStatement;
 import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.server.ddl.table.TransactionalTypeChooser;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
@@ -25,15 +26,15 @@ import java.util.Optional;
  * Validates and authorizes CREATE TABLE … STORED BY KAFKA or JDBC. Such a table is called remote,
  * because its rows are in another system.
  */
-final class RemoteCreation {
+public final class RemoteCreation {
   private final RemoteTableAccess remoteAccess;
 
-  RemoteCreation(CoordinatorStorage storage) {
+  public RemoteCreation(CoordinatorStorage storage) {
     this.remoteAccess = new RemoteTableAccess(storage);
   }
 
   /** Refuses the clauses that describe files, which a remote table does not have. */
-  static void requireSupportedClauses(DefinitionStatement.CreateTable statement) {
+  public static void requireSupportedClauses(DefinitionStatement.CreateTable statement) {
     refuseIf(statement, statement.temporary(), "TEMPORARY");
     refuseIf(statement, !statement.partitionColumns().isEmpty(), "PARTITIONED BY");
     refuseIf(statement, statement.buckets().isPresent(), "CLUSTERED BY");
@@ -68,7 +69,7 @@ final class RemoteCreation {
    * Authorizes and validates the statement, and returns the table definition to store in the
    * metastore. The table is always external, because Nyala does not own its rows.
    */
-  NewTable authorizeAndDefineTable(
+  public NewTable authorizeAndDefineTable(
       StatementContext context,
       DefinitionStatement.CreateTable statement,
       TableName name,

@@ -1,4 +1,4 @@
-package io.nyala.server.ddl.alter;
+package io.nyala.server.remote;
 
 import io.nyala.planner.parser.AlterStatement.AddColumns;
 import io.nyala.planner.parser.AlterStatement.AlterTable;
@@ -44,7 +44,7 @@ import java.util.Set;
  * WRITE on all URLs of the resulting definition. An owner who changes the table needs only READ,
  * because the owner's WRITE privilege is checked at each INSERT.
  */
-final class RemoteTableChanges {
+public final class RemoteTableChanges {
   private static final Set<Class<? extends TableChange>> SUPPORTED_CHANGES =
       Set.of(
           Rename.class,
@@ -62,7 +62,7 @@ final class RemoteTableChanges {
   private final RemoteTableAccess remoteAccess;
   private final RemoteDatabases remoteDatabases;
 
-  RemoteTableChanges(CoordinatorStorage storage) {
+  public RemoteTableChanges(CoordinatorStorage storage) {
     this.remoteDatabases = storage.catalog().metastore().remoteDatabases();
     this.remoteAccess = new RemoteTableAccess(storage);
   }
@@ -74,7 +74,7 @@ final class RemoteTableChanges {
    *     returned table omits the metadata columns (columns that Nyala adds, such as the Kafka
    *     offset), because the metastore must not store them
    */
-  TableSnapshot check(StatementContext context, TableSnapshot table, AlterTable statement) {
+  public TableSnapshot check(StatementContext context, TableSnapshot table, AlterTable statement) {
     remoteDatabases.requireNotRemote(table.name().database(), "alter table " + table.name());
     TableChange change = statement.change();
     if (!SUPPORTED_CHANGES.contains(change.getClass()) || !statement.partition().isEmpty()) {

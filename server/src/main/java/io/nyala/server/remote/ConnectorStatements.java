@@ -1,4 +1,4 @@
-package io.nyala.server.ddl.connector;
+package io.nyala.server.remote;
 
 import static io.nyala.spi.security.AccessAction.ALTER;
 import static io.nyala.spi.security.AccessAction.ANY;
