@@ -7,6 +7,7 @@ import io.nyala.server.ddl.function.JarAccessCheck;
 import io.nyala.server.ddl.inspect.InspectionStatements;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.partition.PartitionStatements;
+import io.nyala.server.ddl.table.TableCreation;
 import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.ExpressionChecks;
@@ -14,13 +15,15 @@ import io.nyala.server.ddl.task.FileRewrites;
 import io.nyala.server.ddl.view.MaterializedViewStatements;
 import io.nyala.server.ddl.view.ViewStatements;
 import io.nyala.server.function.UserFunctions;
-import io.nyala.server.remote.ConnectorStatements;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.edit.CatalogEditor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -34,12 +37,13 @@ public final class CatalogStatements {
   private final InspectionStatements inspectionStatements;
   private final FunctionStatements functionStatements;
   private final DatabaseStatements databaseStatements;
-  private final ConnectorStatements connectorStatements;
+
   private final TableStatements tableStatements;
   private final ViewStatements viewStatements;
   private final MaterializedViewStatements materializedViewStatements;
   private final PartitionStatements partitionStatements;
   private final AlterStatements alterStatements;
+  private final List<BiConsumer<StatementRegistry, FileRewrites>> kinds = new ArrayList<>();
 
   /**
    * Creates the handlers of all statement groups.
@@ -65,12 +69,27 @@ public final class CatalogStatements {
     this.inspectionStatements =
         new InspectionStatements(storage, functionStatements, partitionSpecs);
     this.databaseStatements = new DatabaseStatements(storage);
-    this.connectorStatements = new ConnectorStatements(storage);
+
     this.tableStatements = new TableStatements(storage, defaults);
     this.viewStatements = new ViewStatements(editor);
     this.materializedViewStatements = new MaterializedViewStatements(storage, tableStatements);
     this.alterStatements = new AlterStatements(storage, partitionSpecs);
     this.partitionStatements = new PartitionStatements(storage, partitionSpecs);
+  }
+
+  /**
+   * Adds the statements of a kind of table. Call this method before {@link #addTo}.
+   *
+   * @param statements declares the kind's entries and handlers, once for each registry
+   */
+  public void addKind(
+      TableCreation creation, BiConsumer<StatementRegistry, FileRewrites> statements) {
+    tableStatements.addCreation(creation);
+    kinds.add(statements);
+  }
+
+  public DatabaseStatements databaseStatements() {
+    return databaseStatements;
   }
 
   public TableStatements tableStatements() {
@@ -102,13 +121,14 @@ public final class CatalogStatements {
    * Registers the handlers of all statements that contain no query.
    *
    * @param expressions checks the expressions of constraints and macros
-   * @param rewrites compiles the compaction of Iceberg tables, which rewrites their data files
+   * @param rewrites compiles a compaction that runs as a query
    */
   public void addTo(StatementRegistry table, ExpressionChecks expressions, FileRewrites rewrites) {
     databaseStatements.addTo(table);
-    connectorStatements.addTo(table);
+
     tableStatements.addTo(table, expressions);
-    alterStatements.addTo(table, expressions, rewrites);
+    alterStatements.addTo(table, expressions);
+    kinds.forEach(kind -> kind.accept(table, rewrites));
     partitionStatements.addTo(table);
     functionStatements.addTo(table, expressions);
     inspectionStatements.addTo(table);

@@ -12,13 +12,12 @@ import io.nyala.planner.parser.AlterStatement.AlterDatabase;
 import io.nyala.planner.parser.AlterStatement.SetDatabaseLocation;
 import io.nyala.planner.parser.AlterStatement.SetDatabaseOwner;
 import io.nyala.planner.parser.AlterStatement.SetDatabaseProperties;
-import io.nyala.planner.parser.ConnectorStatement.CreateRemoteDatabase;
 import io.nyala.planner.parser.DefinitionStatement.CreateDatabase;
 import io.nyala.planner.parser.DefinitionStatement.DropDatabase;
+import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.ddl.table.TagPreservation;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
-import io.nyala.server.remote.ConnectorStatements;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
@@ -26,6 +25,7 @@ import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.FunctionObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
@@ -37,7 +37,6 @@ import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.metastore.edit.CatalogEditor;
-import io.nyala.storage.metastore.edit.ConnectorStore;
 import io.nyala.storage.metastore.edit.DatabaseEditor;
 import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.snapshot.ForeignDirectories;
@@ -45,17 +44,23 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /** Compiles CREATE, ALTER and DROP DATABASE. */
-final class DatabaseStatements {
+public final class DatabaseStatements {
   /**
    * A remote database mirrors a schema of an external server. This database property holds the name
    * of that schema. The key is the same as in Hive.
    */
   private static final String REMOTE_NAME_PROPERTY = "connector.remoteDbName";
 
+  /**
+   * Matches valid connector names. Slashes and wildcards are forbidden, because a name with one of
+   * them could match the policies of another connector.
+   */
+  public static final Pattern CONNECTOR_NAME = Pattern.compile("\\w{1,128}");
+
   private final MetastoreCatalog metastore;
-  private final ConnectorStore connectors;
 
   private final DatabaseEditor editor;
   private final FunctionStore functionStore;
@@ -64,7 +69,6 @@ final class DatabaseStatements {
 
   DatabaseStatements(CoordinatorStorage storage) {
     this.metastore = storage.catalog().metastore();
-    this.connectors = storage.connectors();
     this.editor = storage.databaseEditor();
     this.functionStore = storage.functions();
     this.locks = storage.locks();
@@ -81,15 +85,6 @@ final class DatabaseStatements {
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
         .handle((context, create) -> compileCreate(context, create, ""));
-    databases
-        .on(
-            CreateRemoteDatabase.class,
-            "CREATE REMOTE DATABASE",
-            "create remote database d using c")
-        .allowUnderImpersonation()
-        .requiresOnDatabase(CREATE, create -> create.database().name())
-        .handlerRequires(READ, UrlObject.class)
-        .handle(this::compileCreateRemote);
     databases
         .alterDatabase()
         .requiresOnDatabase(ALTER, AlterDatabase::database)
@@ -129,21 +124,11 @@ final class DatabaseStatements {
         .handle(this::compileDrop);
   }
 
-  private CompiledStatement compileCreateRemote(
-      StatementContext context, CreateRemoteDatabase statement) {
-    String connector = statement.connector().name();
-    ConnectorStatements.requirePrivilege(context, READ, connector);
-    if (connectors.find(connector).isEmpty()) {
-      throw ConnectorStatements.notFoundError(connector);
-    }
-    return compileCreate(context, statement.database(), connector);
-  }
-
   /**
    * Compiles the creation of a database. {@code connector} names the connector of a remote
    * database, and is empty for any other database.
    */
-  private CompiledStatement compileCreate(
+  public CompiledStatement compileCreate(
       StatementContext context, CreateDatabase statement, String connector) {
     String name = statement.name().name();
     String location =
@@ -225,8 +210,8 @@ final class DatabaseStatements {
             // The tables of a remote database are accessed with the database owner's privileges on
             // the connector. Without these checks, a user could gain those privileges by choosing a
             // more privileged owner.
-            ConnectorStatements.requirePrivilege(context, READ, current.connector());
-            ConnectorStatements.requirePrivilege(context, WRITE, current.connector());
+            requireOnConnector(context, READ, current.connector());
+            requireOnConnector(context, WRITE, current.connector());
           }
           return new DatabaseInfo(
               name,
@@ -364,5 +349,17 @@ final class DatabaseStatements {
       tables.put(new TableName(database, table), TableLock.EXCLUSIVE);
     }
     return tables;
+  }
+
+  /**
+   * Requires a privilege on a connector. The check does not depend on whether the connector exists.
+   */
+  public static void requireOnConnector(
+      StatementContext context, AccessAction action, String connector) {
+    if (!CONNECTOR_NAME.matcher(connector).matches()) {
+      throw HiveErrors.semanticError(
+          "Invalid connector name " + connector + ". Use up to 128 letters, digits and _");
+    }
+    context.require(action, RemoteTableAccess.connectorObject(connector));
   }
 }

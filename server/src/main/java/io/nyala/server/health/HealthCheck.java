@@ -1,18 +1,20 @@
 package io.nyala.server.health;
 
+import static io.nyala.spi.catalog.TableCapability.FILE_MANIFESTS;
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+
 import io.nyala.server.health.TableHealth.Finding;
 import io.nyala.server.health.TableHealth.Kind;
 import io.nyala.server.health.TableHealth.Totals;
 import io.nyala.server.merge.FileMerges;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
-import io.nyala.spi.catalog.InformationSchema;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.SystemDatabase;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableVersion;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
@@ -128,10 +130,7 @@ public final class HealthCheck {
   }
 
   private static boolean hasFiles(TableSnapshot table) {
-    return !table.isView()
-        && !table.isRemote()
-        && !SystemDatabase.isSystemDatabase(table.name().database())
-        && !InformationSchema.contains(table.name());
+    return !table.isView() && table.has(TableCapability.MAINTENANCE);
   }
 
   private TableHealth checkFiles(TableSnapshot table, TableName shownName) {
@@ -142,7 +141,7 @@ public final class HealthCheck {
     SmallFiles smallFiles = new SmallFiles(table, smallFileBytes);
     List<Finding> failures = new ArrayList<>();
     int partitionCount = 1;
-    if (table.isIceberg()) {
+    if (table.has(FILE_MANIFESTS)) {
       survey.add(table.location(), length -> {});
       runFileCountOrRecordFailure(() -> addIcebergFiles(table, smallFiles), failures);
     } else {
@@ -153,7 +152,7 @@ public final class HealthCheck {
           .metastore()
           .tablesByLocation()
           .requireOutsideExternalCatalogs(table, partitions);
-      boolean isTransactional = table.transactionalType() != TransactionalType.NONE;
+      boolean isTransactional = table.has(METASTORE_TRANSACTIONS);
       for (PartitionSnapshot partition : partitions) {
         survey.add(
             partition.location(),

@@ -1,6 +1,7 @@
 package io.nyala.server.health;
 
 import static io.nyala.server.health.BlockAdvice.formatCount;
+import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
 import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
 import io.nyala.server.health.TableHealth.Finding;
@@ -75,7 +76,7 @@ final class SmallFiles {
             + ". Small files slow down queries and fill the NameNode's heap. ";
     boolean namesPartition =
         table.isPartitioned()
-            && !table.isIceberg()
+            && table.has(HIVE_PARTITIONS)
             && (partitionsToMerge.size() == 1 || partitionCount > FileMergeAdvice.MAX_PARTITIONS);
     FileMergeAdvice merge =
         FileMergeAdvice.of(

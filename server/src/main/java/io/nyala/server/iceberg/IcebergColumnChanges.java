@@ -7,6 +7,7 @@ import io.nyala.planner.parser.DefinitionStatement.ColumnDefinition;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.server.ddl.alter.ColumnChanges;
 import io.nyala.server.ddl.table.PolicyPreservation;
+import io.nyala.server.ddl.table.TableClauses;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
@@ -27,14 +28,14 @@ import java.util.Set;
  * columns of data files by field id, so a column keeps its values when it is renamed or moved. The
  * CASCADE clause is accepted but has no effect.
  */
-public final class IcebergColumnChanges {
+final class IcebergColumnChanges {
   private final IcebergChangeCompiler changeCompiler;
 
-  public IcebergColumnChanges(IcebergChangeCompiler changeCompiler) {
+  IcebergColumnChanges(IcebergChangeCompiler changeCompiler) {
     this.changeCompiler = changeCompiler;
   }
 
-  public CompiledStatement compileAddColumns(
+  CompiledStatement compileAddColumns(
       StatementContext context, TableSnapshot table, AddColumns add) {
     Set<String> names = new HashSet<>(table.columns().stream().map(Column::name).toList());
     List<Column> addedColumns = new ArrayList<>();
@@ -42,7 +43,7 @@ public final class IcebergColumnChanges {
       if (!names.add(definition.name().name())) {
         throw ColumnChanges.duplicateColumnError(definition.name().name());
       }
-      addedColumns.add(ColumnChanges.toColumn(definition));
+      addedColumns.add(TableClauses.toColumn(definition));
     }
     return changeCompiler.compile(
         context, table, edit -> edit.definitionEdits().addColumns(table.columns(), addedColumns));
@@ -52,7 +53,7 @@ public final class IcebergColumnChanges {
    * Compiles REPLACE COLUMNS. On an Iceberg table, this statement can only drop columns: it drops
    * those that it does not list. As in Hive, any other change to the columns is rejected.
    */
-  public CompiledStatement compileReplaceColumns(
+  CompiledStatement compileReplaceColumns(
       StatementContext context, TableSnapshot table, ReplaceColumns replace) {
     List<ColumnDefinition> remainingColumns = replace.columns();
     List<String> droppedNames = new ArrayList<>();
@@ -84,10 +85,10 @@ public final class IcebergColumnChanges {
         && definition.comment().map(column.comment()::equals).orElse(true);
   }
 
-  public CompiledStatement compileChangeColumn(
+  CompiledStatement compileChangeColumn(
       StatementContext context, TableSnapshot table, ChangeColumn change) {
     if (change.constraint().isPresent()) {
-      table.requireNotIceberg("A constraint");
+      throw table.unsupported("A constraint");
     }
     String oldName = change.column().name();
     String newName = change.definition().name().name();
@@ -108,7 +109,7 @@ public final class IcebergColumnChanges {
             new TableTags(table.parameters()));
     new PolicyPreservation(context, table)
         .checkColumnChange(
-            oldColumn, ColumnChanges.toColumn(change.definition()), Map.of(newName, tags));
+            oldColumn, TableClauses.toColumn(change.definition()), Map.of(newName, tags));
     ColumnChange columnChange =
         new ColumnChange(
             oldName,

@@ -4,15 +4,20 @@ import io.nyala.planner.parser.DefinitionStatement.CreateTable;
 import io.nyala.planner.parser.DefinitionStatement.CreateTableLike;
 import io.nyala.planner.parser.DefinitionStatement.StorageClause;
 import io.nyala.planner.parser.DefinitionStatement.TransactionalKeyword;
+import io.nyala.server.ddl.table.TableClauses;
+import io.nyala.server.ddl.table.TableCreation;
+import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.iceberg.IcebergProperties;
@@ -28,11 +33,64 @@ import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 
 /** Implements the parts of CREATE TABLE that differ for tables that are STORED BY ICEBERG. */
-public final class IcebergCreation {
+final class IcebergCreation implements TableCreation {
   private final CoordinatorStorage storage;
+  private final TableStatements tables;
 
-  public IcebergCreation(CoordinatorStorage storage) {
+  IcebergCreation(CoordinatorStorage storage, TableStatements tables) {
     this.storage = storage;
+    this.tables = tables;
+  }
+
+  @Override
+  public boolean creates(CreateTable statement) {
+    return statement.iceberg().isPresent();
+  }
+
+  /** The result includes the table's directory, unless a REST catalog will choose the directory. */
+  @Override
+  public Optional<NewTable> prepare(
+      StatementContext context,
+      CreateTable statement,
+      List<Column> queryColumns,
+      List<Column> queryPartitionColumns) {
+    requireSupportedClauses(statement);
+    context.require(AccessAction.CREATE, context.qualify(statement.name()));
+    Optional<String> location = statement.location().map(context::authorizeLocation);
+    List<Column> columns =
+        queryColumns.isEmpty() ? TableClauses.toColumns(statement.columns()) : queryColumns;
+    List<Column> partitionColumns =
+        queryColumns.isEmpty()
+            ? TableClauses.toColumns(statement.partitionColumns())
+            : queryPartitionColumns;
+    TableStatements.requireValidColumns(columns, partitionColumns);
+    return tables
+        .chooseNameInCatalog(context, statement.name(), false, statement.ifNotExists())
+        .map(
+            name -> {
+              Map<String, String> properties =
+                  validatedProperties(
+                      name, statement.properties(), statement.storage().fileFormat());
+              statement.comment().ifPresent(comment -> properties.put("comment", comment));
+              return new NewTable(
+                  name,
+                  statement.external(),
+                  context.user(),
+                  chooseLocation(context, name, location),
+                  IcebergDefinition.FORMAT,
+                  columns,
+                  partitionColumns,
+                  Optional.empty(),
+                  Optional.empty(),
+                  properties);
+            });
+  }
+
+  @Override
+  public CompiledStatement compile(
+      StatementContext context, CreateTable statement, NewTable table) {
+    return compile(
+        context, table, statement.iceberg().orElseThrow().partitioning(), statement.ifNotExists());
   }
 
   /**
@@ -40,7 +98,7 @@ public final class IcebergCreation {
    *
    * @throws NyalaException NOT_SUPPORTED if the statement has such a clause
    */
-  public static void requireSupportedClauses(CreateTable statement) {
+  private static void requireSupportedClauses(CreateTable statement) {
     rejectUnsupportedKeywords(statement.temporary(), statement.transactionalKeyword());
     if (statement.buckets().isPresent() || statement.skew().isPresent()) {
       throw unsupportedClauseError(
@@ -75,7 +133,7 @@ public final class IcebergCreation {
    *
    * @param fileFormat the format name in the STORED AS clause
    */
-  public static Map<String, String> validatedProperties(
+  private static Map<String, String> validatedProperties(
       TableName table, Map<String, String> declaredProperties, Optional<String> fileFormat) {
     Map<String, String> properties = new HashMap<>(declaredProperties);
     fileFormat.ifPresent(
@@ -107,7 +165,7 @@ public final class IcebergCreation {
    * @return empty if the table belongs to an Iceberg REST catalog, because that catalog chooses the
    *     directory
    */
-  public Optional<String> chooseLocation(
+  private Optional<String> chooseLocation(
       StatementContext context, TableName table, Optional<String> declaredLocation) {
     ExternalCatalogs externalCatalogs = storage.catalog().metastore().externalCatalogs();
     if (declaredLocation.isPresent()) {
@@ -155,45 +213,23 @@ public final class IcebergCreation {
                     .startsWith(pathWithTrailingSlash(location)));
   }
 
-  /**
-   * Checks that no Iceberg table is stored in the default directory of a new table. A renamed
-   * Iceberg table keeps its directory, so the default directory for its old name can still be in
-   * use. A new non-Iceberg table would read the Iceberg table's files, and DROP TABLE would delete
-   * them.
-   */
-  public static void requireNoIcebergTableAt(
-      StatementContext context, TableName table, String location) {
-    if (context.overlappingTables().apply(location).stream()
-        .flatMap(name -> context.snapshot().table(name).stream())
-        .anyMatch(
-            other ->
-                other.isIceberg()
-                    && pathWithTrailingSlash(other.location())
-                        .equals(pathWithTrailingSlash(location)))) {
-      throw DdlErrors.failed(
-          "The default directory of "
-              + table
-              + " is already used by another Iceberg table, which may have been renamed."
-              + " Choose another directory"
-              + " with LOCATION");
-    }
-  }
-
   /** Returns the path of a directory, without scheme and authority and with a slash at the end. */
   private static String pathWithTrailingSlash(String location) {
     return new Path(location).toUri().getPath() + "/";
   }
 
-  /**
-   * Compiles a CREATE TABLE LIKE that the caller has already authorized. The new table gets the
-   * columns and the partitioning of the source table.
-   */
-  public CompiledStatement compileCreateLike(
+  /** The new table gets the columns and the partitioning of the source table. */
+  @Override
+  public Optional<CompiledStatement> compileLike(
       StatementContext context,
       CreateTableLike statement,
       TableSnapshot source,
       TableName name,
       Optional<String> location) {
+    if (!statement.isStoredByIceberg()
+        && !(source.isIceberg() && statement.fileFormat().isEmpty())) {
+      return Optional.empty();
+    }
     rejectUnsupportedKeywords(statement.temporary(), statement.transactionalKeyword());
     NewTable table =
         new NewTable(
@@ -208,14 +244,11 @@ public final class IcebergCreation {
             Optional.empty(),
             validatedProperties(name, statement.properties(), statement.fileFormat()));
     List<PartitionTransform> partitioning =
-        source.isIceberg()
-            ? new IcebergChangeCompiler(storage).readDefinition(context, source).partitioning()
-            : List.of();
-    return compile(context, table, partitioning, statement.ifNotExists());
+        storage.formats().of(source).partitioning(source, context.hdfsUser(source.name()));
+    return Optional.of(compile(context, table, partitioning, statement.ifNotExists()));
   }
 
-  /** Returns a statement that creates a table without rows. */
-  public CompiledStatement compile(
+  private CompiledStatement compile(
       StatementContext context,
       NewTable table,
       List<PartitionTransform> partitioning,

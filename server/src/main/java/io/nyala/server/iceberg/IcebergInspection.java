@@ -6,18 +6,15 @@ import static io.nyala.spi.catalog.Identifiers.quoteName;
 import io.nyala.planner.parser.InspectionStatement.ShowCreateTable;
 import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
 import io.nyala.server.ddl.inspect.CreateTableText;
-import io.nyala.server.ddl.inspect.TableDetails;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
-import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.config.PropertySecrets;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -34,12 +31,12 @@ import java.util.Map;
 import java.util.SortedSet;
 
 /** Implements the parts of SHOW and DESCRIBE that need the metadata of an Iceberg table. */
-public final class IcebergInspection {
+final class IcebergInspection {
   private final IcebergChangeCompiler icebergChangeCompiler;
   private final HdfsAccess hdfs;
   private final ExternalCatalogs externalCatalogs;
 
-  public IcebergInspection(CoordinatorStorage storage) {
+  IcebergInspection(CoordinatorStorage storage) {
     this.icebergChangeCompiler = new IcebergChangeCompiler(storage);
     this.hdfs = storage.hdfs();
     this.externalCatalogs = storage.catalog().metastore().externalCatalogs();
@@ -50,7 +47,7 @@ public final class IcebergInspection {
    * state. Users cannot set these properties, so the printed CREATE TABLE statement would fail if
    * it contained them.
    */
-  public CompiledStatement compileShowCreateTable(
+  CompiledStatement compileShowCreateTable(
       StatementContext context, TableSnapshot table, ShowCreateTable statement) {
     String name =
         statement.table().database().map(database -> quoteName(database) + ".").orElse("")
@@ -114,56 +111,17 @@ public final class IcebergInspection {
   }
 
   /**
-   * Adds the section "# Partition Transform Information" to the output of DESCRIBE. The section
-   * lists a transform only if the user may see its source column. Adds nothing if the Iceberg
-   * metadata cannot be read, so that DESCRIBE still works for the table.
-   */
-  public void addPartitionTransformSection(
-      StatementContext context, TableSnapshot table, TableDetails details) {
-    List<PartitionTransform> transforms;
-    try {
-      transforms = icebergChangeCompiler.readDefinition(context, table).partitioning();
-    } catch (NyalaException e) {
-      if (e.code() == ErrorCode.CANCELED) {
-        throw e;
-      }
-      return;
-    }
-    List<PartitionTransform> visible =
-        transforms.stream().filter(transform -> isVisible(context, table, transform)).toList();
-    if (!visible.isEmpty()) {
-      details.addHeading("# Partition Transform Information");
-      details.addRow("# col_name", "transform_type");
-      for (PartitionTransform transform : visible) {
-        String size = transform.kind().takesSizeArgument() ? "[" + transform.size() + "]" : "";
-        details.addRow(transform.column(), transform.kind() + size);
-      }
-    }
-  }
-
-  /**
-   * Returns whether the user may see the source column of a partition transform. For a field of a
-   * struct, the top-level column is checked.
-   */
-  private static boolean isVisible(
-      StatementContext context, TableSnapshot table, PartitionTransform transform) {
-    return table.columns().stream()
-        .filter(column -> (transform.column() + ".").startsWith(column.name() + "."))
-        .allMatch(column -> context.mayDescribe(table, column.name()));
-  }
-
-  /**
    * Compiles SHOW PARTITIONS, which lists the partitions of the current snapshot. Partition names
    * can contain values of current, renamed and dropped columns. The user therefore needs SELECT on
    * all these columns, and no row filter or column mask may apply to the user.
    */
-  public CompiledStatement compileShowPartitions(
+  CompiledStatement compileShowPartitions(
       StatementContext context, TableSnapshot table, ShowPartitions statement) {
     TableSnapshot unused = icebergChangeCompiler.authorizeAllColumnVersions(context, table);
     if (!statement.partition().isEmpty()
         || statement.filter().isPresent()
         || !statement.order().isEmpty()) {
-      table.requireNotIceberg("SHOW PARTITIONS with PARTITION, WHERE or ORDER BY");
+      throw table.unsupported("SHOW PARTITIONS with PARTITION, WHERE or ORDER BY");
     }
     IcebergSnapshot icebergSnapshot = icebergChangeCompiler.readCurrentSnapshot(context, table);
     long limit = statement.limit() < 0 ? Long.MAX_VALUE : statement.limit();

@@ -2,7 +2,11 @@ package io.nyala.server.iceberg;
 
 import static io.nyala.spi.security.AccessAction.UPDATE;
 
+import io.nyala.planner.parser.AlterStatement.AddColumns;
+import io.nyala.planner.parser.AlterStatement.ChangeColumn;
 import io.nyala.planner.parser.AlterStatement.CherryPick;
+import io.nyala.planner.parser.AlterStatement.Compact;
+import io.nyala.planner.parser.AlterStatement.Concatenate;
 import io.nyala.planner.parser.AlterStatement.ConvertToIceberg;
 import io.nyala.planner.parser.AlterStatement.CreateBranchOrTag;
 import io.nyala.planner.parser.AlterStatement.DeleteOrphanFiles;
@@ -10,19 +14,36 @@ import io.nyala.planner.parser.AlterStatement.DropBranchOrTag;
 import io.nyala.planner.parser.AlterStatement.ExpireSnapshots;
 import io.nyala.planner.parser.AlterStatement.Expiry;
 import io.nyala.planner.parser.AlterStatement.FastForward;
+import io.nyala.planner.parser.AlterStatement.Rename;
+import io.nyala.planner.parser.AlterStatement.ReplaceColumns;
 import io.nyala.planner.parser.AlterStatement.RewriteManifests;
 import io.nyala.planner.parser.AlterStatement.Rollback;
 import io.nyala.planner.parser.AlterStatement.SetCurrentSnapshot;
+import io.nyala.planner.parser.AlterStatement.SetOwner;
 import io.nyala.planner.parser.AlterStatement.SetPartitionSpec;
+import io.nyala.planner.parser.AlterStatement.SetProperties;
 import io.nyala.planner.parser.AlterStatement.SnapshotSelector;
 import io.nyala.planner.parser.AlterStatement.TableChange;
+import io.nyala.planner.parser.AlterStatement.UnsetProperties;
+import io.nyala.planner.parser.DefinitionStatement.DropPartitions;
+import io.nyala.planner.parser.DefinitionStatement.DropTable;
+import io.nyala.planner.parser.DefinitionStatement.TruncateTable;
+import io.nyala.planner.parser.InspectionStatement.ShowCreateTable;
+import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
 import io.nyala.semantics.text.InstantText;
+import io.nyala.server.ddl.CatalogStatements;
+import io.nyala.server.ddl.alter.CompactionRequests;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
+import io.nyala.server.ddl.task.FileRewrites;
 import io.nyala.server.ddl.task.TableChangeCompiler;
+import io.nyala.server.query.StatisticsStatements.Analyze;
 import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.KindHandlers;
+import io.nyala.server.statement.RequiredPrivilege;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry.Section;
+import io.nyala.server.statement.StatementSection;
 import io.nyala.server.statement.TableChangeEntry;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -38,21 +59,22 @@ import io.nyala.storage.iceberg.IcebergConversion;
 import io.nyala.storage.iceberg.IcebergEdit;
 import io.nyala.storage.iceberg.IcebergProperties;
 import io.nyala.storage.iceberg.SnapshotEdits.Retention;
+import io.nyala.storage.iceberg.table.IcebergFormat;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Compiles the forms of ALTER TABLE that exist only for Iceberg tables. Like every ALTER TABLE,
- * these forms need the ALTER privilege on the table and the SELECT privilege on all columns. They
- * are refused if a row filter or mask applies to the user. Forms that change or delete rows or
- * files also need the UPDATE privilege.
+ * Registers the handlers of Iceberg tables, and compiles the forms of ALTER TABLE that exist only
+ * for them. Like every ALTER TABLE, these forms need the ALTER privilege on the table and the
+ * SELECT privilege on all columns. They are refused if a row filter or mask applies to the user.
+ * Forms that change or delete rows or files also need the UPDATE privilege.
  */
 public final class IcebergStatements {
   /**
@@ -70,15 +92,52 @@ public final class IcebergStatements {
 
   private final CoordinatorStorage storage;
   private final IcebergChangeCompiler changeCompiler;
-  private final InstantSource clock;
+  private final KindHandlers kind;
 
-  public IcebergStatements(CoordinatorStorage storage, InstantSource clock) {
+  private IcebergStatements(CoordinatorStorage storage, KindHandlers kind) {
     this.storage = storage;
     this.changeCompiler = new IcebergChangeCompiler(storage);
-    this.clock = clock;
+    this.kind = kind;
   }
 
-  public void addTo(Section tables) {
+  /** Adds Iceberg tables to the statements about the catalog. */
+  public static void register(CoordinatorStorage storage, CatalogStatements statements) {
+    statements.addKind(
+        new IcebergCreation(storage, statements.tableStatements()),
+        (registry, rewrites) -> {
+          var iceberg = new IcebergStatements(storage, registry.kind(IcebergFormat.NAME));
+          iceberg.registerCommonStatements(
+              new IcebergTableChanges(storage, statements.tableStatements()), rewrites);
+          iceberg.registerOwnChanges(registry.section(StatementSection.TABLES));
+        });
+  }
+
+  private void registerCommonStatements(IcebergTableChanges changes, FileRewrites rewrites) {
+    IcebergColumnChanges columns = new IcebergColumnChanges(changeCompiler);
+    IcebergInspection inspection = new IcebergInspection(storage);
+    kind.useCommonHandlers(Set.of(SetOwner.class));
+    kind.on(DropTable.class, changes::compileDrop);
+    kind.on(Rename.class, changes::compileRename);
+    kind.on(SetProperties.class, changes::compileSetProperties);
+    kind.on(UnsetProperties.class, changes::compileUnsetProperties);
+    kind.on(TruncateTable.class, changes::compileTruncate);
+    kind.on(DropPartitions.class, changes::compileDropPartitions);
+    kind.onInScope(Analyze.class, changes::compileAnalyze);
+    kind.on(AddColumns.class, columns::compileAddColumns);
+    kind.on(ReplaceColumns.class, columns::compileReplaceColumns);
+    kind.on(ChangeColumn.class, columns::compileChangeColumn);
+    kind.on(ShowPartitions.class, inspection::compileShowPartitions);
+    kind.on(ShowCreateTable.class, inspection::compileShowCreateTable);
+    kind.onInScope(Concatenate.class, (scope, table, change) -> rewrites.compile(scope, table));
+    kind.onInScope(
+        Compact.class,
+        (scope, table, compact) -> {
+          CompactionRequests.requireMajorOrMinor(compact);
+          return rewrites.compile(scope, table);
+        });
+  }
+
+  private void registerOwnChanges(Section tables) {
     tables
         .change(
             ConvertToIceberg.class,
@@ -155,7 +214,7 @@ public final class IcebergStatements {
             DeleteOrphanFiles.class,
             "ALTER TABLE … EXECUTE DELETE ORPHAN-FILES",
             "alter table ice execute delete orphan-files"),
-        this::prepareOrphanFileDeletion);
+        IcebergStatements::prepareOrphanFileDeletion);
     registerHandlerRequiringUpdate(
         tables.change(
             RewriteManifests.class,
@@ -174,9 +233,25 @@ public final class IcebergStatements {
       TableChangeEntry<C> entry, BiFunction<StatementContext, C, Consumer<IcebergEdit>> compiler) {
     entry
         .allowUnderImpersonation()
-        .handleOnlyIceberg(
-            (context, table, change) ->
-                changeCompiler.compile(context, table, compiler.apply(context, change)));
+        .handle(
+            (context, table, partition, change) -> {
+              throw new NyalaException(
+                  ErrorCode.NOT_SUPPORTED,
+                  entry.name()
+                      + " is supported only for Iceberg tables, and "
+                      + table.name()
+                      + " is not an Iceberg table. To convert it, use ALTER TABLE … CONVERT TO ICEBERG");
+            });
+    kind.on(
+        entry.type(),
+        (context, table, change) -> {
+          if (entry
+              .requiredPrivileges()
+              .contains(new RequiredPrivilege(UPDATE, TableObject.class))) {
+            context.require(UPDATE, table.name());
+          }
+          return changeCompiler.compile(context, table, compiler.apply(context, change));
+        });
   }
 
   /**
@@ -185,14 +260,7 @@ public final class IcebergStatements {
    */
   private <C extends TableChange> void registerHandlerRequiringUpdate(
       TableChangeEntry<C> entry, BiFunction<StatementContext, C, Consumer<IcebergEdit>> compiler) {
-    entry
-        .allowUnderImpersonation()
-        .handlerRequires(UPDATE, TableObject.class)
-        .handleOnlyIceberg(
-            (context, table, change) -> {
-              context.require(UPDATE, table.name());
-              return changeCompiler.compile(context, table, compiler.apply(context, change));
-            });
+    registerHandler(entry.handlerRequires(UPDATE, TableObject.class), compiler);
   }
 
   private static Consumer<IcebergEdit> prepareBranchOrTagCreation(
@@ -234,9 +302,9 @@ public final class IcebergStatements {
     }
   }
 
-  private Consumer<IcebergEdit> prepareOrphanFileDeletion(
+  private static Consumer<IcebergEdit> prepareOrphanFileDeletion(
       StatementContext context, DeleteOrphanFiles delete) {
-    Instant now = clock.instant();
+    Instant now = Instant.now();
     Instant olderThan =
         delete
             .olderThan()

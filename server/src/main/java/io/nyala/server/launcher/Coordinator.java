@@ -40,6 +40,7 @@ import io.nyala.server.function.UserFunctions;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.http.QueryReadCheck;
 import io.nyala.server.http.StatusServer;
+import io.nyala.server.iceberg.IcebergStatements;
 import io.nyala.server.ingest.IngestConfig;
 import io.nyala.server.ingest.RowIngest;
 import io.nyala.server.metadata.MetadataService;
@@ -50,6 +51,7 @@ import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.ShutdownNotice;
 import io.nyala.server.operation.SlowClientMonitor;
 import io.nyala.server.query.QueryDriver;
+import io.nyala.server.remote.RemoteStatements;
 import io.nyala.server.replay.PlannerWarmUp;
 import io.nyala.server.schedule.ScheduleRunner;
 import io.nyala.server.session.Session;
@@ -292,6 +294,8 @@ public final class Coordinator implements AutoCloseable {
             userFunctions,
             new AccessStatements(policies.privilegeStore()),
             runningQueries::get);
+    IcebergStatements.register(storage, catalogStatements);
+    RemoteStatements.register(storage, catalogStatements);
     Planner planner = new Planner(functions, GrammarLimits.DEFAULT);
     PoolServices pools =
         closeOnShutdown(

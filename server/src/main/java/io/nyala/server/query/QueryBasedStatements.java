@@ -118,7 +118,7 @@ final class QueryBasedStatements {
     new TableExportStatements(
             storage, catalogStatements.tableStatements(), this::analyzeRowsToRewrite)
         .addTo(table);
-    registerTableStatements(table.section(TABLES));
+    registerTableStatements(table);
     registerViewStatements(table.section(VIEWS));
     materializedViews.registerStatements(table);
   }
@@ -204,7 +204,8 @@ final class QueryBasedStatements {
                     .handleInScope((scope, change) -> insert(List.of(change), scope)));
   }
 
-  private void registerTableStatements(Section section) {
+  private void registerTableStatements(StatementRegistry table) {
+    Section section = table.section(TABLES);
     section
         .on(
             CreateTableAsSelect.class,
@@ -224,7 +225,7 @@ final class QueryBasedStatements {
         .allowUnderImpersonation()
         .handlerRequires(ALTER, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
-        .handleInScope(this::compileAnalyzeTable);
+        .handleInScope((scope, analyze) -> compileAnalyzeTable(table, scope, analyze));
   }
 
   private void registerViewStatements(Section section) {
@@ -269,11 +270,12 @@ final class QueryBasedStatements {
   }
 
   /** Compiles ANALYZE TABLE. */
-  private CompiledStatement compileAnalyzeTable(StatementScope scope, AnalyzeTable analyze) {
+  private CompiledStatement compileAnalyzeTable(
+      StatementRegistry table, StatementScope scope, AnalyzeTable analyze) {
     return statisticsStatements.compile(
+        table,
+        scope,
         analyze,
-        scope.context(),
-        scope.snapshot(),
         text -> {
           PlannerContext plannerContext = plannerContexts.createContext(scope.context());
           return new WriteSource(
@@ -467,8 +469,7 @@ final class QueryBasedStatements {
               analysis, plannerContext, scope.snapshot(), context.session(), scope.listener());
       return catalogStatements
           .tableStatements()
-          .prepareNewIcebergTable(
-              context, create.table(), write.columns(), write.partitionColumns())
+          .prepareTableOfAnyKind(context, create.table(), write.columns(), write.partitionColumns())
           .map(
               table ->
                   InheritedTags.withInheritedTags(

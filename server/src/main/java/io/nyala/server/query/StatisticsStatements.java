@@ -1,6 +1,8 @@
 package io.nyala.server.query;
 
 import static io.nyala.spi.catalog.Identifiers.quoteName;
+import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 
 import io.nyala.planner.parser.DefinitionStatement.AnalyzeTable;
 import io.nyala.planner.plan.PlannedQuery;
@@ -8,11 +10,11 @@ import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.query.InsertRunner.WriteSource;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.statement.StatementRegistry;
+import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -23,10 +25,6 @@ import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.iceberg.IcebergCaller;
-import io.nyala.storage.iceberg.IcebergCatalog;
-import io.nyala.storage.iceberg.IcebergSnapshot;
-import io.nyala.storage.iceberg.statistics.StatisticsFileWriter;
 import io.nyala.storage.metastore.edit.AcidStatisticsWriter;
 import io.nyala.storage.metastore.edit.AcidStatisticsWriter.SizeChange;
 import io.nyala.storage.metastore.edit.StatisticsWriter;
@@ -47,6 +45,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -60,19 +60,17 @@ import java.util.function.Predicate;
  * <p>On a partitioned table, a statement without a PARTITION clause reads only partitions without
  * statistics and partitions whose files have changed since their statistics were computed.
  */
-final class StatisticsStatements {
+public final class StatisticsStatements {
   private final InsertRunner insertRunner;
   private final QueryPlans plans;
   private final StatisticsWriter nonAcidStatisticsWriter;
   private final AcidStatisticsWriter acidStatisticsWriter;
-  private final IcebergCatalog icebergCatalog;
 
   StatisticsStatements(InsertRunner insertRunner, QueryPlans plans, CoordinatorStorage storage) {
     this.insertRunner = insertRunner;
     this.plans = plans;
     this.nonAcidStatisticsWriter = storage.statisticsWriter();
     this.acidStatisticsWriter = storage.acidStatisticsWriter();
-    this.icebergCatalog = storage.icebergCatalog();
   }
 
   /**
@@ -93,18 +91,32 @@ final class StatisticsStatements {
       WriteSource source) {}
 
   /**
+   * An authorized ANALYZE, as the handler of a kind that stores statistics itself receives it.
+   *
+   * @param columns the columns whose statistics are wanted; empty for NOSCAN
+   * @param query reads all rows and returns their statistics
+   * @param toStatement wraps an action in a statement that checks the privileges again and can be
+   *     retried
+   */
+  public record Analyze(
+      List<Column> columns,
+      BiFunction<StatisticsSpec, CancellationToken, List<GatheredStatistics>> query,
+      Function<Consumer<CancellationToken>, CompiledStatement> toStatement) {}
+
+  /**
    * Compiles an ANALYZE TABLE statement.
    *
    * @param analyzeQuery parses, analyses and authorizes the SQL text of a query
    */
   CompiledStatement compile(
+      StatementRegistry registry,
+      StatementScope scope,
       AnalyzeTable statement,
-      StatementContext context,
-      QuerySnapshot snapshot,
       Function<String, WriteSource> analyzeQuery) {
+    StatementContext context = scope.context();
     TableSnapshot table = context.authorizedAnalyzeTarget(context.resolve(statement.table()));
     if (!statement.partition().isEmpty()) {
-      table.requireNotIceberg("ANALYZE with PARTITION");
+      table.require(HIVE_PARTITIONS, "ANALYZE with PARTITION");
     }
     Predicate<PartitionSnapshot> wantedPartitions =
         new PartitionSpecs().specFilter(table, statement.partition());
@@ -112,19 +124,29 @@ final class StatisticsStatements {
     AnalyzeTask task =
         new AnalyzeTask(
             table,
-            snapshot.partitions(table).stream().filter(wantedPartitions).toList(),
+            scope.snapshot().partitions(table).stream().filter(wantedPartitions).toList(),
             columns,
             !statement.partition().isEmpty() || !table.isPartitioned(),
             statement.noScan(),
             analyzeQuery.apply(queryText(table, columns)));
+    Analyze analyze =
+        new Analyze(
+            task.noScan() ? List.of() : columns,
+            (spec, cancellation) -> runQuery(task, spec, partition -> true, cancellation),
+            action -> toStatement(task, action));
+    return registry.compileByKind(
+        scope,
+        table,
+        analyze,
+        () -> table.require(HIVE_PARTITIONS, "ANALYZE"),
+        () -> toStatement(task, cancellation -> analyzePartitions(task, cancellation)));
+  }
+
+  private CompiledStatement toStatement(AnalyzeTask task, Consumer<CancellationToken> action) {
     return TableWrites.retryableStatement(
         insertRunner.privilegeCheck(List.of(task.source())),
         (cancellation, commitPoint) -> {
-          if (table.isIceberg()) {
-            analyzeIceberg(task, cancellation);
-          } else {
-            analyzeNonIceberg(task, cancellation);
-          }
+          action.accept(cancellation);
           return 0;
         });
   }
@@ -175,33 +197,7 @@ final class StatisticsStatements {
         + quoteName(table.name().table());
   }
 
-  /**
-   * Stores the column statistics of an Iceberg table's current snapshot. Does nothing if no column
-   * statistics are requested, because each Iceberg commit already records the numbers of rows and
-   * bytes.
-   */
-  private void analyzeIceberg(AnalyzeTask task, CancellationToken cancellation) {
-    WriteSource source = task.source();
-    TableName name = task.table().name();
-    IcebergSnapshot state = source.snapshot().icebergState(task.table());
-    if (task.columns().isEmpty() || task.noScan() || !state.hasSnapshot()) {
-      return;
-    }
-    List<GatheredStatistics> parts = runQuery(task, partition -> true, cancellation);
-    IcebergCaller caller =
-        new IcebergCaller(
-            source.snapshot().hdfsUser(name), source.context().constants().queryId(), cancellation);
-    new StatisticsFileWriter(state, task.columns(), parts).commit(icebergCatalog, caller, name);
-    source
-        .listener()
-        .log(
-            "Analyzed "
-                + name
-                + ": rows "
-                + parts.stream().mapToLong(GatheredStatistics::rows).sum());
-  }
-
-  private void analyzeNonIceberg(AnalyzeTask task, CancellationToken cancellation) {
+  private void analyzePartitions(AnalyzeTask task, CancellationToken cancellation) {
     QuerySnapshot snapshot = task.source().snapshot();
     List<List<DataFile>> files =
         cancellation.runInterruptibly(() -> snapshot.files(task.table(), task.partitions()));
@@ -258,7 +254,7 @@ final class StatisticsStatements {
    * Returns a partition's canonical name, which is built from its typed values instead of from its
    * directory name. Directories such as {@code month=01} and {@code month=1} have the same
    * canonical name. A query groups its statistics by canonical name and would mix these
-   * directories, so {@link #analyzeNonIceberg} reads such directories with separate queries.
+   * directories, so {@link #analyzePartitions} reads such directories with separate queries.
    */
   private static String canonicalPartitionName(TableSnapshot table, PartitionSnapshot partition) {
     return PartitionNames.buildName(
@@ -286,7 +282,14 @@ final class StatisticsStatements {
     Set<PartitionSnapshot> wantedPartitions = new HashSet<>();
     partitionsByName.values().forEach(part -> wantedPartitions.add(part.partition()));
     Map<String, RowStatistics> statisticsByPartition = new HashMap<>();
-    runQuery(task, wantedPartitions::contains, cancellation)
+    int accuracy = InsertRunner.histogramSketchAccuracy(task.source().settings());
+    StatisticsSpec spec =
+        new StatisticsSpec(
+            !task.columns().isEmpty(),
+            accuracy,
+            /* writesNoFiles= */ true,
+            /* gathersThetaSketches= */ false);
+    runQuery(task, spec, wantedPartitions::contains, cancellation)
         .forEach(
             part ->
                 statisticsByPartition
@@ -296,11 +299,18 @@ final class StatisticsStatements {
   }
 
   private List<GatheredStatistics> runQuery(
-      AnalyzeTask task, Predicate<PartitionSnapshot> partitions, CancellationToken cancellation) {
+      AnalyzeTask task,
+      StatisticsSpec spec,
+      Predicate<PartitionSnapshot> partitions,
+      CancellationToken cancellation) {
     WriteSource source = task.source();
     PlannedQuery planned =
         plans.planWrite(
-            source.analysis(), writeSpec(task), source.context(), source.settings(), cancellation);
+            source.analysis(),
+            writeSpec(task, spec),
+            source.context(),
+            source.settings(),
+            cancellation);
     return insertRunner
         .run(
             planned,
@@ -310,7 +320,7 @@ final class StatisticsStatements {
         .statistics();
   }
 
-  private static WriteSpec writeSpec(AnalyzeTask task) {
+  private static WriteSpec writeSpec(AnalyzeTask task, StatisticsSpec spec) {
     TableSnapshot table = task.table();
     boolean selectsConstant = task.columns().isEmpty() && !table.isPartitioned();
     return new WriteSpec(
@@ -325,11 +335,7 @@ final class StatisticsStatements {
         Map.of(),
         Integer.MAX_VALUE,
         false,
-        new StatisticsSpec(
-            !task.columns().isEmpty(),
-            table.isIceberg() ? 0 : InsertRunner.histogramSketchAccuracy(task.source().settings()),
-            /* writesNoFiles= */ true,
-            /* gathersThetaSketches= */ table.isIceberg()),
+        spec,
         Optional.empty(),
         KindDetails.PLAIN);
   }
@@ -355,7 +361,7 @@ final class StatisticsStatements {
               .listener()
               .log("Analyzed " + task.table().name() + " " + partition + ": rows " + rows);
         });
-    if (task.table().transactionalType() != TransactionalType.NONE) {
+    if (task.table().has(METASTORE_TRANSACTIONS)) {
       Map<String, SizeChange> totals = new HashMap<>();
       for (PartitionStatistics basic : basicStatistics) {
         Optional<Long> rows = Optional.of(basic.rows()).filter(counted -> counted >= 0);

@@ -1,5 +1,6 @@
 package io.nyala.server.remote;
 
+import static io.nyala.server.ddl.DatabaseStatements.requireOnConnector;
 import static io.nyala.spi.security.AccessAction.ALTER;
 import static io.nyala.spi.security.AccessAction.ANY;
 import static io.nyala.spi.security.AccessAction.CREATE;
@@ -9,6 +10,7 @@ import static io.nyala.spi.security.AccessAction.WRITE;
 
 import io.nyala.planner.parser.ConnectorStatement;
 import io.nyala.planner.parser.ConnectorStatement.CreateConnector;
+import io.nyala.planner.parser.ConnectorStatement.CreateRemoteDatabase;
 import io.nyala.planner.parser.ConnectorStatement.DescribeConnector;
 import io.nyala.planner.parser.ConnectorStatement.DropConnector;
 import io.nyala.planner.parser.ConnectorStatement.SetConnectorOwner;
@@ -17,6 +19,7 @@ import io.nyala.planner.parser.ConnectorStatement.SetConnectorUrl;
 import io.nyala.planner.parser.ConnectorStatement.ShowConnectors;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.server.ddl.DatabaseStatements;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.TextRows;
@@ -30,7 +33,6 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.config.PropertySecrets;
@@ -42,19 +44,13 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 
 /**
  * Compiles CREATE, ALTER, DROP and DESCRIBE CONNECTOR, and SHOW CONNECTORS. A connector stores the
  * URL and credentials of an external database. Policies name a connector by the URL {@code
  * connector://name}.
  */
-public final class ConnectorStatements {
-  /**
-   * Matches valid connector names. Slashes and wildcards are forbidden, because a name with one of
-   * them could match the policies of another connector.
-   */
-  private static final Pattern VALID_NAME = Pattern.compile("\\w{1,128}");
+final class ConnectorStatements {
 
   /**
    * The result columns of DESCRIBE CONNECTOR, as in Hive's DescDataConnectorDesc. The last column
@@ -64,18 +60,29 @@ public final class ConnectorStatements {
     "name", "type", "url", "owner_name", "owner_type", "comment", "parameters"
   };
 
+  private final DatabaseStatements databases;
   private final ConnectorStore store;
   private final RemoteTables remoteTables;
   private final RemoteTableAccess remoteAccess;
 
-  public ConnectorStatements(CoordinatorStorage storage) {
+  ConnectorStatements(CoordinatorStorage storage, DatabaseStatements databases) {
+    this.databases = databases;
     this.store = storage.connectors();
     this.remoteTables = storage.remoteStorage().tables();
     this.remoteAccess = new RemoteTableAccess(storage);
   }
 
-  public void addTo(StatementRegistry table) {
+  void addTo(StatementRegistry table) {
     StatementRegistry.Section section = table.section(StatementSection.DATABASES);
+    section
+        .on(
+            CreateRemoteDatabase.class,
+            "CREATE REMOTE DATABASE",
+            "create remote database d using c")
+        .allowUnderImpersonation()
+        .requiresOnDatabase(CREATE, create -> create.database().name())
+        .handlerRequires(READ, UrlObject.class)
+        .handle(this::compileCreateRemote);
     section
         .on(
             CreateConnector.class,
@@ -128,27 +135,25 @@ public final class ConnectorStatements {
         .handlerRequires(WRITE, UrlObject.class);
   }
 
-  /**
-   * Requires a privilege on a connector. The check does not depend on whether the connector exists.
-   */
-  public static void requirePrivilege(
-      StatementContext context, AccessAction action, String connector) {
-    if (!VALID_NAME.matcher(connector).matches()) {
-      throw HiveErrors.semanticError(
-          "Invalid connector name " + connector + ". Use up to 128 letters, digits and _");
-    }
-    context.require(action, RemoteTableAccess.connectorObject(connector));
-  }
-
-  public static NyalaException notFoundError(String connector) {
+  private static NyalaException notFoundError(String connector) {
     return HiveErrors.semanticError(
         ErrorCode.CONNECTOR_NOT_FOUND,
         "Dataconnector does not exist: " + connector + ". SHOW CONNECTORS lists the connectors");
   }
 
+  private CompiledStatement compileCreateRemote(
+      StatementContext context, CreateRemoteDatabase statement) {
+    String connector = statement.connector().name();
+    requireOnConnector(context, READ, connector);
+    if (store.find(connector).isEmpty()) {
+      throw notFoundError(connector);
+    }
+    return databases.compileCreate(context, statement.database(), connector);
+  }
+
   private CompiledStatement compileCreate(StatementContext context, CreateConnector statement) {
     String name = statement.name().name();
-    requirePrivilege(context, CREATE, name);
+    requireOnConnector(context, CREATE, name);
     ConnectorInfo connector =
         new ConnectorInfo(
             name,
@@ -199,7 +204,7 @@ public final class ConnectorStatements {
    */
   private CompiledStatement compileAlter(
       StatementContext context, Identifier name, UnaryOperator<ConnectorInfo> change) {
-    requirePrivilege(context, ALTER, name.name());
+    requireOnConnector(context, ALTER, name.name());
     return CatalogStatementFactory.action(
         () -> {
           ConnectorInfo changed = change.apply(load(name.name()));
@@ -222,7 +227,7 @@ public final class ConnectorStatements {
 
   private CompiledStatement compileDrop(StatementContext context, DropConnector statement) {
     String name = statement.name().name();
-    requirePrivilege(context, DROP, name);
+    requireOnConnector(context, DROP, name);
     return CatalogStatementFactory.action(
         () -> {
           if (store.find(name).isPresent()) {
@@ -234,7 +239,7 @@ public final class ConnectorStatements {
   }
 
   private CompiledStatement compileDescribe(StatementContext context, DescribeConnector statement) {
-    requirePrivilege(context, ANY, statement.name().name());
+    requireOnConnector(context, ANY, statement.name().name());
     int columns = DESCRIBE_COLUMN_NAMES.length - (statement.extended() ? 0 : 1);
     return CatalogStatementFactory.rows(
         TextRows.stringSchema(Arrays.copyOf(DESCRIBE_COLUMN_NAMES, columns)),
@@ -262,7 +267,7 @@ public final class ConnectorStatements {
         TextRows.stringSchema("connector_name"),
         rows -> {
           for (String name : store.names()) {
-            if (VALID_NAME.matcher(name).matches()
+            if (DatabaseStatements.CONNECTOR_NAME.matcher(name).matches()
                 && context
                     .accessControl()
                     .isVisible(context.access(), RemoteTableAccess.connectorObject(name))) {

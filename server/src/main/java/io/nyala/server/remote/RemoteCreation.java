@@ -1,9 +1,14 @@
 package io.nyala.server.remote;
 
 import io.nyala.planner.parser.DefinitionStatement;
+import io.nyala.planner.parser.DefinitionStatement.CreateTable;
 import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.server.ddl.table.TableClauses;
+import io.nyala.server.ddl.table.TableCreation;
+import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.ddl.table.TransactionalTypeChooser;
 import io.nyala.server.ddl.task.DdlErrors;
+import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.RemoteTable;
@@ -13,7 +18,8 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.spi.security.AccessAction;
+import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.remote.RemoteHandler;
@@ -26,42 +32,78 @@ import java.util.Optional;
  * Validates and authorizes CREATE TABLE … STORED BY KAFKA or JDBC. Such a table is called remote,
  * because its rows are in another system.
  */
-public final class RemoteCreation {
+final class RemoteCreation implements TableCreation {
   private final RemoteTableAccess remoteAccess;
+  private final MetastoreCatalog metastore;
+  private final TableStatements tables;
 
-  public RemoteCreation(CoordinatorStorage storage) {
-    this.remoteAccess = new RemoteTableAccess(storage);
+  RemoteCreation(
+      RemoteTableAccess remoteAccess, MetastoreCatalog metastore, TableStatements tables) {
+    this.remoteAccess = remoteAccess;
+    this.metastore = metastore;
+    this.tables = tables;
+  }
+
+  @Override
+  public boolean creates(CreateTable statement) {
+    return statement.remoteKind().isPresent();
+  }
+
+  @Override
+  public Optional<NewTable> prepare(
+      StatementContext context,
+      CreateTable statement,
+      List<Column> queryColumns,
+      List<Column> queryPartitionColumns) {
+    RemoteTableKind kind = statement.remoteKind().orElseThrow();
+    requireSupportedClauses(kind, statement);
+    context.require(AccessAction.CREATE, context.qualify(statement.name()));
+    return tables
+        .chooseNameInCatalog(context, statement.name(), false, statement.ifNotExists())
+        .map(
+            name -> {
+              metastore
+                  .externalCatalogs()
+                  .requireInMetastore(name.database(), "A table without STORED BY ICEBERG");
+              NewTable table = authorizeAndDefineTable(context, kind, statement, name);
+              TableStatements.requireValidColumns(table.columns(), List.of());
+              // Check the location even for a remote table: the metastore gives every table a
+              // directory, and DROP TABLE may delete that directory.
+              return tables.checkLocationAndInheritTags(context, table);
+            });
+  }
+
+  @Override
+  public CompiledStatement compile(
+      StatementContext context, CreateTable statement, NewTable table) {
+    return tables.compileInMetastore(context, statement, table);
   }
 
   /** Refuses the clauses that describe files, which a remote table does not have. */
-  public static void requireSupportedClauses(DefinitionStatement.CreateTable statement) {
-    refuseIf(statement, statement.temporary(), "TEMPORARY");
-    refuseIf(statement, !statement.partitionColumns().isEmpty(), "PARTITIONED BY");
-    refuseIf(statement, statement.buckets().isPresent(), "CLUSTERED BY");
-    refuseIf(statement, statement.skew().isPresent(), "SKEWED BY");
-    refuseIf(statement, statement.location().isPresent(), "LOCATION");
+  private static void requireSupportedClauses(RemoteTableKind kind, CreateTable statement) {
+    refuseIf(kind, statement.temporary(), "TEMPORARY");
+    refuseIf(kind, !statement.partitionColumns().isEmpty(), "PARTITIONED BY");
+    refuseIf(kind, statement.buckets().isPresent(), "CLUSTERED BY");
+    refuseIf(kind, statement.skew().isPresent(), "SKEWED BY");
+    refuseIf(kind, statement.location().isPresent(), "LOCATION");
     refuseIf(
-        statement,
+        kind,
         statement.storage().fileFormat().isPresent()
             || statement.storage().inputFormat().isPresent(),
         "STORED AS");
     refuseIf(
-        statement,
+        kind,
         statement.transactionalKeyword() != DefinitionStatement.TransactionalKeyword.NONE
             || TransactionalType.of(TransactionalTypeChooser.normalizeKeys(statement.properties()))
                 != TransactionalType.NONE,
         "TRANSACTIONAL or MANAGED");
   }
 
-  private static void refuseIf(
-      DefinitionStatement.CreateTable statement, boolean isPresent, String clause) {
+  private static void refuseIf(RemoteTableKind kind, boolean isPresent, String clause) {
     if (isPresent) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
-          clause
-              + " is not supported for a table STORED BY "
-              + statement.remoteKind().orElseThrow()
-              + ". Remove the clause");
+          clause + " is not supported for a table STORED BY " + kind + ". Remove the clause");
     }
   }
 
@@ -69,12 +111,9 @@ public final class RemoteCreation {
    * Authorizes and validates the statement, and returns the table definition to store in the
    * metastore. The table is always external, because Nyala does not own its rows.
    */
-  public NewTable authorizeAndDefineTable(
-      StatementContext context,
-      DefinitionStatement.CreateTable statement,
-      TableName name,
-      List<Column> columns) {
-    RemoteTableKind kind = statement.remoteKind().orElseThrow();
+  private NewTable authorizeAndDefineTable(
+      StatementContext context, RemoteTableKind kind, CreateTable statement, TableName name) {
+    List<Column> columns = TableClauses.toColumns(statement.columns());
     Map<String, String> serdeProperties = statement.storage().serdeProperties();
     Map<String, String> parameters = new HashMap<>(statement.properties());
     // Tolerate the storage handler among the properties, because Hive's SHOW CREATE TABLE prints it
@@ -91,7 +130,7 @@ public final class RemoteCreation {
             context.accessControl(), context.access(), declared, false);
     StorageFormat format = handler.metastoreFormat();
     refuseIf(
-        statement,
+        kind,
         statement
             .storage()
             .serde()

@@ -18,12 +18,12 @@ import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.ddl.table.TransactionalTypeChooser;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.statement.TableChangeEntry;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.RemoteTable;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.config.PropertySecrets;
 import io.nyala.storage.metastore.client.RemoteDatabases;
 import io.nyala.storage.metastore.model.KafkaColumns;
@@ -44,8 +44,8 @@ import java.util.Set;
  * WRITE on all URLs of the resulting definition. An owner who changes the table needs only READ,
  * because the owner's WRITE privilege is checked at each INSERT.
  */
-public final class RemoteTableChanges {
-  private static final Set<Class<? extends TableChange>> SUPPORTED_CHANGES =
+final class RemoteTableChanges {
+  static final Set<Class<? extends TableChange>> SUPPORTED_CHANGES =
       Set.of(
           Rename.class,
           SetOwner.class,
@@ -62,9 +62,9 @@ public final class RemoteTableChanges {
   private final RemoteTableAccess remoteAccess;
   private final RemoteDatabases remoteDatabases;
 
-  public RemoteTableChanges(CoordinatorStorage storage) {
-    this.remoteDatabases = storage.catalog().metastore().remoteDatabases();
-    this.remoteAccess = new RemoteTableAccess(storage);
+  RemoteTableChanges(RemoteTableAccess remoteAccess, RemoteDatabases remoteDatabases) {
+    this.remoteAccess = remoteAccess;
+    this.remoteDatabases = remoteDatabases;
   }
 
   /**
@@ -74,11 +74,11 @@ public final class RemoteTableChanges {
    *     returned table omits the metadata columns (columns that Nyala adds, such as the Kafka
    *     offset), because the metastore must not store them
    */
-  public TableSnapshot check(StatementContext context, TableSnapshot table, AlterTable statement) {
+  TableSnapshot check(StatementContext context, TableSnapshot table, AlterTable statement) {
     remoteDatabases.requireNotRemote(table.name().database(), "alter table " + table.name());
     TableChange change = statement.change();
     if (!SUPPORTED_CHANGES.contains(change.getClass()) || !statement.partition().isEmpty()) {
-      table.requireNotRemote("This form of ALTER TABLE");
+      throw table.unsupported(TableChangeEntry.NAME);
     }
     context.requireOnAllColumns(AccessAction.SELECT, table);
     RemoteTable current = RemoteTable.of(table);
@@ -117,7 +117,7 @@ public final class RemoteTableChanges {
       parameters.putAll(set.properties());
       if (TransactionalType.of(TransactionalTypeChooser.normalizeKeys(parameters))
           != TransactionalType.NONE) {
-        table.requireNotRemote("The property 'transactional'");
+        throw table.unsupported("The property 'transactional'");
       }
     } else if (change instanceof UnsetProperties unset) {
       unset.keys().forEach(parameters::remove);

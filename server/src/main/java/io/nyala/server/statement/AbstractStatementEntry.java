@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class AbstractStatementEntry<S, E extends AbstractStatementEntry<S, E>>
     permits StatementEntry, TableChangeEntry, DatabaseChangeEntry {
-  private final StatementRegistry statementRegistry;
+  final StatementRegistry statementRegistry;
   private final StatementSection languageReferenceSection;
   private final Class<S> type;
   private final List<SyntaxForm> forms = new ArrayList<>();
@@ -117,7 +117,7 @@ public abstract sealed class AbstractStatementEntry<S, E extends AbstractStateme
   }
 
   /** Returns the name by which error messages refer to the statement. */
-  final String name() {
+  public final String name() {
     return forms.isEmpty() ? type.getSimpleName() : forms.get(0).text();
   }
 

@@ -1,5 +1,8 @@
 package io.nyala.server.statement;
 
+import static io.nyala.spi.catalog.TableCapability.FILES;
+import static io.nyala.spi.catalog.TableCapability.FILE_MANIFESTS;
+
 import io.nyala.planner.analyzer.table.ViewSources;
 import io.nyala.planner.parser.QualifiedName;
 import io.nyala.spi.catalog.CatalogSnapshot;
@@ -184,7 +187,11 @@ public record StatementContext(
       for (TableName name : overlappingTables.apply(location)) {
         snapshot
             .table(name)
-            .ifPresent(table -> table.requireNotIceberg("Changing files by their path"));
+            .filter(table -> table.has(FILE_MANIFESTS))
+            .ifPresent(
+                table -> {
+                  throw table.unsupported("Changing files by their path");
+                });
       }
     }
   }
@@ -326,7 +333,7 @@ public record StatementContext(
           ErrorCode.WRITE_TO_VIEW, "A view cannot be used as target table for LOAD or INSERT");
     }
     requireNoRowFilterOrMask(AccessAction.UPDATE, table);
-    table.requireNotRemote("LOAD DATA");
+    table.require(FILES, "LOAD DATA");
     snapshot.requireWritable(table);
     return table;
   }
@@ -415,7 +422,7 @@ public record StatementContext(
     if (table.isView()) {
       throw HiveErrors.semanticError(ErrorCode.ANALYZE_VIEW, "ANALYZE is not supported for views");
     }
-    table.requireNotRemote("ANALYZE");
+    table.require(FILES, "ANALYZE");
     requireOnAllColumns(AccessAction.SELECT, table);
     if (hasRowFilterOrMask(table)) {
       throw HiveErrors.accessDenied(

@@ -5,6 +5,7 @@ import io.nyala.planner.parser.QualifiedName;
 import io.nyala.planner.parser.Statement;
 import io.nyala.server.statement.StatementHandler.ContextHandler;
 import io.nyala.server.statement.StatementHandler.TableHandler;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -95,8 +97,14 @@ public final class StatementEntry<S extends Statement>
     private final StatementEntry<S> entry;
     private final AccessAction action;
     private final Function<S, QualifiedName> tableNameExtractor;
-    private final List<BiConsumer<StatementContext, TableSnapshot>> privilegeChecks =
-        new ArrayList<>();
+    private final List<TableCheck<S>> checks = new ArrayList<>();
+    private Consumer<TableSnapshot> capabilityCheck = table -> {};
+
+    /** Throws if a statement must not run on a table. */
+    @FunctionalInterface
+    public interface TableCheck<S> {
+      void check(StatementContext context, TableSnapshot table, S statement);
+    }
 
     private SingleTableEntry(
         StatementEntry<S> entry, AccessAction action, Function<S, QualifiedName> name) {
@@ -107,15 +115,30 @@ public final class StatementEntry<S extends Statement>
 
     /** Requires that no row filter and no mask applies to the table for the user. */
     public SingleTableEntry<S> requiresNoRowFilterOrMask() {
-      privilegeChecks.add((context, table) -> context.requireNoRowFilterOrMask(action, table));
-      return this;
+      return checks((context, table, statement) -> context.requireNoRowFilterOrMask(action, table));
     }
 
     /** Requires SELECT on every column. */
     public SingleTableEntry<S> requiresSelectOnAllColumns() {
-      privilegeChecks.add(
-          (context, table) -> context.requireOnAllColumns(AccessAction.SELECT, table));
       var unused = entry.handlerRequires(AccessAction.SELECT, ColumnObject.class);
+      return checks(
+          (context, table, statement) -> context.requireOnAllColumns(AccessAction.SELECT, table));
+    }
+
+    /** Adds a check for tables of all kinds. */
+    public SingleTableEntry<S> checks(TableCheck<S> check) {
+      checks.add(check);
+      return this;
+    }
+
+    /**
+     * Declares the capability that the entry's handler needs. A table without it is refused after
+     * all checks, unless its {@link KindHandlers} support the statement.
+     *
+     * @param name the name of the statement in the error message
+     */
+    public SingleTableEntry<S> needs(TableCapability capability, String name) {
+      capabilityCheck = table -> table.require(capability, name);
       return this;
     }
 
@@ -136,8 +159,13 @@ public final class StatementEntry<S extends Statement>
             TableSnapshot table =
                 context.authorizedTable(
                     action, context.resolve(tableNameExtractor.apply(statement)));
-            privilegeChecks.forEach(check -> check.accept(context, table));
-            return statementHandler.compile(scope, table, statement);
+            checks.forEach(check -> check.check(context, table, statement));
+            return entry.statementRegistry.compileByKind(
+                scope,
+                table,
+                statement,
+                () -> capabilityCheck.accept(table),
+                () -> statementHandler.compile(scope, table, statement));
           });
     }
   }

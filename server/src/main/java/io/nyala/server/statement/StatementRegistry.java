@@ -11,8 +11,10 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeGate;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The registry of all supported statements, with one entry for each statement type of the parser.
@@ -36,6 +38,7 @@ import java.util.Map;
 public final class StatementRegistry {
   private final boolean impersonating;
   private final Map<Class<?>, AbstractStatementEntry<?, ?>> entries = new LinkedHashMap<>();
+  private final Map<String, KindHandlers> kinds = new HashMap<>();
 
   /**
    * Creates an empty registry.
@@ -52,6 +55,35 @@ public final class StatementRegistry {
    */
   public Section section(StatementSection section) {
     return new Section(section);
+  }
+
+  /** Returns the handlers of the tables that have a format, to which the caller adds. */
+  public KindHandlers kind(String format) {
+    return kinds.computeIfAbsent(format, name -> new KindHandlers());
+  }
+
+  /**
+   * Compiles an authorized statement with the handler of the table's kind. If the kind has no
+   * handler, the common handler runs, provided that the table has the capability which it needs.
+   *
+   * @param commonCheck refuses a table without that capability. It is skipped if the kind has
+   *     chosen the common handler
+   */
+  public CompiledStatement compileByKind(
+      StatementScope scope,
+      TableSnapshot table,
+      Object statement,
+      Runnable commonCheck,
+      Supplier<CompiledStatement> common) {
+    KindHandlers kind = kinds.get(table.traits().format());
+    ScopedTableHandler<Object> own = kind == null ? null : kind.handlers.get(statement.getClass());
+    if (own != null) {
+      return own.compile(scope, table, statement);
+    }
+    if (kind == null || !kind.commonStatements.contains(statement.getClass())) {
+      commonCheck.run();
+    }
+    return common.get();
   }
 
   /** Declares the entries of one section of the language reference. */

@@ -1,16 +1,20 @@
 package io.nyala.server.statement;
 
+import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+
 import io.nyala.planner.parser.AlterStatement.AlterTable;
 import io.nyala.planner.parser.AlterStatement.TableChange;
 import io.nyala.server.statement.StatementHandler.TableChangeHandler;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,20 +22,20 @@ import org.jspecify.annotations.Nullable;
  * ({@link StatementRegistry}). Such a form is called a change. A separate entry for the ALTER TABLE
  * statement declares what all changes require: the user must have the ALTER privilege on the table,
  * and no row filter or mask may apply to the user.
+ *
+ * <p>The handler of a change edits the metastore's objects, and therefore needs the capability
+ * {@link TableCapability#HIVE_PARTITIONS}. Other tables are refused, unless their {@link
+ * KindHandlers} support the change.
  */
 public final class TableChangeEntry<C extends TableChange>
     extends AbstractStatementEntry<C, TableChangeEntry<C>> {
+  /** The name of every change in the message that refuses it for a kind of table. */
+  public static final String NAME = "This form of ALTER TABLE";
+
   private boolean materializedViewsAllowed;
   private boolean skipsSelectCheckOnAllColumns;
-  private @Nullable String transactionalRefusalReason;
+  private Consumer<TableSnapshot> capabilityCheck = table -> {};
   private @Nullable TableChangeHandler<C> handler;
-  private @Nullable ScopedTableHandler<C> icebergHandler;
-
-  /** Compiles a change of an Iceberg table. Such a change never has a PARTITION clause. */
-  @FunctionalInterface
-  public interface IcebergHandler<C> {
-    CompiledStatement compile(StatementContext context, TableSnapshot table, C change);
-  }
 
   TableChangeEntry(StatementRegistry table, StatementSection section, Class<C> type) {
     super(table, section, type);
@@ -66,49 +70,25 @@ public final class TableChangeEntry<C extends TableChange>
   }
 
   /**
-   * Declares that the change is refused for transactional tables.
+   * Declares a further capability that the handler needs.
    *
    * @param reason text for the error message: why the change is refused, and what to do instead
    */
-  public TableChangeEntry<C> refusedIfTransactional(String reason) {
-    transactionalRefusalReason = reason;
+  public TableChangeEntry<C> needs(TableCapability capability, String reason) {
+    capabilityCheck =
+        table -> {
+          if (!table.has(capability)) {
+            throw new NyalaException(
+                ErrorCode.NOT_SUPPORTED,
+                "The "
+                    + (table.has(METASTORE_TRANSACTIONS) ? "transactional " : "")
+                    + "table "
+                    + table.name()
+                    + " cannot be changed this way: "
+                    + reason);
+          }
+        };
     return this;
-  }
-
-  /**
-   * Sets the handler for Iceberg tables. Without this handler, the change is refused for Iceberg
-   * tables.
-   */
-  public TableChangeEntry<C> onIceberg(IcebergHandler<C> changeHandler) {
-    return onIcebergInScope(
-        (scope, table, change) -> changeHandler.compile(scope.context(), table, change));
-  }
-
-  /**
-   * Sets the handler for Iceberg tables. Use this variant if the handler runs a query and therefore
-   * needs the full {@link StatementScope}.
-   */
-  public TableChangeEntry<C> onIcebergInScope(ScopedTableHandler<C> changeHandler) {
-    icebergHandler = changeHandler;
-    return this;
-  }
-
-  /**
-   * Sets the handler of a change that only Iceberg tables support, and adds the entry to the {@link
-   * StatementRegistry}. The change is refused for all other tables.
-   */
-  public void handleOnlyIceberg(IcebergHandler<C> changeHandler) {
-    onIceberg(changeHandler)
-        .handle(
-            (context, table, partition, change) -> {
-              throw new NyalaException(
-                  ErrorCode.NOT_SUPPORTED,
-                  name()
-                      + " is supported only for Iceberg tables, and "
-                      + table.name()
-                      + " is not an Iceberg table. To convert it, use ALTER TABLE … CONVERT TO"
-                      + " ICEBERG");
-            });
   }
 
   /** Sets the handler and adds the entry to the {@link StatementRegistry}. */
@@ -133,21 +113,19 @@ public final class TableChangeEntry<C extends TableChange>
     if (!skipsSelectCheckOnAllColumns) {
       context.requireOnAllColumns(AccessAction.SELECT, table);
     }
-    if (transactionalRefusalReason != null && table.transactionalType() != TransactionalType.NONE) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          "The transactional table "
-              + table.name()
-              + " cannot be changed this way: "
-              + transactionalRefusalReason);
+    if (!statement.partition().isEmpty()) {
+      table.require(HIVE_PARTITIONS, NAME);
     }
-    if (table.isIceberg()) {
-      if (icebergHandler != null && statement.partition().isEmpty()) {
-        return icebergHandler.compile(scope, table, type().cast(statement.change()));
-      }
-      table.requireNotIceberg("This form of ALTER TABLE");
-    }
-    return Objects.requireNonNull(handler)
-        .compile(context, table, statement.partition(), type().cast(statement.change()));
+    C change = type().cast(statement.change());
+    return statementRegistry.compileByKind(
+        scope,
+        table,
+        change,
+        () -> {
+          table.require(HIVE_PARTITIONS, NAME);
+          capabilityCheck.accept(table);
+        },
+        () ->
+            Objects.requireNonNull(handler).compile(context, table, statement.partition(), change));
   }
 }

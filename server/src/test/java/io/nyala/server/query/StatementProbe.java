@@ -16,8 +16,10 @@ import io.nyala.server.ddl.AccessStatements;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.history.TestHistories;
+import io.nyala.server.iceberg.IcebergStatements;
 import io.nyala.server.operation.SessionWithSettings;
 import io.nyala.server.query.execution.QueryRunner;
+import io.nyala.server.remote.RemoteStatements;
 import io.nyala.server.replay.ReplayStatement;
 import io.nyala.server.schedule.ScheduleConfig;
 import io.nyala.server.schedule.ScheduleStatements;
@@ -210,16 +212,20 @@ final class StatementProbe implements AutoCloseable {
     UserFunctions functions =
         new UserFunctions(
             storage.functions(), new FileDigests(storage.hdfs()), UserFunctionWorkers.DISABLED);
-    return new QueryDriver(
-        planner,
-        storage,
-        policies,
+    CatalogStatements statements =
         new CatalogStatements(
             storage,
             BuiltInFunctions.registry(),
             functions,
             new AccessStatements(null),
-            OneQuery::new),
+            OneQuery::new);
+    IcebergStatements.register(storage, statements);
+    RemoteStatements.register(storage, statements);
+    return new QueryDriver(
+        planner,
+        storage,
+        policies,
+        statements,
         functions,
         new NoRunner(),
         0,

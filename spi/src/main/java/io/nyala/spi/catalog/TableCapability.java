@@ -17,6 +17,9 @@ public enum TableCapability {
   /** Every file in a partition's directory holds current rows, so files can be moved by path. */
   PLAIN_DIRECTORIES,
 
+  /** Metadata files list the table's files by path, so nothing else may move or replace a file. */
+  FILE_MANIFESTS,
+
   /** Reads and writes run in transactions of the metastore. */
   METASTORE_TRANSACTIONS,
 

@@ -1,9 +1,9 @@
 package io.nyala.storage.health;
 
 import static io.nyala.spi.catalog.Identifiers.quoteName;
+import static io.nyala.spi.catalog.TableCapability.PLAIN_DIRECTORIES;
 
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.partition.PartitionNames;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public record FileMergeAdvice(String remedy, String sql, boolean isConcatenate) 
       return new FileMergeAdvice(
           "Rebuild the materialized view.", "ALTER MATERIALIZED VIEW " + name + " REBUILD", false);
     }
-    boolean isPlain = !table.isIceberg() && table.transactionalType() == TransactionalType.NONE;
+    boolean isPlain = table.has(PLAIN_DIRECTORIES);
     if (isPlain && table.buckets().filter(spec -> !spec.sortColumns().isEmpty()).isPresent()) {
       return new FileMergeAdvice(
           "Files of a table with SORTED BY cannot be merged, so write the rows again.",

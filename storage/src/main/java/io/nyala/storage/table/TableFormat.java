@@ -1,6 +1,7 @@
 package io.nyala.storage.table;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTraits;
 import io.nyala.storage.metastore.TableClassifier;
@@ -26,5 +27,15 @@ public interface TableFormat {
   /** See {@link TableClassifier#readColumns}. */
   default Optional<List<Column>> readColumns(TableSnapshot table) {
     return Optional.empty();
+  }
+
+  /** Returns whether commits replace the table's metastore entry under a metastore lock. */
+  default boolean commitsUnderLock(TableSnapshot table) {
+    return false;
+  }
+
+  /** Reads the partition transforms from the table's metadata, as the given user. May block. */
+  default List<PartitionTransform> partitioning(TableSnapshot table, String hdfsUser) {
+    return List.of();
   }
 }

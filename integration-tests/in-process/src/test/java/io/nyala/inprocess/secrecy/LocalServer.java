@@ -16,12 +16,14 @@ import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.ddl.AccessStatements;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.function.UserFunctions;
+import io.nyala.server.iceberg.IcebergStatements;
 import io.nyala.server.metadata.MetadataService;
 import io.nyala.server.metadata.MetastoreListing;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.server.query.execution.DistributedQueryRunner;
 import io.nyala.server.query.execution.QueryRunner;
+import io.nyala.server.remote.RemoteStatements;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
@@ -321,10 +323,7 @@ public final class LocalServer implements AutoCloseable {
     UserFunctions userFunctions =
         new UserFunctions(
             storage.functions(), new FileDigests(storage.hdfs()), UserFunctionWorkers.DISABLED);
-    return new QueryDriver(
-        new Planner(functions, GrammarLimits.DEFAULT),
-        storage,
-        owned(policies),
+    CatalogStatements statements =
         new CatalogStatements(
             storage,
             functions,
@@ -332,7 +331,14 @@ public final class LocalServer implements AutoCloseable {
             accessStatements,
             () -> {
               throw new UnsupportedOperationException("nothing to kill");
-            }),
+            });
+    IcebergStatements.register(storage, statements);
+    RemoteStatements.register(storage, statements);
+    return new QueryDriver(
+        new Planner(functions, GrammarLimits.DEFAULT),
+        storage,
+        owned(policies),
+        statements,
         userFunctions,
         runner,
         planCacheBytes,

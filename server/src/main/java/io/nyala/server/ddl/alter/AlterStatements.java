@@ -3,6 +3,8 @@ package io.nyala.server.ddl.alter;
 import static io.nyala.server.statement.StatementSection.PARTITIONS;
 import static io.nyala.server.statement.StatementSection.ROWS;
 import static io.nyala.server.statement.StatementSection.TABLES;
+import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
+import static io.nyala.spi.catalog.TableCapability.PLAIN_DIRECTORIES;
 import static io.nyala.spi.security.AccessAction.ALL;
 import static io.nyala.spi.security.AccessAction.ALTER;
 import static io.nyala.spi.security.AccessAction.CREATE;
@@ -49,16 +51,12 @@ import io.nyala.server.ddl.table.ConstraintStatements;
 import io.nyala.server.ddl.table.PolicyPreservation;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.ExpressionChecks;
-import io.nyala.server.ddl.task.FileRewrites;
 import io.nyala.server.ddl.task.TableChangeCompiler;
-import io.nyala.server.iceberg.IcebergChangeCompiler;
-import io.nyala.server.iceberg.IcebergColumnChanges;
-import io.nyala.server.iceberg.IcebergStatements;
-import io.nyala.server.remote.RemoteTableChanges;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
+import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
@@ -67,7 +65,6 @@ import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.StorageDescriptorEditor;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -105,21 +102,15 @@ public final class AlterStatements {
   private final PartitionSpecs partitionSpecs;
   private final TruncateStatement truncateStatement;
   private final CompactionRequests compactionRequests;
-  private final IcebergColumnChanges icebergColumnChanges;
-  private final IcebergStatements icebergStatements;
-  private final RemoteTableChanges remoteTableChanges;
 
   public AlterStatements(CoordinatorStorage storage, PartitionSpecs partitionSpecs) {
     this.editor = storage.tableEditor();
     this.externalCatalogs = storage.catalog().metastore().externalCatalogs();
     this.changeCompiler = new TableChangeCompiler(storage);
-    IcebergChangeCompiler iceberg = new IcebergChangeCompiler(storage);
-    this.icebergColumnChanges = new IcebergColumnChanges(iceberg);
-    this.icebergStatements = new IcebergStatements(storage, InstantSource.system());
     this.tableRename = new TableRename(storage, changeCompiler);
     this.propertyChanges =
         new PropertyChanges(
-            editor, changeCompiler, iceberg, new TransactionalConversion(storage, changeCompiler));
+            editor, changeCompiler, new TransactionalConversion(storage, changeCompiler));
     this.constraintStatements = new ConstraintStatements(storage.constraints(), changeCompiler);
     this.columnChanges =
         new ColumnChanges(editor, changeCompiler, partitionSpecs, constraintStatements);
@@ -128,35 +119,28 @@ public final class AlterStatements {
     this.storageChanges = new StorageChanges(storage, changeCompiler, partitionSpecs);
     this.partitionMoves = new PartitionMoves(storage, partitionSpecs);
     this.partitionSpecs = partitionSpecs;
-    this.remoteTableChanges = new RemoteTableChanges(storage);
     this.compactionRequests = new CompactionRequests(storage, partitionSpecs);
     this.truncateStatement = new TruncateStatement(storage, partitionSpecs);
   }
 
-  public void addTo(StatementRegistry table, ExpressionChecks expressions, FileRewrites rewrites) {
+  public void addTo(StatementRegistry table, ExpressionChecks expressions) {
     Section tables = table.section(TABLES);
     tables
         .alterTable()
         .requiresOnExistingTable(ALTER, AlterTable::table)
         .requiresNoRowFilterOrMask()
-        .handleInScope(
-            (scope, target, statement) -> {
+        .checks(
+            (context, target, statement) -> {
               DdlErrors.requireMatchingViewKeyword(target, statement.isAlterView());
               OtherEngineChanges.requireHarmless(target, statement);
-              TableSnapshot checked =
-                  target.isRemote()
-                      ? remoteTableChanges.check(scope.context(), target, statement)
-                      : target;
-              CompiledStatement compiled = table.compileChange(scope, checked, statement);
-              PolicyPreservation.checkFormatChange(scope.context(), target, statement);
-              return compiled;
-            });
+            })
+        .handleInScope(
+            (scope, target, statement) -> compileChange(table, scope, target, statement));
     registerTableChanges(tables);
     registerColumnChanges(tables, expressions);
     registerFormatChanges(tables);
-    registerCompactions(tables, rewrites);
+    registerCompactions(tables);
     registerBucketAndSkewChanges(tables);
-    icebergStatements.addTo(tables);
     registerPartitionChanges(table.section(PARTITIONS));
     table
         .section(ROWS)
@@ -166,7 +150,17 @@ public final class AlterStatements {
         .allowUnderImpersonation()
         .requiresOnExistingTable(UPDATE, TruncateTable::table)
         .requiresNoRowFilterOrMask()
+        .checks(TruncateStatement::requireTruncatable)
+        .needs(HIVE_PARTITIONS, "TRUNCATE")
         .handle(truncateStatement::compile);
+  }
+
+  /** Compiles the change of an authorized ALTER TABLE, and checks that it keeps the policies. */
+  public static CompiledStatement compileChange(
+      StatementRegistry registry, StatementScope scope, TableSnapshot table, AlterTable statement) {
+    CompiledStatement compiled = registry.compileChange(scope, table, statement);
+    PolicyPreservation.checkFormatChange(scope.context(), table, statement);
+    return compiled;
   }
 
   private void registerTableChanges(Section tables) {
@@ -176,7 +170,6 @@ public final class AlterStatements {
         .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(CREATE, TableObject.class)
-        .onIceberg(tableRename::compileForIceberg)
         .handle(tableRename::compile);
     tables
         .change(
@@ -188,7 +181,6 @@ public final class AlterStatements {
         .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(READ, UrlObject.class)
-        .onIceberg(propertyChanges::compileSetForIceberg)
         .handle(propertyChanges::compileSet);
     tables
         .change(
@@ -199,7 +191,6 @@ public final class AlterStatements {
         .allowedOnMaterializedViews()
         .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, ColumnObject.class)
-        .onIceberg(propertyChanges::compileUnsetForIceberg)
         .handle(propertyChanges::compileUnset);
     tables
         .change(
@@ -211,7 +202,7 @@ public final class AlterStatements {
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
-        .refusedIfTransactional(LOCATION_REFUSAL_REASON)
+        .needs(PLAIN_DIRECTORIES, LOCATION_REFUSAL_REASON)
         .handle(partitionMoves::compileSetLocation);
     tables
         .change(SetOwner.class, "ALTER TABLE … SET OWNER", "alter table u set owner user x")
@@ -219,7 +210,6 @@ public final class AlterStatements {
         .allowedOnMaterializedViews()
         .withoutSelectCheckOnAllColumns()
         .handlerRequires(ALL, TableObject.class)
-        .onIceberg((context, table, set) -> setOwner(context, table, List.of(), set))
         .handle(this::setOwner);
     tables
         .change(Touch.class, "ALTER TABLE … TOUCH", "alter table u touch")
@@ -246,7 +236,6 @@ public final class AlterStatements {
     tables
         .change(AddColumns.class, "ALTER TABLE … ADD COLUMNS", "alter table u add columns (c int)")
         .allowUnderImpersonation()
-        .onIceberg(icebergColumnChanges::compileAddColumns)
         .handle(columnChanges::compileAddColumns);
     tables
         .change(
@@ -254,7 +243,6 @@ public final class AlterStatements {
             "ALTER TABLE … REPLACE COLUMNS",
             "alter table u replace columns (a int, b string)")
         .allowUnderImpersonation()
-        .onIceberg(icebergColumnChanges::compileReplaceColumns)
         .handle(columnChanges::compileReplaceColumns);
     tables
         .change(
@@ -263,7 +251,6 @@ public final class AlterStatements {
             "alter table u change column a a bigint")
         .allowUnderImpersonation()
         .handlerRequires(SELECT, TableObject.class)
-        .onIceberg(icebergColumnChanges::compileChangeColumn)
         .handle(columnChanges::compileChangeColumn);
     tables
         .change(
@@ -271,7 +258,8 @@ public final class AlterStatements {
             "ALTER TABLE … UPDATE COLUMNS (of an Avro or JSON table)",
             "alter table docs update columns")
         .allowUnderImpersonation()
-        .refusedIfTransactional(
+        .needs(
+            PLAIN_DIRECTORIES,
             "UPDATE COLUMNS does not apply, because the table's columns are not defined by its"
                 + " files. Use ADD COLUMNS or CHANGE COLUMN")
         .handle(columnChanges::compileUpdateColumns);
@@ -335,23 +323,17 @@ public final class AlterStatements {
         .handle(storageChanges::setFileFormat);
   }
 
-  private void registerCompactions(Section tables, FileRewrites rewrites) {
+  private void registerCompactions(Section tables) {
     tables
         .change(Compact.class, "ALTER TABLE … COMPACT", "alter table acid compact 'major'")
         .form("OPTIMIZE TABLE … REWRITE DATA", "optimize table acid rewrite data")
         .allowUnderImpersonation()
         .withoutSelectCheckOnAllColumns()
-        .onIcebergInScope(
-            (scope, table, compact) -> {
-              CompactionRequests.requireMajorOrMinor(compact);
-              return rewrites.compile(scope, table);
-            })
         .handle(compactionRequests::compileCompact);
     tables
         .change(Concatenate.class, "ALTER TABLE … CONCATENATE", "alter table acid concatenate")
         .allowUnderImpersonation()
         .withoutSelectCheckOnAllColumns()
-        .onIcebergInScope((scope, table, concatenate) -> rewrites.compile(scope, table))
         .handle(compactionRequests::compileConcatenate);
   }
 
@@ -362,7 +344,7 @@ public final class AlterStatements {
             "ALTER TABLE … [NOT] CLUSTERED BY",
             "alter table u clustered by (a) into 4 buckets")
         .allowUnderImpersonation()
-        .refusedIfTransactional(BUCKET_REFUSAL_REASON)
+        .needs(PLAIN_DIRECTORIES, BUCKET_REFUSAL_REASON)
         .handle(storageChanges::setBuckets);
     tables
         .change(NotSorted.class, "ALTER TABLE … NOT SORTED", "alter table u not sorted")
@@ -374,7 +356,7 @@ public final class AlterStatements {
             "ALTER TABLE … INTO n BUCKETS",
             "alter table bucketed into 4 buckets")
         .allowUnderImpersonation()
-        .refusedIfTransactional(BUCKET_REFUSAL_REASON)
+        .needs(PLAIN_DIRECTORIES, BUCKET_REFUSAL_REASON)
         .handle(storageChanges::setBucketCount);
     tables
         .change(SetSkew.class, "ALTER TABLE … SKEWED BY", "alter table u skewed by (a) on (1)")
@@ -399,7 +381,7 @@ public final class AlterStatements {
         .allowUnderImpersonation()
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
-        .refusedIfTransactional(LOCATION_REFUSAL_REASON)
+        .needs(PLAIN_DIRECTORIES, LOCATION_REFUSAL_REASON)
         .handle(storageChanges::setSkewedLocations);
   }
 

@@ -301,10 +301,6 @@ public final class ColumnChanges {
     return tagsByColumn;
   }
 
-  public static Column toColumn(ColumnDefinition definition) {
-    return new Column(definition.name().name(), definition.type(), definition.comment().orElse(""));
-  }
-
   private static List<Column> appendColumns(
       TableSnapshot table, List<Column> currentColumns, List<ColumnDefinition> definitions) {
     List<Column> columns = new ArrayList<>(currentColumns);
@@ -313,7 +309,7 @@ public final class ColumnChanges {
       if (columns.stream().anyMatch(column -> column.name().equals(name))) {
         throw duplicateColumnError(name);
       }
-      columns.add(toColumn(definition));
+      columns.add(TableClauses.toColumn(definition));
     }
     requireNoClashWithPartitionColumns(table, columns);
     return columns;
@@ -330,7 +326,7 @@ public final class ColumnChanges {
               + ". The columns of ORC files are matched by position, so list at least as many"
               + " columns as the table has");
     }
-    List<Column> columns = definitions.stream().map(ColumnChanges::toColumn).toList();
+    List<Column> columns = definitions.stream().map(TableClauses::toColumn).toList();
     Set<String> names = new HashSet<>();
     for (Column column : columns) {
       if (!names.add(column.name())) {

@@ -1,5 +1,8 @@
 package io.nyala.server.ddl.alter;
 
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+import static io.nyala.spi.catalog.TableCapability.PLAIN_DIRECTORIES;
+
 import io.nyala.planner.parser.AlterStatement.Compact;
 import io.nyala.planner.parser.AlterStatement.Concatenate;
 import io.nyala.planner.parser.Statement.PartitionKey;
@@ -10,7 +13,6 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -33,7 +35,7 @@ import org.apache.hadoop.hive.metastore.api.ShowCompactResponseElement;
  * Compiles ALTER TABLE … COMPACT and CONCATENATE. For transactional tables, both add requests to
  * the metastore's compaction queue. A compaction worker of Nyala or Hive then runs the requests.
  */
-final class CompactionRequests {
+public final class CompactionRequests {
   /**
    * The maximum length of the name of a compaction pool, which is a group of compaction workers.
    * The limit is the length of the column {@code CQ_POOL_NAME} in the metastore's database.
@@ -58,7 +60,7 @@ final class CompactionRequests {
   CompiledStatement compileCompact(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys, Compact change) {
     boolean isMajor = isMajor(change.type());
-    if (table.transactionalType() == TransactionalType.NONE) {
+    if (!table.has(METASTORE_TRANSACTIONS)) {
       throw HiveErrors.ddlTaskError(
           ErrorCode.COMPACT_NOT_TRANSACTIONAL,
           "Compaction is not allowed on non-ACID table "
@@ -101,7 +103,7 @@ final class CompactionRequests {
    */
   CompiledStatement compileConcatenate(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys, Concatenate change) {
-    if (table.transactionalType() == TransactionalType.NONE) {
+    if (table.has(PLAIN_DIRECTORIES)) {
       fileMerges.requireConcatenable(table, context.session().settings());
       List<String> partitions =
           selectPartitions(context, table, keys).stream().map(PartitionSnapshot::name).toList();
@@ -112,7 +114,7 @@ final class CompactionRequests {
   }
 
   /** Checks that the statement asks for a major or a minor compaction. */
-  static void requireMajorOrMinor(Compact change) {
+  public static void requireMajorOrMinor(Compact change) {
     boolean unused = isMajor(change.type());
   }
 

@@ -1,5 +1,7 @@
 package io.nyala.server.ddl.alter;
 
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+
 import io.nyala.planner.context.MaterializedViewStaleness;
 import io.nyala.planner.context.MaterializedViewTrust;
 import io.nyala.planner.parser.AlterStatement.SetProperties;
@@ -8,10 +10,8 @@ import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.server.ddl.table.AvroSchemaColumns;
 import io.nyala.server.ddl.table.TransactionalTypeChooser;
 import io.nyala.server.ddl.task.TableChangeCompiler;
-import io.nyala.server.iceberg.IcebergChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
-import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
@@ -19,79 +19,43 @@ import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.spi.type.DataType;
-import io.nyala.storage.iceberg.IcebergProperties;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.ReadAffectingParameters;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Compiles SET TBLPROPERTIES and UNSET TBLPROPERTIES of ALTER TABLE and ALTER VIEW. */
-final class PropertyChanges {
+public final class PropertyChanges {
   private final TableEditor editor;
   private final TableChangeCompiler changeCompiler;
-  private final IcebergChangeCompiler icebergChangeCompiler;
   private final TransactionalConversion transactionalConversion;
 
   PropertyChanges(
       TableEditor editor,
       TableChangeCompiler changeCompiler,
-      IcebergChangeCompiler icebergChangeCompiler,
       TransactionalConversion transactionalConversion) {
-    this.icebergChangeCompiler = icebergChangeCompiler;
     this.transactionalConversion = transactionalConversion;
     this.editor = editor;
     this.changeCompiler = changeCompiler;
   }
 
   /**
-   * Returns whether any of these properties decides who may read a column, or how the values of a
-   * column are read from the files. Only a user who may read every column is allowed to change such
-   * properties. Any other user could use the change to gain access to a hidden column.
+   * Requires SELECT on all columns if one of the properties decides who may read a column, or how
+   * the values of a column are read from the files. Any other user could use the change to gain
+   * access to a hidden column.
    */
-  private static boolean affectsColumnAccess(Collection<String> keys) {
-    return keys.stream()
+  public static void requireColumnAccess(
+      StatementContext context, TableSnapshot table, Collection<String> keys) {
+    if (keys.stream()
         .anyMatch(
             key ->
                 TableTags.isTagParameter(key)
-                    || ReadAffectingParameters.affectsReadingOfFiles(key));
-  }
-
-  /**
-   * Requires SELECT on all columns if the properties affect column access. Some properties hold the
-   * tags (security classifications) of a column. In an Iceberg table, changing a column's tags
-   * requires SELECT on that column even if the column has been dropped, because old snapshots still
-   * contain it.
-   */
-  private static void requireColumnAccess(
-      StatementContext context, TableSnapshot table, Collection<String> keys) {
-    if (!affectsColumnAccess(keys)) {
-      return;
-    }
-    context.requireOnAllColumns(AccessAction.SELECT, table);
-    if (table.isIceberg()) {
-      List<Column> taggedColumns =
-          keys.stream()
-              .filter(
-                  key ->
-                      TableTags.isTagParameter(key)
-                          && key.length() > TableTags.TABLE_TAGS_PARAMETER.length() + 1)
-              .map(
-                  key ->
-                      key.substring(TableTags.TABLE_TAGS_PARAMETER.length() + 1)
-                          .toLowerCase(Locale.ROOT))
-              .map(name -> new Column(name, DataType.STRING, ""))
-              .toList();
-      if (!taggedColumns.isEmpty()) {
-        TableSnapshot tableWithTaggedColumns = table.withSchema(taggedColumns, table.snapshotId());
-        context.requireOnAllColumns(AccessAction.SELECT, tableWithTaggedColumns);
-        context.requireNoRowFilterOrMask(AccessAction.ALTER, tableWithTaggedColumns);
-      }
+                    || ReadAffectingParameters.affectsReadingOfFiles(key))) {
+      context.requireOnAllColumns(AccessAction.SELECT, table);
     }
   }
 
@@ -121,17 +85,22 @@ final class PropertyChanges {
     TransactionalType requestedTransactionalType =
         TransactionalTypeChooser.requestedType(table.name(), properties);
     if (requestedTransactionalType != TransactionalType.NONE
-        && table.transactionalType() == TransactionalType.NONE) {
+        && !table.has(METASTORE_TRANSACTIONS)) {
       return transactionalConversion.compile(
           context, table, requestedTransactionalType, changedProperties);
     }
+    return compileChange(context, table, changedProperties);
+  }
+
+  private CompiledStatement compileChange(
+      StatementContext context, TableSnapshot table, Map<String, @Nullable String> changes) {
     return changeCompiler.compileMetadataChange(
         context,
         table,
         () ->
             editor
                 .withAuthorizedSnapshot(table)
-                .alterParameters(table.name(), context.user(), changedProperties));
+                .alterParameters(table.name(), context.user(), changes));
   }
 
   /**
@@ -157,44 +126,14 @@ final class PropertyChanges {
     requireColumnAccess(context, table, unset.keys());
     TablePropertyChecks.requireChangeable(table, unset.keys(), Map.of());
     requireNoFileMove(context, table, unset.keys(), Map.of());
-    Map<String, @Nullable String> removedProperties = propertyRemovals(table, unset);
-    return changeCompiler.compileMetadataChange(
-        context,
-        table,
-        () ->
-            editor
-                .withAuthorizedSnapshot(table)
-                .alterParameters(table.name(), context.user(), removedProperties));
-  }
-
-  CompiledStatement compileSetForIceberg(
-      StatementContext context, TableSnapshot table, SetProperties set) {
-    requireColumnAccess(context, table, set.properties().keySet());
-    IcebergProperties.requireValid(table.name(), set.properties());
-    TablePropertyChecks.requireChangeable(table, set.properties().keySet(), set.properties());
-    return compileChangeForIceberg(context, table, set.properties());
-  }
-
-  CompiledStatement compileUnsetForIceberg(
-      StatementContext context, TableSnapshot table, UnsetProperties unset) {
-    requireColumnAccess(context, table, unset.keys());
-    IcebergProperties.requireSettable(table.name(), unset.keys());
-    return compileChangeForIceberg(context, table, propertyRemovals(table, unset));
-  }
-
-  private CompiledStatement compileChangeForIceberg(
-      StatementContext context,
-      TableSnapshot table,
-      Map<String, ? extends @Nullable String> changedProperties) {
-    return icebergChangeCompiler.compile(
-        context, table, edit -> edit.definitionEdits().changeProperties(changedProperties));
+    return compileChange(context, table, propertyRemovals(table, unset));
   }
 
   /**
    * Returns the property changes for UNSET TBLPROPERTIES. Each key maps to null, which means that
    * the property is removed.
    */
-  private static Map<String, @Nullable String> propertyRemovals(
+  public static Map<String, @Nullable String> propertyRemovals(
       TableSnapshot table, UnsetProperties unset) {
     Map<String, @Nullable String> removedProperties = new HashMap<>();
     for (String key : unset.keys()) {

@@ -1,5 +1,7 @@
 package io.nyala.server.ddl.alter;
 
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+
 import io.nyala.planner.parser.AlterStatement.SetStatistics;
 import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.server.ddl.partition.PartitionSpecs;
@@ -8,7 +10,6 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -75,7 +76,7 @@ final class StatisticsChanges {
           context, table, () -> alterParameters(context, table, partition, parameters));
     }
     context.requireOnAllColumns(AccessAction.SELECT, table);
-    if (table.transactionalType() != TransactionalType.NONE) {
+    if (table.has(METASTORE_TRANSACTIONS)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Column statistics of the transactional table "

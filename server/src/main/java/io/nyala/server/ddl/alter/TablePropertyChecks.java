@@ -1,10 +1,11 @@
 package io.nyala.server.ddl.alter;
 
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+
 import io.nyala.server.ddl.table.TransactionalTypeChooser;
 import io.nyala.server.statement.ImpersonationErrors;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.commit.TableMarks;
@@ -20,7 +21,7 @@ import java.util.Set;
  * Checks changes of table properties. Some properties determine how the table's data is read, and
  * therefore cannot be changed with SET or UNSET TBLPROPERTIES.
  */
-final class TablePropertyChecks {
+public final class TablePropertyChecks {
   private static final Set<String> UNCHANGEABLE_KEYS =
       Set.of(
           "bucketing_version",
@@ -73,10 +74,10 @@ final class TablePropertyChecks {
    * @param values the new values by key; a removed property has no entry
    * @throws NyalaException NOT_SUPPORTED if a change is refused
    */
-  static void requireChangeable(
+  public static void requireChangeable(
       TableSnapshot table, Collection<String> keys, Map<String, String> values) {
     HiveProperty.requireSupported(table.name(), changedValues(table, values));
-    if (table.transactionalType() != TransactionalType.NONE) {
+    if (table.has(METASTORE_TRANSACTIONS)) {
       requireStillTransactional(table, keys, values);
     }
     for (String key : keys) {

@@ -4,9 +4,7 @@ import io.nyala.planner.parser.AlterStatement.Rename;
 import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.server.ddl.table.PolicyPreservation;
 import io.nyala.server.ddl.table.TagPreservation;
-import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.TableChangeCompiler;
-import io.nyala.server.iceberg.IcebergChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.TemporaryTables;
@@ -20,27 +18,20 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryMoves;
-import io.nyala.storage.iceberg.rest.RestTables;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
-import io.nyala.storage.metastore.client.RemoteDatabases;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.TableEditor;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Compiles ALTER TABLE … RENAME TO and ALTER VIEW … RENAME TO. */
-final class TableRename {
+public final class TableRename {
   private final TableEditor editor;
   private final MetastoreCatalog catalog;
   private final TableChangeCompiler changeCompiler;
-  private final IcebergChangeCompiler icebergChangeCompiler;
-  private final ExternalCatalogs externalCatalogs;
-  private final RemoteDatabases remoteDatabases;
-  private final RestTables restTables;
   private final DirectoryMoves directoryMoves;
   private final DirectoryMovingRename directoryMovingRename;
 
@@ -48,10 +39,6 @@ final class TableRename {
     this.editor = storage.tableEditor();
     this.catalog = storage.catalog().metastore();
     this.changeCompiler = changeCompiler;
-    this.icebergChangeCompiler = new IcebergChangeCompiler(storage);
-    this.remoteDatabases = storage.catalog().metastore().remoteDatabases();
-    this.externalCatalogs = storage.catalog().metastore().externalCatalogs();
-    this.restTables = storage.restTables();
     this.directoryMoves = storage.directoryMoves();
     this.directoryMovingRename = new DirectoryMovingRename(storage);
   }
@@ -72,7 +59,7 @@ final class TableRename {
       directoryMovingRename.requireRenameable(table, target);
     }
     context.requireOnAllColumns(AccessAction.SELECT, table);
-    authorizeTarget(context, table.name(), target);
+    authorizeTarget(catalog, context, table.name(), target);
     Map<String, Set<String>> tags =
         TagPreservation.missingTags(context, table, target, new TableTags(table.parameters()));
     if (table.isView() && !tags.isEmpty()) {
@@ -117,10 +104,13 @@ final class TableRename {
         && catalog.isHive3(table.name().database());
   }
 
-  private void authorizeTarget(StatementContext context, TableName source, TableName target) {
+  /** Checks that the user may give a table the name {@code target}. */
+  public static void authorizeTarget(
+      MetastoreCatalog catalog, StatementContext context, TableName source, TableName target) {
     context.require(AccessAction.CREATE, target);
     context.require(AccessAction.ALTER, target);
-    remoteDatabases.requireNotRemote(target.database(), "rename a table to " + target);
+    catalog.remoteDatabases().requireNotRemote(target.database(), "rename a table to " + target);
+    ExternalCatalogs externalCatalogs = catalog.externalCatalogs();
     if (!externalCatalogs
         .catalogOf(source.database())
         .equals(externalCatalogs.catalogOf(target.database()))) {
@@ -136,47 +126,6 @@ final class TableRename {
     if (!context.snapshot().databaseExists(target.database())) {
       throw StatementContext.databaseNotFound(target.database());
     }
-  }
-
-  /**
-   * Compiles the rename of an Iceberg table. The directory must not move, because Iceberg's
-   * metadata contains absolute paths. This method checks that the user may read the columns. The
-   * rename then copies the columns' tags (security classifications) from the policy store into the
-   * table's parameters. The check and the copy also cover renamed and dropped columns, because old
-   * snapshots still contain those columns.
-   */
-  CompiledStatement compileForIceberg(
-      StatementContext context, TableSnapshot table, Rename rename) {
-    TableName target = context.qualify(rename.target());
-    TableSnapshot tableWithAllColumnVersions =
-        icebergChangeCompiler.authorizeAllColumnVersions(context, table);
-    authorizeTarget(context, table.name(), target);
-    if (table.kind() == TableKind.MANAGED_TABLE) {
-      table.requireNotIceberg("Renaming a managed table (the metastore would move its directory)");
-    }
-    Map<String, Set<String>> tags =
-        TagPreservation.missingTags(
-            context, tableWithAllColumnVersions, target, new TableTags(table.parameters()));
-    new PolicyPreservation(context, tableWithAllColumnVersions)
-        .checkMove(target, table.parameters(), tags);
-    if (externalCatalogs.containsDatabase(target.database())) {
-      return CatalogStatementFactory.cancellableAction(
-          cancellation ->
-              restTables.rename(
-                  IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation),
-                  table.name(),
-                  target,
-                  tags));
-    }
-    return changeCompiler.withExclusiveLock(
-        context,
-        table,
-        () -> {
-          editor.addColumnTags(table.name(), context.user(), tags);
-          editor.renameWithoutMovingDirectory(
-              table.name(), target, context.user(), Optional.empty());
-        },
-        target);
   }
 
   private CompiledStatement compileTemporaryTableRename(

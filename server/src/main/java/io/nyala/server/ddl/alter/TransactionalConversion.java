@@ -1,5 +1,7 @@
 package io.nyala.server.ddl.alter;
 
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+
 import io.nyala.server.ddl.table.TransactionalTypeChooser;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.TableChangeCompiler;
@@ -98,7 +100,7 @@ final class TransactionalConversion {
     storage.catalog().invalidate(tableAtCompileTime);
     TableSnapshot table =
         TableChangeCompiler.reloadTable(storage.catalog().metastore(), tableAtCompileTime.name());
-    if (table.transactionalType() != TransactionalType.NONE) {
+    if (table.has(METASTORE_TRANSACTIONS)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Table "

@@ -1,19 +1,18 @@
 package io.nyala.server.ddl.alter;
 
+import static io.nyala.spi.catalog.TableCapability.FILES;
+import static io.nyala.spi.catalog.TableCapability.PLAIN_DIRECTORIES;
+
 import io.nyala.planner.parser.DefinitionStatement.TruncateTable;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
-import io.nyala.server.iceberg.IcebergChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
-import io.nyala.spi.expression.Expression.Literal;
-import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.AcidWriter;
@@ -26,7 +25,6 @@ import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -40,19 +38,18 @@ final class TruncateStatement {
   private final WriteTransactionService writeTransactions;
   private final AcidWriter acidWriter;
   private final PartitionSpecs partitionSpecs;
-  private final IcebergChangeCompiler icebergChangeCompiler;
 
   TruncateStatement(CoordinatorStorage storage, PartitionSpecs partitionSpecs) {
     this.catalog = storage.catalog();
     this.writeTransactions = storage.writeTransactions();
     this.acidWriter = storage.acidWriter();
     this.partitionSpecs = partitionSpecs;
-    this.icebergChangeCompiler = new IcebergChangeCompiler(storage);
   }
 
-  CompiledStatement compile(
+  /** Checks what TRUNCATE requires of tables of all kinds. */
+  static void requireTruncatable(
       StatementContext context, TableSnapshot table, TruncateTable statement) {
-    table.requireNotRemote("TRUNCATE");
+    table.require(FILES, "TRUNCATE");
     ForeignObjects.requireSupported(table, "truncate");
     boolean mayTruncate = CatalogEditor.isManagedOrPurged(table) || statement.force();
     if (table.isView() || table.isMaterializedView() || !mayTruncate) {
@@ -62,9 +59,10 @@ final class TruncateStatement {
               + table.name().table()
               + ". A view cannot be truncated, and an external table needs FORCE.");
     }
-    if (table.isIceberg()) {
-      return compileForIceberg(context, table, statement);
-    }
+  }
+
+  CompiledStatement compile(
+      StatementContext context, TableSnapshot table, TruncateTable statement) {
     context.snapshot().requireWritable(table);
     if (!statement.partition().isEmpty() && !table.isPartitioned()) {
       throw HiveErrors.semanticError(
@@ -103,30 +101,13 @@ final class TruncateStatement {
         });
   }
 
-  /**
-   * Compiles TRUNCATE for an Iceberg table, as a commit that removes data files. Iceberg records
-   * minimum and maximum column values for each file. With a PARTITION clause, these values decide
-   * whether the statement succeeds, so the outcome could reveal them. In that case the user needs
-   * the SELECT privilege on all columns.
-   */
-  private CompiledStatement compileForIceberg(
-      StatementContext context, TableSnapshot table, TruncateTable statement) {
-    if (!statement.partition().isEmpty()) {
-      context.requireOnAllColumns(AccessAction.SELECT, table);
-    }
-    Map<String, Literal> partition =
-        partitionSpecs.icebergPartitionValues(table, statement.partition());
-    return icebergChangeCompiler.compile(
-        context, table, edit -> edit.snapshotEdits().truncate(partition));
-  }
-
   private StagedWrite beginWrite(
       TableSnapshot table,
       StatementContext context,
       QuerySnapshot snapshot,
       CancellationToken cancellation) {
     String queryId = context.access().queryId();
-    return table.transactionalType() == TransactionalType.NONE
+    return table.has(PLAIN_DIRECTORIES)
         ? writeTransactions.begin(
             List.of(new WriteTransactionService.Target(table, queryId, true)),
             context.hdfsUser(table.name()),

@@ -12,15 +12,14 @@ final class CreateDatabaseText {
 
   static List<String> formatLines(DatabaseInfo database) {
     List<String> lines = new ArrayList<>();
+    boolean isRemote = database.isRemote();
     lines.add(
-        (database.isRemote() ? "CREATE REMOTE DATABASE `" : "CREATE DATABASE `")
-            + database.name()
-            + "`");
+        (isRemote ? "CREATE REMOTE DATABASE `" : "CREATE DATABASE `") + database.name() + "`");
     if (!database.comment().isEmpty()) {
       lines.add("COMMENT");
       lines.add("  " + CreateTableText.quoteLiteral(database.comment()));
     }
-    if (database.isRemote()) {
+    if (isRemote) {
       lines.add("USING `" + database.connector() + "`");
     } else {
       lines.add("LOCATION");

@@ -8,7 +8,6 @@ import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.table.ConstraintStatements;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.TextRows;
-import io.nyala.server.iceberg.IcebergInspection;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.StatementContext;
@@ -16,9 +15,11 @@ import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.config.PropertySecrets;
@@ -30,6 +31,7 @@ import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.partition.PartitionNames;
+import io.nyala.storage.table.TableFormats;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -55,7 +57,7 @@ final class DescribeStatements {
   private final String managedWarehouseDirectory;
   private final ConstraintStore constraintStore;
   private final StatisticsStore statisticsStore;
-  private final IcebergInspection icebergInspection;
+  private final TableFormats formats;
 
   /**
    * Creates the compiler of DESCRIBE statements.
@@ -68,9 +70,9 @@ final class DescribeStatements {
       PartitionSpecs partitionSpecs,
       ConstraintStore constraintStore,
       StatisticsStore statisticsStore,
-      IcebergInspection icebergInspection,
+      TableFormats formats,
       String managedWarehouseDirectory) {
-    this.icebergInspection = icebergInspection;
+    this.formats = formats;
     this.constraintStore = constraintStore;
     this.statisticsStore = statisticsStore;
     this.metastore = metastore;
@@ -108,9 +110,7 @@ final class DescribeStatements {
                   .booleanValue(SessionSetting.SEPARATE_PARTITION_COLUMNS)) {
             details.addPartitionInformation(partitionColumns);
           }
-          if (table.isIceberg()) {
-            icebergInspection.addPartitionTransformSection(context, table, details);
-          }
+          addPartitionTransformSection(context, table, details);
           if (statement.detail() == Detail.EXTENDED) {
             details.addBlankRow();
             addExtendedRow(context, table, partition, rows);
@@ -134,7 +134,7 @@ final class DescribeStatements {
                     ErrorCode.INVALID_PARTITION, "Partition not found in " + table.name()));
   }
 
-  private static List<Column> visibleColumns(
+  static List<Column> visibleColumns(
       StatementContext context, TableSnapshot table, List<Column> columns) {
     return columns.stream().filter(column -> context.mayDescribe(table, column.name())).toList();
   }
@@ -430,5 +430,44 @@ final class DescribeStatements {
           };
           rows.add(java.util.Arrays.copyOf(row, columns));
         });
+  }
+
+  /**
+   * Adds the section "# Partition Transform Information" to the output of DESCRIBE. The section
+   * lists a transform only if the user may see its source column. Adds nothing if the table's
+   * metadata cannot be read, so that DESCRIBE still works for the table.
+   */
+  private void addPartitionTransformSection(
+      StatementContext context, TableSnapshot table, TableDetails details) {
+    List<PartitionTransform> transforms;
+    try {
+      transforms = formats.of(table).partitioning(table, context.hdfsUser(table.name()));
+    } catch (NyalaException e) {
+      if (e.code() == ErrorCode.CANCELED) {
+        throw e;
+      }
+      return;
+    }
+    List<PartitionTransform> visible =
+        transforms.stream().filter(transform -> isVisible(context, table, transform)).toList();
+    if (!visible.isEmpty()) {
+      details.addHeading("# Partition Transform Information");
+      details.addRow("# col_name", "transform_type");
+      for (PartitionTransform transform : visible) {
+        String size = transform.kind().takesSizeArgument() ? "[" + transform.size() + "]" : "";
+        details.addRow(transform.column(), transform.kind() + size);
+      }
+    }
+  }
+
+  /**
+   * Returns whether the user may see the source column of a partition transform. For a field of a
+   * struct, the top-level column is checked.
+   */
+  private static boolean isVisible(
+      StatementContext context, TableSnapshot table, PartitionTransform transform) {
+    return table.columns().stream()
+        .filter(column -> (transform.column() + ".").startsWith(column.name() + "."))
+        .allMatch(column -> context.mayDescribe(table, column.name()));
   }
 }

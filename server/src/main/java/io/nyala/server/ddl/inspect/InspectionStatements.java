@@ -2,6 +2,7 @@ package io.nyala.server.ddl.inspect;
 
 import static io.nyala.server.statement.StatementSection.ADMINISTRATION;
 import static io.nyala.server.statement.StatementSection.INSPECTION;
+import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
 import static io.nyala.spi.security.AccessAction.ANY;
 import static io.nyala.spi.security.AccessAction.SELECT;
 import static io.nyala.spi.security.AccessAction.SERVICEADMIN;
@@ -29,7 +30,6 @@ import io.nyala.planner.parser.SessionStatement.AbortTransactions;
 import io.nyala.server.ddl.function.FunctionStatements;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.health.HdfsStatements;
-import io.nyala.server.iceberg.IcebergInspection;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
@@ -45,7 +45,6 @@ import io.nyala.storage.snapshot.Catalog;
  */
 public final class InspectionStatements {
   private final ShowStatements showStatements;
-  private final IcebergInspection icebergInspection;
   private final DescribeStatements describeStatements;
   private final ShowTableExtended showTableExtended;
   private final ClusterActivityStatements clusterActivity;
@@ -57,7 +56,6 @@ public final class InspectionStatements {
   public InspectionStatements(
       CoordinatorStorage storage, FunctionStatements functions, PartitionSpecs partitionSpecs) {
     Catalog catalog = storage.catalog();
-    this.icebergInspection = new IcebergInspection(storage);
     this.showStatements =
         new ShowStatements(catalog.metastore(), partitionSpecs, storage.constraints());
     this.describeStatements =
@@ -66,7 +64,7 @@ public final class InspectionStatements {
             partitionSpecs,
             storage.constraints(),
             catalog.statistics(),
-            icebergInspection,
+            storage.formats(),
             storage.hdfs().configuration().get("hive.metastore.warehouse.dir", ""));
     this.showTableExtended = new ShowTableExtended(storage, partitionSpecs);
     this.clusterActivity = new ClusterActivityStatements(storage.locks()::list);
@@ -144,21 +142,14 @@ public final class InspectionStatements {
         .allowUnderImpersonation()
         .handlerRequires(SELECT, ColumnObject.class)
         .requiresOnExistingTable(SELECT, ShowPartitions::table)
-        .handle(
-            (context, table, statement) ->
-                table.isIceberg()
-                    ? icebergInspection.compileShowPartitions(context, table, statement)
-                    : showStatements.showPartitions(context, table, statement));
+        .needs(HIVE_PARTITIONS, "SHOW PARTITIONS")
+        .handle(showStatements::showPartitions);
     section
         .on(ShowCreateTable.class, "SHOW CREATE TABLE", "show create table t")
         .allowUnderImpersonation()
         .requiresOnExistingTable(SELECT, ShowCreateTable::table)
         .requiresSelectOnAllColumns()
-        .handle(
-            (context, table, statement) ->
-                table.isIceberg()
-                    ? icebergInspection.compileShowCreateTable(context, table, statement)
-                    : showStatements.showCreateTable(context, table, statement));
+        .handle(showStatements::showCreateTable);
     section
         .on(ShowCreateDatabase.class, "SHOW CREATE DATABASE", "show create database default")
         .allowUnderImpersonation()

@@ -1,5 +1,7 @@
 package io.nyala.server.ddl.inspect;
 
+import static io.nyala.server.ddl.inspect.DescribeStatements.visibleColumns;
+
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.InspectionStatement.ShowTableStatus;
 import io.nyala.server.ddl.partition.PartitionSpecs;
@@ -130,11 +132,7 @@ final class ShowTableExtended {
       TextRows rows) {
     DirectorySummary summary =
         new DirectorySummary(hdfs.asUser(context.snapshot().hdfsUser(table.name())));
-    // An Iceberg table of a REST catalog has an empty location if its real location is outside the
-    // directories allowed for that catalog. The table's files are then not listed.
-    boolean lacksLocation = table.isIceberg() && table.location().isEmpty();
-    boolean isAvailable =
-        mayReadAllData && !lacksLocation && trySummarizeFiles(context, table, partition, summary);
+    boolean isAvailable = mayReadAllData && trySummarizeFiles(context, table, partition, summary);
     addNumberRow(rows, "totalNumberFiles", isAvailable, summary::fileCount);
     addNumberRow(rows, "totalFileSize", isAvailable, summary::totalBytes);
     addNumberRow(rows, "maxFileSize", isAvailable, summary::largestFileBytes);
@@ -171,11 +169,6 @@ final class ShowTableExtended {
   private static void addNumberRow(
       TextRows rows, String name, boolean isAvailable, LongSupplier value) {
     rows.add(name + ":" + (isAvailable ? Long.toString(value.getAsLong()) : "unknown"));
-  }
-
-  private static List<Column> visibleColumns(
-      StatementContext context, TableSnapshot table, List<Column> columns) {
-    return columns.stream().filter(column -> context.mayDescribe(table, column.name())).toList();
   }
 
   /** Formats columns as a struct in Thrift's notation, which old clients parse. */

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the rows of {@code DESCRIBE FORMATTED}. Cells are padded with spaces, as in Hive. */
-public final class TableDetails {
+final class TableDetails {
   private static final int NAME_WIDTH = 20;
   private static final int VALUE_WIDTH = 20;
 
@@ -35,7 +35,7 @@ public final class TableDetails {
   }
 
   /** Adds an empty row and then a heading. */
-  public void addHeading(String text) {
+  void addHeading(String text) {
     rows.add("", null, null);
     rows.add(text, null, null);
   }
@@ -55,7 +55,7 @@ public final class TableDetails {
   }
 
   /** Adds a row of two cells without padding. */
-  public void addRow(String name, String value) {
+  void addRow(String name, String value) {
     rows.add(name, value, null);
   }
 

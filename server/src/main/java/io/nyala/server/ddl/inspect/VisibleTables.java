@@ -1,5 +1,8 @@
 package io.nyala.server.ddl.inspect;
 
+import static io.nyala.spi.catalog.TableCapability.FILES;
+import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
+
 import io.nyala.server.ddl.inspect.VisibleTable.PartitionList;
 import io.nyala.server.ddl.inspect.VisibleTable.StoredSize;
 import io.nyala.server.ddl.inspect.VisibleTable.TableDefinition;
@@ -115,8 +118,8 @@ public final class VisibleTables {
 
   private VisibleTable describeWithDetails(StatementContext context, TableSnapshot table) {
     List<String> notes = new ArrayList<>();
-    boolean hasFiles = !table.isView() && !table.isRemote() && !table.location().isEmpty();
-    boolean hasHivePartitions = hasFiles && !table.isIceberg();
+    boolean hasFiles = !table.isView() && table.has(FILES) && !table.location().isEmpty();
+    boolean hasHivePartitions = hasFiles && table.has(HIVE_PARTITIONS);
     // For an unpartitioned Hive table, the snapshot returns one partition that stands for the whole
     // table and has the table's parameters.
     List<PartitionSnapshot> partitions =
@@ -134,9 +137,9 @@ public final class VisibleTables {
       }
     }
     List<Map<String, String>> parameters =
-        table.isIceberg()
-            ? List.of(table.parameters())
-            : partitions.stream().map(PartitionSnapshot::parameters).toList();
+        hasHivePartitions
+            ? partitions.stream().map(PartitionSnapshot::parameters).toList()
+            : List.of(table.parameters());
     return new VisibleTable(
         table.name().database(),
         table.name().table(),

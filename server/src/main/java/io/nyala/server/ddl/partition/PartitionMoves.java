@@ -1,5 +1,8 @@
 package io.nyala.server.ddl.partition;
 
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+import static io.nyala.spi.catalog.TableCapability.PLAIN_DIRECTORIES;
+
 import io.nyala.planner.parser.AlterStatement.ExchangePartition;
 import io.nyala.planner.parser.AlterStatement.RenamePartition;
 import io.nyala.planner.parser.AlterStatement.SetLocation;
@@ -18,7 +21,6 @@ import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -221,6 +223,7 @@ public final class PartitionMoves {
     ForeignObjects.requireSupported(source, "move partitions of");
     ForeignObjects.requireWritable(target);
     requireExchangeable(source, target);
+    source.require(PLAIN_DIRECTORIES, "EXCHANGE PARTITION");
     Map<String, String> values = leadingPartitionValues(source, exchange.partition());
     Predicate<PartitionSnapshot> isExchanged =
         partitionSpecs.specFilter(source, exchange.partition());
@@ -260,8 +263,7 @@ public final class PartitionMoves {
   }
 
   private static void requireExchangeable(TableSnapshot source, TableSnapshot target) {
-    if (source.transactionalType() != TransactionalType.NONE
-        || target.transactionalType() != TransactionalType.NONE) {
+    if (source.has(METASTORE_TRANSACTIONS) || target.has(METASTORE_TRANSACTIONS)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "EXCHANGE PARTITION is not supported for transactional tables, because each table has its"

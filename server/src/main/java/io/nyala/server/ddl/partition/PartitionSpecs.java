@@ -13,7 +13,6 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
-import io.nyala.storage.iceberg.SnapshotEdits.PartitionCondition;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
 import java.math.BigDecimal;
@@ -205,7 +204,7 @@ public final class PartitionSpecs {
   }
 
   /** Refuses a comparison with the default partition that could select unintended partitions. */
-  private static void requireComparable(PartitionComparison condition) {
+  public static void requireComparable(PartitionComparison condition) {
     boolean isNull = condition.value() instanceof SqlExpression.NullLiteral;
     if (isNull && !condition.operator().equals("=")) {
       throw HiveErrors.semanticError(
@@ -315,12 +314,13 @@ public final class PartitionSpecs {
   }
 
   /**
-   * Returns the values of a partition specification by column name, for an Iceberg table. The keys
-   * name ordinary columns, because an Iceberg table has no separate partition columns.
+   * Returns the values of a partition specification by column name, for a table with partition
+   * transforms. The keys name ordinary columns, because such a table has no separate partition
+   * columns.
    *
    * @throws NyalaException if a key is unknown or repeated, or has no constant of the column's type
    */
-  public Map<String, Literal> icebergPartitionValues(TableSnapshot table, List<PartitionKey> keys) {
+  public static Map<String, Literal> columnValues(TableSnapshot table, List<PartitionKey> keys) {
     Map<String, Literal> values = new HashMap<>();
     for (PartitionKey key : keys) {
       Column column =
@@ -340,18 +340,6 @@ public final class PartitionSpecs {
       }
     }
     return values;
-  }
-
-  /**
-   * Converts a comparison in DROP PARTITION, such as {@code p < 5}, to a condition on the
-   * partitions of an Iceberg table.
-   */
-  PartitionCondition icebergCondition(TableSnapshot table, PartitionComparison comparison) {
-    requireComparable(comparison);
-    PartitionKey key = new PartitionKey(comparison.column(), Optional.of(comparison.value()));
-    String column = comparison.column().name();
-    return new PartitionCondition(
-        column, comparison.operator(), icebergPartitionValues(table, List.of(key)).get(column));
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.nyala.server.ddl.partition;
 
 import static io.nyala.server.statement.StatementSection.PARTITIONS;
+import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 import static io.nyala.spi.security.AccessAction.ALTER;
 import static io.nyala.spi.security.AccessAction.DROP;
 import static io.nyala.spi.security.AccessAction.READ;
@@ -15,7 +17,6 @@ import io.nyala.server.ddl.table.TagPreservation;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.PartitionedViews;
 import io.nyala.server.ddl.task.TableChangeCompiler;
-import io.nyala.server.iceberg.IcebergChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
@@ -23,17 +24,14 @@ import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryMoves;
-import io.nyala.storage.iceberg.SnapshotEdits.PartitionCondition;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.snapshot.ForeignDirectories;
@@ -56,7 +54,6 @@ public final class PartitionStatements {
   private final DirectoryMoves directoryMoves;
   private final ForeignDirectories foreignDirectories;
   private final TableChangeCompiler changeCompiler;
-  private final IcebergChangeCompiler icebergChangeCompiler;
   private final PartitionSpecs partitionSpecs;
   private final RepairStatement repairStatement;
 
@@ -66,7 +63,6 @@ public final class PartitionStatements {
     this.directoryMoves = storage.directoryMoves();
     this.foreignDirectories = storage.catalog().listings().foreignDirectories();
     this.changeCompiler = new TableChangeCompiler(storage);
-    this.icebergChangeCompiler = new IcebergChangeCompiler(storage);
     this.partitionSpecs = partitionSpecs;
     this.repairStatement = new RepairStatement(storage);
   }
@@ -89,6 +85,12 @@ public final class PartitionStatements {
         .handlerRequires(WRITE, UrlObject.class)
         .requiresOnExistingTable(ALTER, AddPartitions::table)
         .requiresNoRowFilterOrMask()
+        .checks(
+            (context, target, add) -> {
+              PartitionedViews.checkPartitionChange(context, target, add.isAlterView());
+              ForeignObjects.requireSupported(target, "add partitions to");
+            })
+        .needs(HIVE_PARTITIONS, "ADD PARTITION")
         .handle(this::compileAddPartitions);
     section
         .on(
@@ -100,6 +102,14 @@ public final class PartitionStatements {
         .handlerRequires(SELECT, ColumnObject.class) // on the columns that a view reads
         .handlerRequires(DROP, TableObject.class)
         .requiresOnExistingTable(ALTER, DropPartitions::table)
+        .checks(
+            (context, target, drop) -> {
+              context.require(DROP, target.name());
+              context.requireNoRowFilterOrMask(ALTER, target);
+              PartitionedViews.checkPartitionChange(context, target, drop.isAlterView());
+              ForeignObjects.requireSupported(target, "drop partitions of");
+            })
+        .needs(HIVE_PARTITIONS, "DROP PARTITION")
         .handle(this::compileDropPartitions);
     section
         .on(RepairTable.class, "MSCK REPAIR TABLE", "msck repair table t")
@@ -107,15 +117,13 @@ public final class PartitionStatements {
         .handlerRequires(DROP, TableObject.class)
         .requiresOnExistingTable(ALTER, RepairTable::table)
         .requiresNoRowFilterOrMask()
+        .checks((context, target, repair) -> ForeignObjects.requireSupported(target, "repair"))
+        .needs(HIVE_PARTITIONS, "MSCK")
         .handle(repairStatement::compile);
   }
 
   private CompiledStatement compileAddPartitions(
       StatementContext context, TableSnapshot table, AddPartitions statement) {
-    PartitionedViews.checkPartitionChange(context, table, statement.isAlterView());
-    table.requireNotIceberg("ADD PARTITION");
-    table.requireNotRemote("ADD PARTITION");
-    ForeignObjects.requireSupported(table, "add partitions to");
     List<CatalogEditor.NewPartition> added = new ArrayList<>();
     List<Map<String, Set<String>>> missingTagsPerLocation = new ArrayList<>();
     StatementContext pathChecks = context.forManyLocations();
@@ -124,7 +132,7 @@ public final class PartitionStatements {
         throw HiveErrors.semanticError("LOCATION clause illegal for view partition. Omit LOCATION");
       }
       Optional<String> location = definition.location().map(pathChecks::authorizeLocation);
-      if (location.isPresent() && table.transactionalType() != TransactionalType.NONE) {
+      if (location.isPresent() && table.has(METASTORE_TRANSACTIONS)) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "A partition of the transactional table "
@@ -150,36 +158,8 @@ public final class PartitionStatements {
         });
   }
 
-  /**
-   * Compiles DROP PARTITION for an Iceberg table, as a commit that removes data files. Whether the
-   * statement succeeds depends on the minimum and maximum column values that Iceberg records for
-   * each file. Success or failure could reveal these values, so the user needs SELECT on all
-   * columns.
-   */
-  private CompiledStatement compileDropFromIceberg(
-      StatementContext context, TableSnapshot table, DropPartitions statement) {
-    context.requireOnAllColumns(AccessAction.SELECT, table);
-    List<List<PartitionCondition>> clauses =
-        statement.partitions().stream()
-            .map(
-                clause ->
-                    clause.stream()
-                        .map(each -> partitionSpecs.icebergCondition(table, each))
-                        .toList())
-            .toList();
-    return icebergChangeCompiler.compile(
-        context, table, edit -> edit.snapshotEdits().dropPartitions(clauses));
-  }
-
   private CompiledStatement compileDropPartitions(
       StatementContext context, TableSnapshot table, DropPartitions statement) {
-    context.require(DROP, table.name());
-    context.requireNoRowFilterOrMask(ALTER, table);
-    PartitionedViews.checkPartitionChange(context, table, statement.isAlterView());
-    ForeignObjects.requireSupported(table, "drop partitions of");
-    if (table.isIceberg()) {
-      return compileDropFromIceberg(context, table, statement);
-    }
     List<Predicate<PartitionSnapshot>> clauseFilters =
         statement.partitions().stream()
             .map(conditions -> partitionSpecs.conditionFilter(table, conditions))

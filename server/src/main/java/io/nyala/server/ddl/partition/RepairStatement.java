@@ -1,15 +1,15 @@
 package io.nyala.server.ddl.partition;
 
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+
 import io.nyala.planner.parser.DefinitionStatement.RepairTable;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.StatementContext;
-import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
@@ -49,9 +49,6 @@ final class RepairStatement {
   }
 
   CompiledStatement compile(StatementContext context, TableSnapshot table, RepairTable statement) {
-    table.requireNotIceberg("MSCK");
-    table.requireNotRemote("MSCK");
-    ForeignObjects.requireSupported(table, "repair");
     if (statement.dropsPartitions()) {
       context.require(AccessAction.DROP, table.name());
     }
@@ -62,7 +59,7 @@ final class RepairStatement {
       // Without REPAIR, Hive changes nothing and only logs what it finds.
       return CatalogStatementFactory.action(() -> {});
     }
-    if (statement.addsPartitions() && table.transactionalType() != TransactionalType.NONE) {
+    if (statement.addsPartitions() && table.has(METASTORE_TRANSACTIONS)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "MSCK REPAIR of the transactional table "

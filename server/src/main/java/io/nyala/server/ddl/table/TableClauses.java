@@ -2,6 +2,7 @@ package io.nyala.server.ddl.table;
 
 import io.nyala.planner.parser.AlterStatement.SetSkew;
 import io.nyala.planner.parser.DefinitionStatement.BucketDefinition;
+import io.nyala.planner.parser.DefinitionStatement.ColumnDefinition;
 import io.nyala.planner.parser.DefinitionStatement.StorageClause;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
@@ -23,6 +24,14 @@ import java.util.Optional;
  */
 public final class TableClauses {
   private TableClauses() {}
+
+  public static Column toColumn(ColumnDefinition definition) {
+    return new Column(definition.name().name(), definition.type(), definition.comment().orElse(""));
+  }
+
+  public static List<Column> toColumns(List<ColumnDefinition> definitions) {
+    return definitions.stream().map(TableClauses::toColumn).toList();
+  }
 
   /**
    * Returns the storage format that the clauses ROW FORMAT and STORED AS describe.

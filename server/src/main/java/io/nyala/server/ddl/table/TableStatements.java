@@ -1,6 +1,9 @@
 package io.nyala.server.ddl.table;
 
 import static io.nyala.server.statement.StatementSection.TABLES;
+import static io.nyala.spi.catalog.TableCapability.FILE_MANIFESTS;
+import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 import static io.nyala.spi.security.AccessAction.CREATE;
 import static io.nyala.spi.security.AccessAction.DROP;
 import static io.nyala.spi.security.AccessAction.READ;
@@ -8,7 +11,6 @@ import static io.nyala.spi.security.AccessAction.REFRESH;
 import static io.nyala.spi.security.AccessAction.SELECT;
 import static io.nyala.spi.security.AccessAction.WRITE;
 
-import io.nyala.planner.parser.DefinitionStatement.ColumnDefinition;
 import io.nyala.planner.parser.DefinitionStatement.CreateTable;
 import io.nyala.planner.parser.DefinitionStatement.CreateTableLike;
 import io.nyala.planner.parser.DefinitionStatement.DropTable;
@@ -20,9 +22,6 @@ import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.ddl.task.TableChangeCompiler;
-import io.nyala.server.iceberg.IcebergChangeCompiler;
-import io.nyala.server.iceberg.IcebergCreation;
-import io.nyala.server.remote.RemoteCreation;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
@@ -30,10 +29,10 @@ import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
+import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.TemporaryTables;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ForeignObjects;
-import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
@@ -46,12 +45,9 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
-import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.format.FileFormat;
-import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.metastore.ConstraintStore;
-import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.Constraint;
@@ -67,6 +63,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.hadoop.fs.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,19 +78,21 @@ public final class TableStatements {
   private final TemporaryMetastore temporaryMetastore;
   private final SiteDefaults siteDefaults;
   private final TransactionalTypeChooser transactionalTypeChooser;
-  private final IcebergCreation icebergCreation;
-  private final RemoteCreation remoteCreation;
+  private final List<TableCreation> creations = new ArrayList<>();
 
   public TableStatements(CoordinatorStorage storage, SiteDefaults siteDefaults) {
     this.siteDefaults = siteDefaults;
     this.transactionalTypeChooser = new TransactionalTypeChooser(siteDefaults);
-    this.icebergCreation = new IcebergCreation(storage);
-    this.remoteCreation = new RemoteCreation(storage);
     this.storage = storage;
     this.editor = storage.catalogEditor();
     this.constraintStore = storage.constraints();
     this.changeCompiler = new TableChangeCompiler(storage);
     this.temporaryMetastore = storage.temporaryMetastore();
+  }
+
+  /** Adds a kind of table that CREATE TABLE can select with STORED BY. */
+  public void addCreation(TableCreation creation) {
+    creations.add(creation);
   }
 
   /**
@@ -132,7 +131,7 @@ public final class TableStatements {
         .on(DropTable.class, "DROP TABLE", "drop table u")
         .allowUnderImpersonation()
         .requiresOnTable(DROP, DropTable::name)
-        .handle(this::compileDrop);
+        .handleInScope((scope, drop) -> compileDrop(table, scope, drop));
     section
         .on(RefreshTable.class, "REFRESH [TABLE]", "refresh u")
         .allowUnderImpersonation()
@@ -143,70 +142,52 @@ public final class TableStatements {
   /** Compiles CREATE TABLE and validates the expressions of its constraints. */
   private CompiledStatement createTable(
       StatementContext context, CreateTable create, ExpressionChecks expressionChecks) {
-    CompiledStatement created = compileCreation(context, create);
+    Optional<TableCreation> creation = creationOf(create);
+    CompiledStatement created =
+        prepareTableOfAnyKind(context, create, List.of(), List.of())
+            .map(
+                table ->
+                    creation.isPresent()
+                        ? creation.get().compile(context, create, table)
+                        : compileInMetastore(context, create, table))
+            .orElseGet(() -> CatalogStatementFactory.action(() -> {}));
     if (!create.constraints().isEmpty()) {
       expressionChecks.validateConstraints(
-          context,
-          create.columns().stream()
-              .map(column -> new Column(column.name().name(), column.type(), ""))
-              .toList(),
-          create.constraints());
+          context, TableClauses.toColumns(create.columns()), create.constraints());
     }
     return created;
   }
 
-  private CompiledStatement compileCreation(StatementContext context, CreateTable statement) {
-    if (statement.iceberg().isPresent()) {
-      List<PartitionTransform> partitioning = statement.iceberg().get().partitioning();
-      return prepareNewIcebergTable(context, statement, List.of(), List.of())
-          .map(
-              table ->
-                  icebergCreation.compile(context, table, partitioning, statement.ifNotExists()))
-          .orElseGet(() -> CatalogStatementFactory.action(() -> {}));
-    }
-    Optional<NewTable> table =
-        statement.remoteKind().isPresent()
-            ? prepareNewRemoteTable(context, statement)
-            : prepareNewTable(context, statement, List.of(), List.of());
-    if (table.isEmpty()) {
-      return CatalogStatementFactory.action(() -> {});
-    }
-    TableName name = table.get().name();
+  private Optional<TableCreation> creationOf(CreateTable statement) {
+    return creations.stream().filter(creation -> creation.creates(statement)).findFirst();
+  }
+
+  /** Like {@link #prepareNewTable}, but also accepts a statement with STORED BY. */
+  public Optional<NewTable> prepareTableOfAnyKind(
+      StatementContext context,
+      CreateTable statement,
+      List<Column> queryColumns,
+      List<Column> queryPartitionColumns) {
+    return creationOf(statement)
+        .map(creation -> creation.prepare(context, statement, queryColumns, queryPartitionColumns))
+        .orElseGet(() -> prepareNewTable(context, statement, queryColumns, queryPartitionColumns));
+  }
+
+  /** Returns the statement that stores a prepared table and its constraints in the metastore. */
+  public CompiledStatement compileInMetastore(
+      StatementContext context, CreateTable statement, NewTable table) {
+    TableName name = table.name();
     List<Constraint> declaredConstraints =
         statement.constraints().stream()
             .map(constraint -> ConstraintStatements.toConstraint(context, name, constraint))
             .toList();
-    requireValidConstraints(table.get(), declaredConstraints);
+    requireValidConstraints(table, declaredConstraints);
     return CatalogStatementFactory.action(
         () -> {
-          if (editorFor(context, name).createTable(table.get(), statement.ifNotExists())) {
-            completeCreation(context, statement.name(), table.get(), declaredConstraints);
+          if (editorFor(context, name).createTable(table, statement.ifNotExists())) {
+            completeCreation(context, statement.name(), table, declaredConstraints);
           }
         });
-  }
-
-  /**
-   * Authorizes and validates CREATE TABLE for a remote table, and returns the table's definition.
-   * The rows of a remote table are stored in another system, such as Kafka. Returns empty if the
-   * table exists and the statement says IF NOT EXISTS.
-   */
-  private Optional<NewTable> prepareNewRemoteTable(
-      StatementContext context, CreateTable statement) {
-    RemoteCreation.requireSupportedClauses(statement);
-    context.require(CREATE, context.qualify(statement.name()));
-    return chooseNameInCatalog(context, statement.name(), false, statement.ifNotExists())
-        .map(
-            name -> {
-              externalCatalogs()
-                  .requireInMetastore(name.database(), "A table without STORED BY ICEBERG");
-              NewTable table =
-                  remoteCreation.authorizeAndDefineTable(
-                      context, statement, name, toColumns(statement.columns()));
-              requireValidColumns(table.columns(), List.of());
-              // Check the location even for a remote table: the metastore gives every table a
-              // directory, and DROP TABLE may delete that directory.
-              return checkLocationAndInheritTags(context, table);
-            });
   }
 
   /**
@@ -296,7 +277,7 @@ public final class TableStatements {
    *
    * @return empty if the table exists and the statement says IF NOT EXISTS
    */
-  private Optional<TableName> chooseNameInCatalog(
+  public Optional<TableName> chooseNameInCatalog(
       StatementContext context,
       QualifiedName nameInStatement,
       boolean isTemporary,
@@ -344,8 +325,12 @@ public final class TableStatements {
       return CatalogStatementFactory.action(() -> {});
     }
     TableName name = availableName.get();
-    if (statement.isStoredByIceberg() || (source.isIceberg() && statement.fileFormat().isEmpty())) {
-      return icebergCreation.compileCreateLike(context, statement, source, name, location);
+    for (TableCreation creation : creations) {
+      Optional<CompiledStatement> compiled =
+          creation.compileLike(context, statement, source, name, location);
+      if (compiled.isPresent()) {
+        return compiled.get();
+      }
     }
     Map<String, String> parameters =
         new HashMap<>(AvroSchemaColumns.authorizeSchemaUrl(context, statement.properties()));
@@ -382,9 +367,9 @@ public final class TableStatements {
       CreateTableLike statement, TableSnapshot source) {
     if (statement.fileFormat().isEmpty() && !source.isView()) {
       StorageFormat format =
-          source.transactionalType() == TransactionalType.NONE
-              ? source.storage()
-              : StorageFormats.withRealFileKind(source.storage());
+          source.has(METASTORE_TRANSACTIONS)
+              ? StorageFormats.withRealFileKind(source.storage())
+              : source.storage();
       if (format.kind() == StorageFormat.Kind.UNSUPPORTED) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
@@ -441,45 +426,6 @@ public final class TableStatements {
   }
 
   /**
-   * Like {@link #prepareNewTable}, but for CREATE TABLE … STORED BY ICEBERG. The result includes
-   * the table's directory, unless an Iceberg REST catalog will choose the directory. Pass the
-   * result and the statement's partitioning to {@link
-   * io.nyala.storage.iceberg.IcebergCatalog#beginCreation}.
-   */
-  public Optional<NewTable> prepareNewIcebergTable(
-      StatementContext context,
-      CreateTable statement,
-      List<Column> queryColumns,
-      List<Column> queryPartitionColumns) {
-    IcebergCreation.requireSupportedClauses(statement);
-    context.require(CREATE, context.qualify(statement.name()));
-    Optional<String> location = statement.location().map(context::authorizeLocation);
-    List<Column> columns = queryColumns.isEmpty() ? toColumns(statement.columns()) : queryColumns;
-    List<Column> partitionColumns =
-        queryColumns.isEmpty() ? toColumns(statement.partitionColumns()) : queryPartitionColumns;
-    requireValidColumns(columns, partitionColumns);
-    return chooseNameInCatalog(context, statement.name(), false, statement.ifNotExists())
-        .map(
-            name -> {
-              Map<String, String> properties =
-                  IcebergCreation.validatedProperties(
-                      name, statement.properties(), statement.storage().fileFormat());
-              statement.comment().ifPresent(comment -> properties.put("comment", comment));
-              return new NewTable(
-                  name,
-                  statement.external(),
-                  context.user(),
-                  icebergCreation.chooseLocation(context, name, location),
-                  IcebergDefinition.FORMAT,
-                  columns,
-                  partitionColumns,
-                  Optional.empty(),
-                  Optional.empty(),
-                  properties);
-            });
-  }
-
-  /**
    * Like {@link #prepareNewTable}, but returns the table that stores the rows of a materialized
    * view. That table is never transactional.
    */
@@ -522,11 +468,16 @@ public final class TableStatements {
       return Optional.empty();
     }
     TableName name = availableName.get();
-    externalCatalogs()
+    storage
+        .catalog()
+        .metastore()
+        .externalCatalogs()
         .requireInMetastore(
             name.database(), "A table without STORED BY ICEBERG, or a materialized view,");
     List<Column> partitionColumns =
-        queryColumns.isEmpty() ? toColumns(statement.partitionColumns()) : queryPartitionColumns;
+        queryColumns.isEmpty()
+            ? TableClauses.toColumns(statement.partitionColumns())
+            : queryPartitionColumns;
     Map<String, String> parameters =
         new HashMap<>(AvroSchemaColumns.authorizeSchemaUrl(context, statement.properties()));
     HiveProperty.requireSupported(name, parameters);
@@ -540,7 +491,11 @@ public final class TableStatements {
     List<Column> columns =
         queryColumns.isEmpty()
             ? AvroSchemaColumns.newTableColumns(
-                name, storage, parameters, toColumns(statement.columns()), partitionColumns)
+                name,
+                storage,
+                parameters,
+                TableClauses.toColumns(statement.columns()),
+                partitionColumns)
             : queryColumns;
     requireValidColumns(columns, partitionColumns);
     columns.forEach(column -> TableClauses.requireStorable(column, storage));
@@ -573,7 +528,7 @@ public final class TableStatements {
    * Checks the directory of a new table. If the directory contains files of other tables, adds the
    * tags (security classifications) of those tables to the new table.
    */
-  private NewTable checkLocationAndInheritTags(StatementContext context, NewTable table) {
+  public NewTable checkLocationAndInheritTags(StatementContext context, NewTable table) {
     if (TransactionalType.of(table.parameters()) != TransactionalType.NONE) {
       requireEmptyDirectory(context, table);
       return table;
@@ -582,10 +537,33 @@ public final class TableStatements {
     allColumns.addAll(table.partitionColumns());
     Optional<String> location = existingFilesLocation(context, table.location(), table.name());
     if (table.location().isEmpty() && location.isPresent()) {
-      IcebergCreation.requireNoIcebergTableAt(context, table.name(), location.get());
+      requireNoListedFilesAt(context, table.name(), location.get());
     }
     return table.withParameters(
         withInheritedTags(context, location, table.name(), allColumns, table.parameters()));
+  }
+
+  /**
+   * Checks that no table with manifests is stored in the default directory of a new table. Such a
+   * table keeps its directory when it is renamed, so the default directory for its old name can
+   * still be in use. The new table would read the renamed table's files, and DROP TABLE would
+   * delete them.
+   */
+  private static void requireNoListedFilesAt(
+      StatementContext context, TableName table, String location) {
+    String path = new Path(location).toUri().getPath();
+    if (context.overlappingTables().apply(location).stream()
+        .flatMap(name -> context.snapshot().table(name).stream())
+        .anyMatch(
+            other ->
+                other.has(FILE_MANIFESTS)
+                    && new Path(other.location()).toUri().getPath().equals(path))) {
+      throw DdlErrors.failed(
+          "The default directory of "
+              + table
+              + " is already used by another Iceberg table, which may have been renamed."
+              + " Choose another directory with LOCATION");
+    }
   }
 
   /**
@@ -671,16 +649,8 @@ public final class TableStatements {
         .orElse(parameters);
   }
 
-  private static List<Column> toColumns(List<ColumnDefinition> definitions) {
-    List<Column> columns = new ArrayList<>();
-    for (ColumnDefinition definition : definitions) {
-      DataType type = definition.type();
-      columns.add(new Column(definition.name().name(), type, definition.comment().orElse("")));
-    }
-    return columns;
-  }
-
-  private static void requireValidColumns(List<Column> columns, List<Column> partitionColumns) {
+  /** Checks that there are columns, that their names differ, and the types of partition columns. */
+  public static void requireValidColumns(List<Column> columns, List<Column> partitionColumns) {
     Set<String> names = new HashSet<>();
     for (Column column : columns) {
       if (!names.add(column.name())) {
@@ -706,7 +676,9 @@ public final class TableStatements {
     }
   }
 
-  private CompiledStatement compileDrop(StatementContext context, DropTable statement) {
+  private CompiledStatement compileDrop(
+      StatementRegistry registry, StatementScope scope, DropTable statement) {
+    StatementContext context = scope.context();
     TableName name = context.resolve(statement.name());
     Optional<TableSnapshot> table = context.snapshot().table(name);
     if (table.isEmpty()) {
@@ -724,35 +696,37 @@ public final class TableStatements {
       throw DdlErrors.failed(
           "Cannot drop a materialized view with DROP TABLE" + ". Use DROP MATERIALIZED VIEW");
     }
-    if (externalCatalogs().containsDatabase(name.database())) {
-      return CatalogStatementFactory.cancellableAction(
-          cancellation ->
-              storage
-                  .restTables()
-                  .drop(
-                      IcebergChangeCompiler.createIcebergCaller(context, name, cancellation),
-                      name));
-    }
+    return registry.compileByKind(
+        scope,
+        table.get(),
+        statement,
+        () -> table.get().require(HIVE_PARTITIONS, "DROP TABLE"),
+        () -> dropFromMetastore(context, table.get(), statement.purge()));
+  }
+
+  /**
+   * Returns the statement that drops a table from the metastore, and deletes the files that it
+   * owns.
+   */
+  public CompiledStatement dropFromMetastore(
+      StatementContext context, TableSnapshot table, boolean purge) {
+    TableName name = table.name();
     return changeCompiler.withExclusiveLock(
         context,
-        table.get(),
+        table,
         () -> {
-          if (CatalogEditor.isManagedOrPurged(table.get())) {
+          if (CatalogEditor.isManagedOrPurged(table)) {
             storage
                 .catalog()
                 .listings()
                 .foreignDirectories()
-                .requireDeletable(context.hdfsUser(name), table.get());
+                .requireDeletable(context.hdfsUser(name), table);
           }
           Runnable deleteMarks = storage.tableMarks().prepareDeletion(name);
-          editorFor(context, name).dropTable(name, statement.purge());
+          editorFor(context, name).dropTable(name, purge);
           deleteMarks.run();
           context.session().temporaryTables().remove(name);
         });
-  }
-
-  private ExternalCatalogs externalCatalogs() {
-    return storage.catalog().metastore().externalCatalogs();
   }
 
   private CompiledStatement compileRefresh(StatementContext context, RefreshTable refresh) {

@@ -1,10 +1,13 @@
 package io.nyala.server.ddl.task;
 
+import static io.nyala.spi.catalog.TableCapability.FILES;
+import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -14,6 +17,7 @@ import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.MetastoreTransactions;
 import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.table.TableFormats;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -36,11 +40,13 @@ public final class TableChangeCompiler {
   private static final Logger LOG = LoggerFactory.getLogger(TableChangeCompiler.class);
 
   private final Catalog catalog;
+  private final TableFormats formats;
   private final MetastoreLocks locks;
   private final MetastoreTransactions transactions;
 
   public TableChangeCompiler(CoordinatorStorage storage) {
     this.catalog = storage.catalog();
+    this.formats = storage.formats();
     this.locks = storage.locks();
     this.transactions = storage.metastoreTransactions();
   }
@@ -71,20 +77,19 @@ public final class TableChangeCompiler {
   }
 
   /**
-   * Returns a statement that changes metadata. The table is locked only if it is a transactional
-   * table, an Iceberg table, or a remote table (one whose rows are in another system, such as
-   * Kafka). An Iceberg table needs the lock because each Iceberg commit takes the same lock to
-   * update the table object in the metastore. An unlocked change could overwrite that update.
+   * Returns a statement that changes metadata. The table is locked only if it is transactional or
+   * has no Hive partitions. The commits of such tables take the same lock to update the table
+   * object in the metastore, and an unlocked change could overwrite that update.
    *
    * @throws NyalaException STALE_SNAPSHOT, thrown by the returned statement, if the table's columns
    *     changed while the statement waited for the lock
    */
   public CompiledStatement compileMetadataChange(
       StatementContext context, TableSnapshot table, Runnable change) {
-    if (table.isIceberg() || table.isRemote()) {
+    if (!table.has(HIVE_PARTITIONS)) {
       return withExclusiveLock(context, table, change);
     }
-    if (table.transactionalType() == TransactionalType.NONE) {
+    if (!table.has(METASTORE_TRANSACTIONS)) {
       return withoutLock(table, change);
     }
     return withExclusiveLock(
@@ -111,7 +116,7 @@ public final class TableChangeCompiler {
    */
   public CompiledStatement withPartitionRemovalLock(
       StatementContext context, TableSnapshot table, Consumer<TableSnapshot> change) {
-    return table.transactionalType() == TransactionalType.NONE
+    return !table.has(METASTORE_TRANSACTIONS)
         ? withSharedLock(context, table, change)
         : withExclusiveLock(
             context, table, () -> change.accept(reloadTable(catalog.metastore(), table.name())));
@@ -160,28 +165,20 @@ public final class TableChangeCompiler {
     return lockedStatement(context, table, TableLock.EXCLUSIVE, change, otherTables);
   }
 
-  /**
-   * Returns whether the table is an Iceberg table and its writers take a metastore lock for each
-   * commit.
-   */
-  private static boolean hasLockingIcebergWriters(TableSnapshot table) {
-    return table.isIceberg()
-        && !"false".equalsIgnoreCase(table.parameters().get("engine.hive.lock-enabled"));
-  }
-
   private CompiledStatement lockedStatement(
       StatementContext context,
       TableSnapshot table,
       TableLock lockType,
       LongConsumer change,
       TableName... otherTables) {
-    boolean transactional = table.transactionalType() != TransactionalType.NONE;
+    boolean transactional = table.has(METASTORE_TRANSACTIONS);
+    boolean describesOtherServer = !table.has(FILES);
     Map<TableName, TableLock> requestedLocks = Map.of(table.name(), lockType);
     String queryId = context.access().queryId();
     return CatalogStatementFactory.cancellableAction(
         cancellation -> {
           long lockId =
-              transactional || table.isRemote() || hasLockingIcebergWriters(table)
+              transactional || describesOtherServer || formats.of(table).commitsUnderLock(table)
                   ? locks.acquireEvenIfLockingDisabled(
                       requestedLocks, queryId, cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS)
                   : locks.acquire(
@@ -189,7 +186,7 @@ public final class TableChangeCompiler {
           try {
             cancellation.runExternalChange(
                 () -> {
-                  if (table.isRemote()) {
+                  if (describesOtherServer) {
                     requireSameRemoteDefinition(table);
                   }
                   change.accept(lockId);

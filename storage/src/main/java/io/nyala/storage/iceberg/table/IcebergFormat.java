@@ -1,10 +1,13 @@
 package io.nyala.storage.iceberg.table;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTraits;
+import io.nyala.spi.catalog.TableVersion;
 import io.nyala.spi.catalog.VirtualColumn;
+import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.table.TableFormat;
 import java.util.List;
@@ -13,12 +16,15 @@ import java.util.Set;
 
 /** The format of Iceberg tables, in the metastore or in a REST catalog. */
 public final class IcebergFormat implements TableFormat {
+  public static final String NAME = "iceberg";
+
   private static final TableTraits TRAITS =
       new TableTraits(
-          "iceberg",
+          NAME,
           "the Iceberg table %s. Run the statement in another query engine",
           Set.of(
               TableCapability.FILES,
+              TableCapability.FILE_MANIFESTS,
               TableCapability.ROW_CHANGES,
               TableCapability.PUSHED_CONDITIONS,
               TableCapability.MAINTENANCE,
@@ -50,5 +56,16 @@ public final class IcebergFormat implements TableFormat {
   @Override
   public Optional<List<Column>> readColumns(TableSnapshot table) {
     return tables.tryReadCurrentColumns(table);
+  }
+
+  @Override
+  public boolean commitsUnderLock(TableSnapshot table) {
+    return !"false".equalsIgnoreCase(table.parameters().get("engine.hive.lock-enabled"));
+  }
+
+  @Override
+  public List<PartitionTransform> partitioning(TableSnapshot table, String hdfsUser) {
+    return IcebergDefinition.of(tables.openSnapshot(hdfsUser, table, TableVersion.CURRENT))
+        .partitioning();
   }
 }

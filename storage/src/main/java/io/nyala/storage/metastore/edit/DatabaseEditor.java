@@ -1,8 +1,9 @@
 package io.nyala.storage.metastore.edit;
 
+import static io.nyala.spi.catalog.TableCapability.FILE_MANIFESTS;
+
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
-import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -158,7 +159,7 @@ public final class DatabaseEditor {
         !tableDirectories.areDirectoriesManagedByMetastore()
             // The metastore creates a directory for a remote database too, but never removes it.
             || database.filter(DatabaseInfo::isRemote).isPresent()
-            || database.filter(this::containsIcebergTableOfOtherDatabase).isPresent();
+            || database.filter(this::containsListedFilesOfOtherDatabase).isPresent();
     if (!nyalaHandlesFiles && !client.externalCatalogs().tableRootDirectories().isEmpty()) {
       // The metastore deletes the directory for managed tables even if the database has no
       // MANAGEDLOCATION.
@@ -265,18 +266,21 @@ public final class DatabaseEditor {
   }
 
   /**
-   * Returns whether the directory of a database contains an Iceberg table of another database. That
-   * happens when an Iceberg table is renamed into another database, because RENAME does not move
-   * the files of Iceberg tables.
+   * Returns whether the directory of a database contains files that the manifests of a table in
+   * another database list. That happens when such a table is renamed into another database, because
+   * RENAME cannot move its files.
    */
-  private boolean containsIcebergTableOfOtherDatabase(DatabaseInfo database) {
+  private boolean containsListedFilesOfOtherDatabase(DatabaseInfo database) {
     return !database.location().isEmpty()
         && catalog.tablesByLocation().tablesOverlapping(database.location()).stream()
             .filter(table -> !table.database().equals(database.name()))
             .anyMatch(
                 table -> {
                   catalog.invalidate(table);
-                  return catalog.table(table).filter(TableSnapshot::isIceberg).isPresent();
+                  return catalog
+                      .table(table)
+                      .filter(found -> found.has(FILE_MANIFESTS))
+                      .isPresent();
                 });
   }
 }

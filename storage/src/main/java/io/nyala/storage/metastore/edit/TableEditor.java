@@ -1,5 +1,7 @@
 package io.nyala.storage.metastore.edit;
 
+import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
+
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.RemoteTableKind;
@@ -564,7 +566,7 @@ public final class TableEditor {
     stored.setValues(after);
     // With the accuracy mark, the metastore would accept this change only from a
     // transaction with a write id.
-    if (table.transactionalType() != TransactionalType.NONE) {
+    if (table.has(METASTORE_TRANSACTIONS)) {
       stored.setParameters(withoutAccuracyMark(stored.getParameters()));
     }
     runAlterCall(

@@ -14,9 +14,11 @@ import java.util.Set;
 
 /** The format of Kafka and JDBC tables. */
 public final class RemoteFormat implements TableFormat {
+  public static final String NAME = "remote";
+
   @Override
   public String name() {
-    return "remote";
+    return NAME;
   }
 
   @Override

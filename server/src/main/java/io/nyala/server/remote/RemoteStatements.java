@@ -1,0 +1,43 @@
+package io.nyala.server.remote;
+
+import io.nyala.planner.parser.AlterStatement.AlterTable;
+import io.nyala.planner.parser.DefinitionStatement.DropPartitions;
+import io.nyala.planner.parser.DefinitionStatement.DropTable;
+import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
+import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.server.ddl.CatalogStatements;
+import io.nyala.server.ddl.alter.AlterStatements;
+import io.nyala.server.statement.KindHandlers;
+import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.remote.table.RemoteFormat;
+import java.util.Set;
+
+/** Registers what remote tables do differently in the statements about the catalog. */
+public final class RemoteStatements {
+  private RemoteStatements() {}
+
+  /** Adds remote tables and connectors to the statements about the catalog. */
+  public static void register(CoordinatorStorage storage, CatalogStatements statements) {
+    RemoteTableAccess access = new RemoteTableAccess(storage);
+    MetastoreCatalog metastore = storage.catalog().metastore();
+    RemoteTableChanges changes = new RemoteTableChanges(access, metastore.remoteDatabases());
+    ConnectorStatements connectors =
+        new ConnectorStatements(storage, statements.databaseStatements());
+    statements.addKind(
+        new RemoteCreation(access, metastore, statements.tableStatements()),
+        (registry, rewrites) -> {
+          connectors.addTo(registry);
+          KindHandlers kind = registry.kind(RemoteFormat.NAME);
+          kind.onInScope(
+              AlterTable.class,
+              (scope, table, alter) ->
+                  AlterStatements.compileChange(
+                      registry, scope, changes.check(scope.context(), table, alter), alter));
+          kind.useCommonHandlers(RemoteTableChanges.SUPPORTED_CHANGES);
+          // The handlers of the statements about partitions answer that the table has none.
+          kind.useCommonHandlers(
+              Set.of(DropTable.class, DropPartitions.class, ShowPartitions.class));
+        });
+  }
+}

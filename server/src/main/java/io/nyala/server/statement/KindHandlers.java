@@ -1,0 +1,37 @@
+package io.nyala.server.statement;
+
+import io.nyala.server.statement.StatementHandler.TableHandler;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Declares how one kind of table differs in statements about an existing table. The privileges of a
+ * statement's entry are checked for all kinds alike, before a handler of the kind runs.
+ *
+ * @see StatementRegistry#compileByKind
+ */
+public final class KindHandlers {
+
+  final Map<Class<?>, ScopedTableHandler<Object>> handlers = new HashMap<>();
+  final Set<Class<?>> commonStatements = new HashSet<>();
+
+  KindHandlers() {}
+
+  /** Replaces the handler of a statement, or of one form of ALTER TABLE. */
+  public <S> void on(Class<S> type, TableHandler<S> handler) {
+    onInScope(type, (scope, table, request) -> handler.compile(scope.context(), table, request));
+  }
+
+  /** Like {@link #on}, for a handler that needs the full {@link StatementScope}. */
+  public <S> void onInScope(Class<S> type, ScopedTableHandler<S> handler) {
+    handlers.put(
+        type, (scope, table, request) -> handler.compile(scope, table, type.cast(request)));
+  }
+
+  /** Lets the kind use the common handlers of statements whose capability it lacks. */
+  public void useCommonHandlers(Set<? extends Class<?>> types) {
+    commonStatements.addAll(types);
+  }
+}
