@@ -142,6 +142,7 @@ final class StatementProbe implements AutoCloseable {
             "test",
             "nyala",
             FaultPoints.NONE);
+    catalog.classify(storage.formats()::classify);
   }
 
   @Override

@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -247,6 +248,11 @@ public final class TestCatalog implements CatalogSnapshot {
             old.viewText(),
             old.snapshotId()));
     return this;
+  }
+
+  /** Lets the formats of a coordinator recognize the tables. */
+  public void classify(UnaryOperator<TableSnapshot> formats) {
+    tables.replaceAll((name, table) -> formats.apply(table));
   }
 
   private void put(TableSnapshot table) {
