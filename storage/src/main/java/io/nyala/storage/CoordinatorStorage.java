@@ -173,7 +173,7 @@ public final class CoordinatorStorage implements AutoCloseable {
             new MetastoreCatalog(metastoreClient, config, formats, locations::namesAtAndBelow),
             new StatisticsStore(metastoreClient),
             new FileListings(hdfs, config),
-            iceberg,
+            table -> formats.of(table).reads(),
             commitLog,
             new ReaderTransactions(metastoreClient, locks, user, coordinator),
             ioPools.executorForHost(""));
@@ -271,10 +271,10 @@ public final class CoordinatorStorage implements AutoCloseable {
             acidWriterTransactions,
             new AbandonedLockSweeper(metastoreClient, locks, user, coordinator),
             commitLog);
-    formats.register(new PlainFormat());
-    formats.register(new AcidFormat());
-    formats.register(new RemoteFormat());
-    formats.register(new IcebergFormat(iceberg));
+    formats.register(new PlainFormat(splitPlanner));
+    formats.register(new AcidFormat(splitPlanner));
+    formats.register(new RemoteFormat(remoteTableStorage.tables()));
+    formats.register(new IcebergFormat(iceberg, splitPlanner));
   }
 
   /** Returns the registry of the kinds of tables. */

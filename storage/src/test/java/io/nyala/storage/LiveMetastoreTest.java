@@ -36,6 +36,7 @@ import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
+import io.nyala.storage.snapshot.HiveScans;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.security.UserGroupInformation;
@@ -156,7 +158,8 @@ class LiveMetastoreTest {
     QuerySnapshot snapshot = storage.catalog().openSnapshot();
     TableSnapshot table = snapshot.table(FLIGHTS).orElseThrow();
     var plan =
-        storage.splitPlanner().plan(snapshot, table, snapshot.partitions(table), buckets, false);
+        HiveScans.planSplits(
+            snapshot, table, buckets.map(bits -> Set.copyOf(bits.stream().boxed().toList())));
     List<ScanColumn> output = new ArrayList<>();
     for (int i = 0; i < STORED.size(); i++) {
       output.add(new ScanColumn(STORED.get(i).name(), STORED.get(i).type(), false, i));

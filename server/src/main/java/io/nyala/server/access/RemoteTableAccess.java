@@ -1,8 +1,10 @@
 package io.nyala.server.access;
 
 import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.plan.PushedQueryTranslator;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
@@ -12,6 +14,7 @@ import io.nyala.spi.security.UserIdentity;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.connector.ConnectorTables;
 import io.nyala.storage.hdfs.Locations;
+import io.nyala.storage.jdbc.JdbcTranslator;
 import io.nyala.storage.metastore.client.RemoteDatabases;
 import io.nyala.storage.remote.CredentialStores;
 import io.nyala.storage.remote.RemoteHandler;
@@ -160,6 +163,20 @@ public final class RemoteTableAccess {
       throw e.code() == ErrorCode.ACCESS_DENIED ? ownerDeniedError(table, action, e) : e;
     }
     return remoteTables.handlerFor(table);
+  }
+
+  /** Calls {@link #authorizeUse} for a scan of a remote table. Any other table passes. */
+  public void authorizeScan(AccessControl policies, String queryId, TableSnapshot table) {
+    if (table.remoteKind().isPresent()) {
+      var unused = authorizeUse(policies, queryId, RemoteTable.of(table), AccessAction.READ);
+    }
+  }
+
+  /**
+   * Returns a translator that authorizes each table of the queries that it pushes to a database.
+   */
+  public PushedQueryTranslator queryTranslator(AccessControl policies, String queryId) {
+    return new JdbcTranslator(table -> authorizeUse(policies, queryId, table, AccessAction.READ));
   }
 
   private List<AccessRequest> urlAccessRequests(RemoteTable table, List<AccessAction> actions) {

@@ -25,6 +25,7 @@ import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.health.BlockSurvey;
 import io.nyala.storage.iceberg.PartitionConditions;
 import io.nyala.storage.iceberg.ScannedFile;
+import io.nyala.storage.iceberg.table.IcebergStates;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.ArrayList;
@@ -216,7 +217,8 @@ public final class HealthCheck {
     TableSnapshot current = snapshot.tableAtVersion(table, TableVersion.CURRENT).table();
     ScanSpec all =
         new ScanSpec(current.columns(), List.of(), List.of(), Map.of(), Optional.empty());
-    for (ScannedFile file : snapshot.icebergFiles(current, all, PartitionConditions.NONE)) {
+    for (ScannedFile file :
+        IcebergStates.of(snapshot, current).filesToScan(current, all, PartitionConditions.NONE)) {
       String path = file.file().path();
       // Writers put the files of each Iceberg partition into a directory of its own.
       smallFiles.add(path.substring(0, path.lastIndexOf('/')), file.file().length());

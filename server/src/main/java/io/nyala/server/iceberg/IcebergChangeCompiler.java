@@ -57,8 +57,8 @@ public final class IcebergChangeCompiler {
   /** Reads the current snapshot of a table as the statement's user. Blocks on HDFS. */
   public IcebergSnapshot readCurrentSnapshot(StatementContext context, TableSnapshot table) {
     return storage
-        .catalog()
-        .iceberg()
+        .icebergCatalog()
+        .tables()
         .openSnapshot(context.hdfsUser(table.name()), table, TableVersion.CURRENT);
   }
 

@@ -41,6 +41,7 @@ import io.nyala.storage.iceberg.IcebergSnapshot;
 import io.nyala.storage.iceberg.SnapshotEdits.PartitionCondition;
 import io.nyala.storage.iceberg.rest.RestTables;
 import io.nyala.storage.iceberg.statistics.StatisticsFileWriter;
+import io.nyala.storage.iceberg.table.IcebergStates;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.edit.TableEditor;
 import java.util.Collection;
@@ -203,7 +204,7 @@ final class IcebergTableChanges {
         .toStatement()
         .apply(
             cancellation -> {
-              IcebergSnapshot state = scope.snapshot().icebergState(table);
+              IcebergSnapshot state = IcebergStates.stateOf(scope.snapshot(), table);
               if (analyze.columns().isEmpty() || !state.hasSnapshot()) {
                 return;
               }

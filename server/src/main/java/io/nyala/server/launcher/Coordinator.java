@@ -245,7 +245,7 @@ public final class Coordinator implements AutoCloseable {
                 name,
                 ServicePrincipal.parse(login.principal()).primary(),
                 FaultConfig.from(configuration)));
-    storage.formats().register(new SystemFormat(storage.systemTables()));
+    storage.formats().register(new SystemFormat(storage.systemTables(), storage.splitPlanner()));
     impersonatesHdfsUsers = storage.hdfs().isImpersonating();
     Optional<HdfsAuditCopier> audit =
         storage

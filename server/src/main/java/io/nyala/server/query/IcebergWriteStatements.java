@@ -33,6 +33,7 @@ import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.iceberg.IcebergCaller;
 import io.nyala.storage.iceberg.ScannedFile;
+import io.nyala.storage.iceberg.table.IcebergStates;
 import io.nyala.storage.iceberg.write.FileRewrite;
 import io.nyala.storage.iceberg.write.IcebergTableWrite;
 import io.nyala.storage.iceberg.write.IcebergWriter;
@@ -69,7 +70,7 @@ final class IcebergWriteStatements {
   private final Planner planner;
   private final IcebergWriter writer;
   private final TableMarks tableMarks;
-  private final SplitPlanner splitPlanner;
+
   private final QueryPlans plans;
   private final InsertRunner insertRunner;
 
@@ -85,7 +86,7 @@ final class IcebergWriteStatements {
     this.planner = planner;
     this.writer = storage.icebergWriter();
     this.tableMarks = storage.tableMarks();
-    this.splitPlanner = storage.splitPlanner();
+
     this.plans = plans;
     this.insertRunner = insertRunner;
   }
@@ -201,7 +202,7 @@ final class IcebergWriteStatements {
    */
   private static void requireEmptyIfImmutable(WriteSource source, TableSnapshot table) {
     if ("true".equalsIgnoreCase(table.parameters().get("immutable"))
-        && source.snapshot().icebergState(table).statistics().rows().orElse(1) > 0) {
+        && IcebergStates.stateOf(source.snapshot(), table).statistics().rows().orElse(1) > 0) {
       throw TableWrites.immutableTableError(table);
     }
   }
@@ -250,7 +251,7 @@ final class IcebergWriteStatements {
       WriteSource source, RowChangeKind kind, PlannerContext copyContext) {
     TableSnapshot table = targetTable(source).orElseThrow();
     Optional<WriteSource> copySource =
-        kind.isCopyOnWrite(source.snapshot().icebergState(table))
+        kind.isCopyOnWrite(IcebergStates.stateOf(source.snapshot(), table))
             ? Optional.of(
                 analyzeCopyQuery(
                     table, copyContext, source.snapshot(), source.session(), source.listener()))
@@ -388,7 +389,10 @@ final class IcebergWriteStatements {
     table.requireVirtualColumnsNotHidden(columns.subList(table.columns().size(), columns.size()));
     String query = StatisticsStatements.queryText(table, columns);
     if (table.isTimeTravelOrMetadataTable()) {
-      query += "." + quoteName("branch_" + snapshot.icebergState(table).requireWritableBranch());
+      query +=
+          "."
+              + quoteName(
+                  "branch_" + IcebergStates.stateOf(snapshot, table).requireWritableBranch());
     }
     Analysis analysis = planner.analyze(planner.parse(query), context);
     if (analysis.grantedAccess().hasAnyRestrictions()) {
@@ -413,7 +417,9 @@ final class IcebergWriteStatements {
             ? InsertRunner.missingTags(source, table, table.columns())
             : Map.of();
     return cancellation.runInterruptibly(
-        () -> writer.begin(caller, table.name(), source.snapshot().icebergState(table), tags));
+        () ->
+            writer.begin(
+                caller, table.name(), IcebergStates.stateOf(source.snapshot(), table), tags));
   }
 
   private static IcebergCaller icebergCaller(
@@ -470,7 +476,9 @@ final class IcebergWriteStatements {
     ScanSpec spec = QueryPlans.scanSpecsOf(query.planned(), scan.table()).get(0);
     SplitPlanner.PlannedSplits splits =
         cancellation.runInterruptibly(
-            () -> splitPlanner.plan(scan.table(), spec, files.apply(spec)));
+            () ->
+                IcebergStates.of(query.source().snapshot(), scan.table())
+                    .planSplits(scan.table(), spec, files.apply(spec)));
     ReadPlan readPlan =
         new ReadPlan(Map.of(scan.nodeId(), splits.splits()), Map.of(scan.nodeId(), splits));
     ReadSummary.logScans(query.planned(), Set.of(), readPlan, query.source().listener());

@@ -406,8 +406,8 @@ final class LoadStatement {
   private StorageFormat fileFormatOfTargetTable() {
     if (table.isIceberg()) {
       return storage
-          .catalog()
-          .iceberg()
+          .icebergCatalog()
+          .tables()
           .openSnapshot(hdfsUser, table, TableVersion.CURRENT)
           .dataFileFormat();
     }

@@ -11,37 +11,31 @@ import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.query.execution.QueryRunner;
 import io.nyala.server.query.execution.QueryRunner.RunOptions;
 import io.nyala.server.query.execution.RedactedErrors;
-import io.nyala.server.query.pruning.HivePrunableScan;
-import io.nyala.server.query.pruning.IcebergPrunableScan;
 import io.nyala.server.query.pruning.PreliminaryQueries;
-import io.nyala.server.query.pruning.PrunableScan;
 import io.nyala.server.query.pruning.RuntimePruning;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.RemoteTable;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.plan.PushedQueryTranslator;
-import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.iceberg.PartitionConditions;
-import io.nyala.storage.jdbc.JdbcTranslator;
-import io.nyala.storage.remote.RemoteTables;
+import io.nyala.storage.snapshot.PrunableScan;
 import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.snapshot.ScanRequest;
 import io.nyala.storage.split.SplitPlanner;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
-import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -55,15 +49,13 @@ import java.util.function.Predicate;
  * Thread-safe.
  */
 final class QueryPlans {
-  private final SplitPlanner splitPlanner;
-  private final RemoteTables remoteTables;
+
   private final RemoteTableAccess remoteAccess;
   private final AccessControl accessControl;
   private final QueryRunner runner;
 
   QueryPlans(CoordinatorStorage storage, AccessControl accessControl, QueryRunner runner) {
-    this.splitPlanner = storage.splitPlanner();
-    this.remoteTables = storage.remoteStorage().tables();
+
     this.remoteAccess = new RemoteTableAccess(storage);
     this.accessControl = accessControl;
     this.runner = runner;
@@ -129,9 +121,7 @@ final class QueryPlans {
   }
 
   private PushedQueryTranslator remoteQueryTranslator(PlannerContext context) {
-    String queryId = context.constants().queryId();
-    return new JdbcTranslator(
-        table -> remoteAccess.authorizeUse(accessControl, queryId, table, AccessAction.READ));
+    return remoteAccess.queryTranslator(accessControl, context.constants().queryId());
   }
 
   private OptimizerContext optimizerContext(PlannerContext context, SessionSettings settings) {
@@ -200,20 +190,12 @@ final class QueryPlans {
   private Map<Integer, PrunableScan> prunableScans(PlannedQuery planned, QuerySnapshot snapshot) {
     Map<Integer, PrunableScan> scans = new HashMap<>();
     for (PlannedScan scan : planned.scans()) {
-      TableSnapshot table = scan.table();
-      if (table.isRemote()
-          || snapshot.icebergMetadataTable(table).isPresent()
-          || snapshot.systemTableRows(table).isPresent()) {
-        continue;
+      if (scan.remoteSelect().isEmpty()) {
+        snapshot
+            .pinnedKindOf(scan.table())
+            .prunableScan(requestOf(planned, scan, partition -> true))
+            .ifPresent(prunable -> scans.put(scan.nodeId(), prunable));
       }
-      ScanSpec spec = findScanSpec(planned, scan.nodeId());
-      scans.put(
-          scan.nodeId(),
-          table.isIceberg()
-              ? new IcebergPrunableScan(
-                  scan, spec, planned.plan().constants(), snapshot, splitPlanner)
-              : new HivePrunableScan(
-                  scan, spec, partitions -> planFiles(scan, snapshot, partitions)));
     }
     return scans;
   }
@@ -230,75 +212,49 @@ final class QueryPlans {
       if (scans.containsKey(scan.nodeId())) {
         continue; // the tables of a join that is pushed to a remote database share one node
       }
-      SplitPlanner.PlannedSplits plan =
-          scan.table().isRemote()
-              ? planRemoteScan(planned, scan, snapshot, hiddenNodes.contains(scan.nodeId()))
-              : prunedScans.containsKey(scan.nodeId())
-                  ? prunedScans.get(scan.nodeId()).planSplits()
-                  : planLocalScan(planned, scan, snapshot, partitionFilter);
-      splits.put(scan.nodeId(), plan.splits());
-      scans.put(scan.nodeId(), plan);
+      try {
+        SplitPlanner.PlannedSplits plan =
+            prunedScans.containsKey(scan.nodeId())
+                ? prunedScans.get(scan.nodeId()).planSplits()
+                : planScan(planned, scan, snapshot, partitionFilter);
+        splits.put(scan.nodeId(), plan.splits());
+        scans.put(scan.nodeId(), plan);
+      } catch (NyalaException e) {
+        throw hiddenNodes.contains(scan.nodeId()) && !scan.table().has(TableCapability.FILES)
+            ? RedactedErrors.redactRemoteTableError(planned.plan().constants().queryId(), e)
+            : e;
+      }
     }
     return new ReadPlan(splits, scans);
   }
 
-  private SplitPlanner.PlannedSplits planLocalScan(
+  private SplitPlanner.PlannedSplits planScan(
       PlannedQuery planned,
       PlannedScan scan,
       QuerySnapshot snapshot,
       Predicate<PartitionSnapshot> partitionFilter) {
-    TableSnapshot table = scan.table();
-    if (table.isIceberg()) {
-      return splitPlanner.plan(
-          snapshot,
-          table,
-          findScanSpec(planned, scan.nodeId()),
-          new PartitionConditions(scan.icebergConditions(), planned.plan().constants()));
-    }
-    List<PartitionSnapshot> partitions =
-        scan.partitions().stream().filter(partitionFilter).toList();
-    return snapshot.systemTableRows(table).isPresent()
-        ? splitPlanner.planSystemTable(
-            snapshot, table, partitions, findScanSpec(planned, scan.nodeId()))
-        : planFiles(scan, snapshot, partitions);
-  }
-
-  private SplitPlanner.PlannedSplits planFiles(
-      PlannedScan scan, QuerySnapshot snapshot, List<PartitionSnapshot> partitions) {
-    return splitPlanner.plan(
-        snapshot,
-        scan.table(),
-        partitions,
-        scan.buckets().map(QueryPlans::toBitSet),
-        scan.readsRowIds());
-  }
-
-  private SplitPlanner.PlannedSplits planRemoteScan(
-      PlannedQuery planned, PlannedScan scan, QuerySnapshot snapshot, boolean isHidden) {
-    try {
+    if (scan.remoteSelect().isPresent()) {
       // A SELECT that is pushed to the remote database needs no check here: its tables were
       // authorized when the planner translated it for this run.
-      List<Split> splits =
-          scan.remoteSelect()
-              .map(PushedQueryTranslator.RemoteSelect::planSplits)
-              .orElseGet(() -> planRemoteSplits(planned, scan, snapshot));
-      return new SplitPlanner.PlannedSplits(
-          splits, 1, 0, 0, splits.stream().mapToLong(Split::length).sum());
-    } catch (NyalaException e) {
-      throw isHidden
-          ? RedactedErrors.redactRemoteTableError(planned.plan().constants().queryId(), e)
-          : e;
+      return SplitPlanner.PlannedSplits.withoutFiles(scan.remoteSelect().get().planSplits());
     }
+    remoteAccess.authorizeScan(accessControl, planned.plan().constants().queryId(), scan.table());
+    return snapshot
+        .pinnedKindOf(scan.table())
+        .planSplits(requestOf(planned, scan, partitionFilter));
   }
 
-  private List<Split> planRemoteSplits(
-      PlannedQuery planned, PlannedScan scan, QuerySnapshot snapshot) {
-    RemoteTable table = RemoteTable.of(scan.table());
-    var unused =
-        remoteAccess.authorizeUse(
-            accessControl, planned.plan().constants().queryId(), table, AccessAction.READ);
-    return remoteTables.planSplits(
-        table, findScanSpec(planned, scan.nodeId()), snapshot.remoteScanState(table.name()));
+  private static ScanRequest requestOf(
+      PlannedQuery planned, PlannedScan scan, Predicate<PartitionSnapshot> partitionFilter) {
+    return new ScanRequest(
+        scan.nodeId(),
+        scan.table(),
+        findScanSpec(planned, scan.nodeId()),
+        scan.partitions().stream().filter(partitionFilter).toList(),
+        scan.buckets(),
+        scan.partitionConditions(),
+        planned.plan().constants(),
+        scan.statistics().bytes());
   }
 
   /**
@@ -316,12 +272,6 @@ final class QueryPlans {
       }
       nodes.addAll(node.inputs());
     }
-  }
-
-  private static BitSet toBitSet(Set<Integer> numbers) {
-    BitSet bits = new BitSet();
-    numbers.forEach(bits::set);
-    return bits;
   }
 
   RunOptions runOptions(SessionSettings settings) {

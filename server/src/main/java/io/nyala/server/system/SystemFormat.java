@@ -4,6 +4,8 @@ import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTraits;
 import io.nyala.storage.metastore.client.SystemTables;
+import io.nyala.storage.snapshot.TableReads;
+import io.nyala.storage.split.SplitPlanner;
 import io.nyala.storage.table.TableFormat;
 import java.util.List;
 import java.util.Optional;
@@ -22,9 +24,11 @@ public final class SystemFormat implements TableFormat {
           List.of());
 
   private final SystemTables tables;
+  private final SplitPlanner splitPlanner;
 
-  public SystemFormat(SystemTables tables) {
+  public SystemFormat(SystemTables tables, SplitPlanner splitPlanner) {
     this.tables = tables;
+    this.splitPlanner = splitPlanner;
   }
 
   @Override
@@ -37,5 +41,10 @@ public final class SystemFormat implements TableFormat {
     return tables.isSystemTable(stored.name())
         ? Optional.of(stored.withTraits(TRAITS, stored.columns()))
         : Optional.empty();
+  }
+
+  @Override
+  public TableReads reads() {
+    return query -> new SystemScans(query, splitPlanner, tables);
   }
 }

@@ -22,4 +22,13 @@ public record PartitionSnapshot(
     values = List.copyOf(values);
     parameters = Map.copyOf(parameters);
   }
+
+  /** Returns a partition without name, values and location, for rows that have only a format. */
+  public static PartitionSnapshot ofFormat(StorageFormat format) {
+    return new PartitionSnapshot("", List.of(), "", format, Map.of());
+  }
+
+  public PartitionSnapshot withStorage(StorageFormat format) {
+    return new PartitionSnapshot(name, values, location, format, parameters);
+  }
 }

@@ -377,7 +377,7 @@ public final class IcebergCatalog {
     return metastoreCommits;
   }
 
-  IcebergTables tables() {
+  public IcebergTables tables() {
     return tableReader;
   }
 }

@@ -1,12 +1,25 @@
 package io.nyala.storage.plain;
 
 import io.nyala.spi.catalog.TableTraits;
+import io.nyala.storage.snapshot.TableReads;
+import io.nyala.storage.split.SplitPlanner;
 import io.nyala.storage.table.TableFormat;
 
 /** The format of Hive's tables without transactions. */
 public final class PlainFormat implements TableFormat {
+  private final SplitPlanner splitPlanner;
+
+  public PlainFormat(SplitPlanner splitPlanner) {
+    this.splitPlanner = splitPlanner;
+  }
+
   @Override
   public String name() {
     return TableTraits.PLAIN_FORMAT;
+  }
+
+  @Override
+  public TableReads reads() {
+    return query -> new PinnedPlainTables(query, splitPlanner);
   }
 }

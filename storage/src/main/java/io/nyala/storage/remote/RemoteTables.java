@@ -2,8 +2,6 @@ package io.nyala.storage.remote;
 
 import io.nyala.spi.catalog.RemoteTable;
 import io.nyala.spi.catalog.RemoteTableKind;
-import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TableStatistics;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.RemoteWork;
@@ -13,7 +11,6 @@ import io.nyala.storage.config.RemoteConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,14 +20,6 @@ import java.util.stream.Stream;
  * Coordinators and executors each have one instance. Thread-safe.
  */
 public final class RemoteTables implements AutoCloseable {
-  /**
-   * The assumed row count of a table without statistics. It is high enough that the planner does
-   * not broadcast the table in a join.
-   */
-  private static final long ASSUMED_ROW_COUNT = 10_000_000;
-
-  private static final long ASSUMED_ROW_BYTES = 100;
-
   private final Set<String> allowedServers;
   private final List<RemoteHandler> handlers;
 
@@ -101,17 +90,6 @@ public final class RemoteTables implements AutoCloseable {
               new RemoteWork(table, part.details())));
     }
     return splits;
-  }
-
-  /**
-   * Estimates the size of a remote table without asking its server. Uses the parameter {@code
-   * numRows} if it is positive.
-   */
-  public static TableStatistics estimateStatistics(TableSnapshot table) {
-    String stored = table.parameters().getOrDefault("numRows", "");
-    long rows = stored.matches("[1-9][0-9]{0,14}") ? Long.parseLong(stored) : ASSUMED_ROW_COUNT;
-    return new TableStatistics(
-        OptionalLong.of(rows), OptionalLong.of(rows * ASSUMED_ROW_BYTES), Map.of());
   }
 
   /**

@@ -3,17 +3,17 @@ package io.nyala.storage.snapshot;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.storage.commit.log.CommitLog;
-import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.ReaderTransactions;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * The catalog services that all queries of a coordinator share: the cache of metastore objects, the
  * cached file listings, and the commit log, which records unfinished commits. Thread-safe.
  *
- * @param iceberg reads the metadata of Iceberg tables
+ * @param reads returns the read contract of a table's kind
  * @param readerTransactions provides the metastore transactions under which queries read
  *     transactional tables
  * @param executor the thread pool on which directories are listed in parallel
@@ -22,7 +22,7 @@ public record Catalog(
     MetastoreCatalog metastore,
     StatisticsStore statistics,
     FileListings listings,
-    IcebergTables iceberg,
+    Function<TableSnapshot, TableReads> reads,
     CommitLog commitLog,
     ReaderTransactions readerTransactions,
     Executor executor) {
@@ -56,9 +56,7 @@ public record Catalog(
    */
   public void invalidate(TableSnapshot table) {
     metastore.invalidate(table.name());
-    if (table.isIceberg()) {
-      iceberg.clearFileCaches();
-    }
+    reads.apply(table).invalidate(table);
     if (!table.location().isEmpty()) {
       listings.invalidate(table.location());
     }

@@ -7,34 +7,26 @@ import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.IcebergLayout;
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
 import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.catalog.TableVersion;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.catalog.VersionedTable;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
-import io.nyala.spi.source.ScanSpec;
 import io.nyala.storage.acid.TransactionalDataFile;
 import io.nyala.storage.commit.log.FormatChange;
 import io.nyala.storage.commit.log.PendingCommits;
-import io.nyala.storage.iceberg.FilesByPartition;
-import io.nyala.storage.iceberg.IcebergSnapshot;
-import io.nyala.storage.iceberg.MetadataTable;
-import io.nyala.storage.iceberg.PartitionConditions;
-import io.nyala.storage.iceberg.ScannedFile;
 import io.nyala.storage.metastore.CachedTable;
 import io.nyala.storage.metastore.ReaderTransactions;
 import io.nyala.storage.metastore.VisibleWrites;
-import io.nyala.storage.metastore.client.SystemTables.RowStorage;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
-import io.nyala.storage.remote.RemoteTables;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,7 +76,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
       new HashMap<>();
   private final Map<TableName, VisibleWrites> visibleWrites = new HashMap<>();
   private final Map<TableName, Map<String, String>> remoteScanStatesByTable = new HashMap<>();
-  private final IcebergStates icebergStates;
+  private final Map<String, PinnedTables> pinnedKinds = new HashMap<>();
   private ReaderTransactions.@Nullable ReadSnapshot readTransaction;
   private @Nullable UserIdentity queryUser;
 
@@ -108,7 +100,6 @@ public final class QuerySnapshot implements CatalogSnapshot {
     this.hdfsUser = hdfsUser;
     this.catalog = catalog;
     this.temporaryNames = temporaryNames;
-    this.icebergStates = new IcebergStates(catalog, hdfsUser);
   }
 
   @Override
@@ -121,29 +112,23 @@ public final class QuerySnapshot implements CatalogSnapshot {
     return pinnedTables
         .computeIfAbsent(name, this::lookUpTable)
         .map(CachedTable::snapshot)
-        .map(table -> table.isIceberg() ? icebergStates.withCurrentColumns(table) : table);
+        .map(table -> pinnedKindOf(table).currentDefinition(table));
   }
 
   @Override
   public VersionedTable tableAtVersion(TableSnapshot table, TableVersion version) {
-    return icebergStates.tableAtVersion(pinnedTable(table).snapshot(), version);
+    return pinnedKindOf(table).tableAtVersion(table, version);
   }
 
-  /** Returns the files of an Iceberg table that may have rows for a scan. */
-  public List<ScannedFile> icebergFiles(
-      TableSnapshot table, ScanSpec scan, PartitionConditions conditions) {
-    return catalog.iceberg().filesToScan(icebergStateOfScan(table, scan), scan, conditions);
+  /** Returns this query's view of all tables of the same kind as {@code table}. */
+  public PinnedTables pinnedKindOf(TableSnapshot table) {
+    return pinnedKinds.computeIfAbsent(
+        table.traits().format(), format -> catalog.reads().apply(table).pin(this));
   }
 
-  /** Like {@link #icebergFiles}, but lets the caller select partitions first. */
-  public FilesByPartition icebergFilesByPartition(
-      TableSnapshot table, ScanSpec scan, PartitionConditions conditions) {
-    return catalog.iceberg().filesByPartition(icebergStateOfScan(table, scan), scan, conditions);
-  }
-
-  /** Returns the state of an Iceberg table for which a scan was planned. */
-  public IcebergSnapshot icebergStateOfScan(TableSnapshot table, ScanSpec scan) {
-    return icebergStates.stateOfScan(pinnedTable(table).snapshot(), table, scan);
+  /** Returns the metastore's entry of a table as this query first read it. */
+  public TableSnapshot storedTable(TableSnapshot table) {
+    return pinnedTable(table).snapshot();
   }
 
   /**
@@ -166,27 +151,12 @@ public final class QuerySnapshot implements CatalogSnapshot {
     return requireNonNull(queryUser, "The user of the query is not set");
   }
 
-  /** Returns the source of a system table's rows; empty for any other table. */
-  public Optional<RowStorage> systemTableRows(TableSnapshot table) {
-    return catalog.metastore().systemTables().rowStorageOf(table.name());
-  }
-
-  /** Returns the metadata table that a scan of an Iceberg table reads; empty if it reads data. */
-  public Optional<MetadataTable> icebergMetadataTable(TableSnapshot table) {
-    return icebergStates.metadataTable(table);
-  }
-
   /**
    * Returns the mutable state that all scans of a remote table in this query share, such as the
-   * offsets of a topic. See {@link io.nyala.storage.remote.RemoteHandler#planScan}.
+   * offsets of a topic.
    */
   public Map<String, String> remoteScanState(TableName table) {
     return remoteScanStatesByTable.computeIfAbsent(table, name -> new HashMap<>());
-  }
-
-  /** Returns whether other processes may append to the table's files while they are read. */
-  public boolean hasGrowingFiles(TableSnapshot table) {
-    return catalog.metastore().systemTables().hasGrowingFiles(table.name());
   }
 
   /**
@@ -231,7 +201,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
   @Override
   public List<PartitionSnapshot> partitions(TableSnapshot table) {
     if (table.isPartitioned()
-        && table.transactionalType() != TransactionalType.NONE
+        && table.has(TableCapability.METASTORE_TRANSACTIONS)
         && !pinnedTable(table).hasLoadedPartitions()) {
       // Begin the read transaction first, so that the loaded partitions include those of every
       // write that the transaction sees.
@@ -243,7 +213,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
   @Override
   public boolean isBucketed(TableSnapshot table, List<PartitionSnapshot> partitions) {
     if (!BucketFileNames.hasReliableBucketing(table)
-        || table.transactionalType() != TransactionalType.NONE) {
+        || !table.has(TableCapability.PLAIN_DIRECTORIES)) {
       return false;
     }
     List<List<DataFile>> filesOfPartitions = files(table, partitions);
@@ -269,18 +239,12 @@ public final class QuerySnapshot implements CatalogSnapshot {
 
   @Override
   public InsertRules insertRules(TableSnapshot table) {
-    InsertRules rules = pinnedTable(table).insertRules();
-    return table.isIceberg() ? icebergState(table).withWriteDefaults(rules) : rules;
+    return pinnedKindOf(table).insertRules(table, pinnedTable(table).insertRules());
   }
 
   @Override
   public IcebergLayout icebergLayout(TableSnapshot table) {
-    return icebergState(table).layoutForWriting();
-  }
-
-  /** Returns the state of an Iceberg table, or of one of its branches, as this query sees it. */
-  public IcebergSnapshot icebergState(TableSnapshot table) {
-    return icebergStates.icebergSnapshotOf(pinnedTable(table).snapshot(), table);
+    return pinnedKindOf(table).layoutForWriting(table);
   }
 
   private CachedTable pinnedTable(TableSnapshot table) {
@@ -324,13 +288,9 @@ public final class QuerySnapshot implements CatalogSnapshot {
   @Override
   public TableStatistics recordedStatistics(
       TableSnapshot table, Collection<PartitionSnapshot> partitions, List<String> columns) {
-    if (table.isIceberg()) {
-      return icebergStates.statistics(table);
-    }
-    if (table.isRemote()) {
-      return RemoteTables.estimateStatistics(table);
-    }
-    return pinnedTable(table).statistics(catalog.statistics(), partitions, columns);
+    return pinnedKindOf(table)
+        .statistics(table)
+        .orElseGet(() -> pinnedTable(table).statistics(catalog.statistics(), partitions, columns));
   }
 
   @Override
@@ -338,8 +298,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
       TableSnapshot table, Collection<PartitionSnapshot> partitions, List<String> columns) {
     TableStatistics known = recordedStatistics(table, partitions, columns);
     if (known.bytes().isPresent()
-        || table.isIceberg()
-        || table.isRemote()
+        || !table.has(TableCapability.HIVE_PARTITIONS)
         || table.isView()
         || partitions.size() > MAX_PARTITIONS_TO_LIST_FOR_SIZE
         || table.location().isEmpty()) {
@@ -363,16 +322,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
    *     directory overlaps the directories of an external catalog
    */
   public List<List<DataFile>> files(TableSnapshot table, List<PartitionSnapshot> partitions) {
-    // An Iceberg table cannot be read by listing its directory, which contains the files of all
-    // snapshots.
-    table.requireNotIceberg("This statement");
-    table.requireNotRemote("This statement");
-    if (table.transactionalType() != TransactionalType.NONE) {
-      List<List<DataFile>> visible = new ArrayList<>(partitions.size());
-      listVersionedFiles(table, partitions, false)
-          .forEach(found -> visible.add(found.stream().map(TransactionalDataFile::file).toList()));
-      return visible;
-    }
+    return pinnedKindOf(table).files(table, partitions);
+  }
+
+  /** Implements {@link #files} for formats in whose directories every file holds current rows. */
+  public List<List<DataFile>> plainFiles(TableSnapshot table, List<PartitionSnapshot> partitions) {
     List<PartitionSnapshot> missing = new ArrayList<>();
     for (PartitionSnapshot partition : partitions) {
       if (!filesByLocation.containsKey(partition.location())) {
@@ -456,7 +410,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
         table.columns(),
         table.partitionColumns(),
         table.buckets(),
-        table.transactionalType(),
+        table.traits(),
         securityTags(table.parameters()));
   }
 
@@ -483,7 +437,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
     return listVersionedFiles(table, partitions, readsRowIds);
   }
 
-  private List<List<TransactionalDataFile>> listVersionedFiles(
+  /** Like {@link #versionedFiles}, for callers that do not open the files. */
+  public List<List<TransactionalDataFile>> listVersionedFiles(
       TableSnapshot table, List<PartitionSnapshot> partitions, boolean readsRowIds) {
     VisibleWrites visible = visibleWrites(table);
     if (!pinnedTable(table).areTagsConfirmedFor(visible.serializedWriteIds())) {
@@ -714,6 +669,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
         listings.forEach(listing -> listing.cancel(false));
       }
     }
+  }
+
+  /** Invalidates the cached metadata and listings of a table, for the next attempt of the query. */
+  public void invalidate(TableSnapshot table) {
+    catalog.invalidate(table);
   }
 
   /** Invalidates the cached metadata and listings of every table that this query has looked up. */

@@ -1,13 +1,9 @@
 package io.nyala.storage.snapshot;
 
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.InformationSchema;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
-import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.metastore.model.ReadAffectingParameters;
 import io.nyala.storage.partition.DataFile;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +23,7 @@ import java.util.TreeSet;
  * same rows in both. The digest covers the inode, length and modification time of each file. It
  * therefore changes even if a program writes files without informing the metastore.
  */
-final class TableDigest {
+public final class TableDigest {
   /**
    * Version of the rules by which Nyala reads values from files. Change this version whenever a
    * code change makes the same files yield different values, for example if strings are converted
@@ -54,40 +50,21 @@ final class TableDigest {
    *
    * @param maxPartitions maximum number of partitions that each table may have; limits the time
    *     spent on listing files
-   * @return empty if a table does not exist, is a view, a remote table or a system table, or has
-   *     more than {@code maxPartitions} partitions
+   * @return empty if a table does not exist, is of a kind without a digest, or has more than {@code
+   *     maxPartitions} partitions
    */
   static Optional<String> of(
       QuerySnapshot snapshot, Collection<TableName> tables, int maxPartitions) {
     TableDigest digest = new TableDigest();
     for (TableName name : sorted(tables)) {
       Optional<TableSnapshot> table = snapshot.table(name);
-      if (table.isEmpty()
-          || table.get().isView()
-          || table.get().isRemote()
-          || SystemDatabase.isSystemDatabase(name.database())
-          || InformationSchema.contains(name)) {
-        return Optional.empty();
-      }
-      List<PartitionSnapshot> partitions = snapshot.partitions(table.get());
-      if (partitions.size() > maxPartitions) {
+      if (table.isEmpty()) {
         return Optional.empty();
       }
       digest.addTable(table.get());
-      if (table.get().isIceberg()) {
-        // The metadata file's path identifies the contents, because every commit writes a new
-        // metadata file.
-        digest.add(
-            "metadata",
-            table.get().parameters().getOrDefault(IcebergTables.METADATA_LOCATION_PARAMETER, ""));
-        continue;
+      if (!snapshot.pinnedKindOf(table.get()).addContents(table.get(), maxPartitions, digest)) {
+        return Optional.empty();
       }
-      if (table.get().transactionalType() != TransactionalType.NONE) {
-        // Include the ids of the visible writes. A DELETE adds only delete deltas, so it does not
-        // change the list of data files.
-        digest.add("writes", snapshot.visibleWrites(table.get()).serializedWriteIds());
-      }
-      digest.addFiles(partitions, snapshot.files(table.get(), partitions));
     }
     return Optional.of(HexFormat.of().formatHex(digest.sha256.digest()));
   }
@@ -143,7 +120,8 @@ final class TableDigest {
             });
   }
 
-  private void addFiles(List<PartitionSnapshot> partitions, List<List<DataFile>> files) {
+  /** Adds the formats of partitions, and the identity of each of their files. */
+  public void addFiles(List<PartitionSnapshot> partitions, List<List<DataFile>> files) {
     for (int i = 0; i < partitions.size(); i++) {
       PartitionSnapshot partition = partitions.get(i);
       add("partition", partition.name(), partition.location());
@@ -169,7 +147,7 @@ final class TableDigest {
    * Adds strings to the digest, each prefixed with its length, so that different lists of strings
    * never give the same bytes.
    */
-  private void add(String... texts) {
+  public void add(String... texts) {
     for (String text : texts) {
       byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
       sha256.update((bytes.length + ":").getBytes(StandardCharsets.UTF_8));

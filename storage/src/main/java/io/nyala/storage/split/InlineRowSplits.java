@@ -8,7 +8,6 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.Split;
 import io.nyala.storage.source.HdfsBatchSourceFactory;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,17 +30,10 @@ final class InlineRowSplits {
   private InlineRowSplits() {}
 
   /**
-   * Creates splits for the rows of a table.
+   * Appends splits for the rows of one partition to {@code splits}.
    *
    * @throws NyalaException MEMORY_LIMIT if the rows exceed the size limit
    */
-  static List<Split> createSplits(TableName table, StorageFormat format, List<String> lines) {
-    List<Split> splits = new ArrayList<>();
-    addSplits(table, new PartitionSnapshot("", List.of(), "", format, Map.of()), lines, splits);
-    return splits;
-  }
-
-  /** Like {@link #createSplits}, but appends the splits of one partition to {@code splits}. */
   static void addSplits(
       TableName table, PartitionSnapshot partition, List<String> lines, List<Split> splits) {
     StringBuilder text = new StringBuilder();

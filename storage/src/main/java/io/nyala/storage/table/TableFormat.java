@@ -5,6 +5,8 @@ import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTraits;
 import io.nyala.storage.metastore.TableClassifier;
+import io.nyala.storage.snapshot.PinnedTables;
+import io.nyala.storage.snapshot.TableReads;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,5 +39,10 @@ public interface TableFormat {
   /** Reads the partition transforms from the table's metadata, as the given user. May block. */
   default List<PartitionTransform> partitioning(TableSnapshot table, String hdfsUser) {
     return List.of();
+  }
+
+  /** Returns the contract for versions, statistics and splits. */
+  default TableReads reads() {
+    return query -> new PinnedTables() {};
   }
 }

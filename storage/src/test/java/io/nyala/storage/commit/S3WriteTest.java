@@ -34,6 +34,7 @@ import io.nyala.storage.hdfs.testing.TestMemory;
 import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
+import io.nyala.storage.snapshot.HiveScans;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.io.IOException;
@@ -356,11 +357,7 @@ class S3WriteTest {
     var sources =
         new HdfsBatchSourceFactory(storage.hdfs().configuration(), settings(), Runnable::run);
     List<Object> values = new ArrayList<>();
-    for (Split split :
-        storage
-            .splitPlanner()
-            .plan(snapshot, table, snapshot.partitions(table), Optional.empty(), false)
-            .splits()) {
+    for (Split split : HiveScans.planSplits(snapshot, table, Optional.empty()).splits()) {
       try (BatchSource source =
           sources.open(scan(STORED, Map.of()), split, context(1024, new TestMemory(1 << 30)))) {
         for (VectorBatch batch : drain(source)) {

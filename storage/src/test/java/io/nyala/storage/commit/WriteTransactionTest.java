@@ -41,6 +41,7 @@ import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
+import io.nyala.storage.snapshot.HiveScans;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.io.ByteArrayOutputStream;
@@ -147,10 +148,7 @@ class WriteTransactionTest {
     QuerySnapshot snapshot = coordinator.catalog().openSnapshot();
     TableSnapshot table = snapshot.table(TABLE).orElseThrow();
     List<Object> values = new ArrayList<>();
-    var plan =
-        coordinator
-            .splitPlanner()
-            .plan(snapshot, table, snapshot.partitions(table), Optional.empty(), false);
+    var plan = HiveScans.planSplits(snapshot, table, Optional.empty());
     for (Split split : plan.splits()) {
       try (BatchSource source =
           new HdfsBatchSourceFactory(hadoop(), config(), Runnable::run)

@@ -2,8 +2,10 @@ package io.nyala.storage.split;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.metastore.model.StorageFormats;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +17,11 @@ class InlineRowSplitsTest {
     List<String> lines = Collections.nCopies(33, "x".repeat(1 << 20));
     assertThatThrownBy(
             () ->
-                InlineRowSplits.createSplits(
-                    new TableName("db", "t"), StorageFormats.text(Map.of()), lines))
+                InlineRowSplits.addSplits(
+                    new TableName("db", "t"),
+                    PartitionSnapshot.ofFormat(StorageFormats.text(Map.of())),
+                    lines,
+                    new ArrayList<>()))
         .hasMessageContaining("db.t exceed the limit of 33554432 characters");
   }
 }

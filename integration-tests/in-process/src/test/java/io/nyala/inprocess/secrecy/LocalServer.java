@@ -235,7 +235,7 @@ public final class LocalServer implements AutoCloseable {
     StorageConfig config = StorageConfig.from(new SiteConfiguration(site));
     this.storage =
         new CoordinatorStorage(hadoop, config, hadoop.get(NAME_KEY, "local"), "nyala", this::reach);
-    storage.formats().register(new SystemFormat(storage.systemTables()));
+    storage.formats().register(new SystemFormat(storage.systemTables(), storage.splitPlanner()));
     this.secondStorage =
         () -> new CoordinatorStorage(hadoop, config, "second", "nyala", point -> {});
     this.pools = new IoPools(4, 4);

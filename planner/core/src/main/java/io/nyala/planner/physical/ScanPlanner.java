@@ -20,7 +20,6 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression;
@@ -179,9 +178,6 @@ final class ScanPlanner {
         new PlanNode.TableScan(
             fragments.allocateNodeId(), table.name().toString(), spec, secureScan.accessDecision());
     int totalPartitions = scanEstimator.partitionCount(table);
-    boolean readsRowIds =
-        spec.outputColumns().stream()
-            .anyMatch(column -> column.isVirtualColumn(VirtualColumn.ROW__ID));
     plannedScans.add(
         new PlannedScan(
             node.id(),
@@ -189,7 +185,6 @@ final class ScanPlanner {
             partitions,
             totalPartitions,
             remainingBuckets,
-            readsRowIds,
             Optional.empty(),
             selection.usedColumns(),
             table.has(TableCapability.PARTITION_TRANSFORMS)

@@ -18,13 +18,11 @@ import java.util.Set;
  * @param totalPartitionCount the number of partitions of the table
  * @param buckets the numbers of the buckets that remain after pruning; an empty Optional if all
  *     buckets are read
- * @param readsRowIds whether the scan reads ROW__ID, the virtual column that identifies a row of a
- *     transactional table
  * @param remoteSelect the SELECT that a remote database runs to compute the rows of the scan; empty
  *     for other scans. If the SELECT reads several tables, each table has its own {@code
  *     PlannedScan} with the same node id
  * @param pruningColumns the partition columns whose conditions were used to prune partitions
- * @param icebergConditions for an Iceberg table, the conditions that only the coordinator may
+ * @param partitionConditions for partition transforms, the conditions that only the coordinator may
  *     evaluate on partition values, because they are not leakproof. Their column indexes are
  *     positions in the table
  */
@@ -34,10 +32,9 @@ public record PlannedScan(
     List<PartitionSnapshot> partitions,
     int totalPartitionCount,
     Optional<Set<Integer>> buckets,
-    boolean readsRowIds,
     Optional<RemoteSelect> remoteSelect,
     Set<String> pruningColumns,
-    List<Expression> icebergConditions,
+    List<Expression> partitionConditions,
     KnownStatistics statistics) {
   /**
    * The statistics that the planner had for the partitions that remain after pruning.
@@ -55,7 +52,7 @@ public record PlannedScan(
   public PlannedScan {
     partitions = List.copyOf(partitions);
     pruningColumns = Set.copyOf(pruningColumns);
-    icebergConditions = List.copyOf(icebergConditions);
+    partitionConditions = List.copyOf(partitionConditions);
   }
 
   /** Creates the scan description for one table of a SELECT that a remote database runs. */
@@ -66,7 +63,6 @@ public record PlannedScan(
         List.of(),
         1,
         Optional.empty(),
-        false,
         Optional.of(select),
         Set.of(),
         List.of(),

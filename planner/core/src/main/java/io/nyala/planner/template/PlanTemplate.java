@@ -162,7 +162,7 @@ public final class PlanTemplate {
           || !scan.table().name().equals(other.table().name())
           || scan.table().snapshotId() != other.table().snapshotId()
           || !scan.buckets().equals(other.buckets())
-          || !scan.icebergConditions().equals(other.icebergConditions())
+          || !scan.partitionConditions().equals(other.partitionConditions())
           || !partitionNames(scan).equals(partitionNames(other))) {
         return false;
       }

@@ -12,6 +12,7 @@ import io.nyala.spi.plan.OutputRouting;
 import io.nyala.spi.plan.PlanFragment;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.type.DataType;
+import io.nyala.storage.snapshot.PrunableScan;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
+import io.nyala.storage.snapshot.PrunableScan;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -161,7 +162,7 @@ final class ExtremeValueSearch {
                   : scan.planSplits())
               .splits();
       hasFiles |= isSource && !ofScan.isEmpty();
-      splits.put(scan.planned().nodeId(), ofScan);
+      splits.put(scan.request().nodeId(), ofScan);
     }
     if (!hasFiles) {
       return Outcome.NO_ROW;

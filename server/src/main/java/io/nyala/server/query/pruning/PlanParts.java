@@ -9,6 +9,7 @@ import io.nyala.spi.plan.PlanFragment;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.plan.PlanNode.ExchangeSource;
 import io.nyala.spi.plan.SortKey;
+import io.nyala.storage.snapshot.PrunableScan;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -18,6 +18,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.VectorBatch;
+import io.nyala.storage.snapshot.PrunableScan;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -82,7 +83,7 @@ public final class PreliminaryQueries implements AutoCloseable {
   }
 
   boolean isHidden(PrunableScan scan) {
-    return options.hiddenNodes().contains(scan.planned().nodeId());
+    return options.hiddenNodes().contains(scan.request().nodeId());
   }
 
   /** Returns the distinct rows of a plan; empty if it fails or its result cannot be used. */

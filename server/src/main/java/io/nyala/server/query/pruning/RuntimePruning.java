@@ -19,6 +19,7 @@ import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.plan.PlanNode.AggregateStep;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
+import io.nyala.storage.snapshot.PrunableScan;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -184,7 +185,7 @@ public final class RuntimePruning {
             .toList();
     Map<Integer, List<Split>> splits = new HashMap<>();
     for (PrunableScan scan : plan.scansOf(other.root())) {
-      splits.put(scan.planned().nodeId(), scan.planSplits().splits());
+      splits.put(scan.request().nodeId(), scan.planSplits().splits());
     }
     queries
         .run(
@@ -313,20 +314,20 @@ public final class RuntimePruning {
 
   private boolean hasNothingToPrune(PrunableScan scan) {
     return !queries.isHidden(scan)
-        && scan.planned().table().has(TableCapability.HIVE_PARTITIONS)
-        && scan.planned().partitions().size() <= 1;
+        && scan.request().table().has(TableCapability.HIVE_PARTITIONS)
+        && scan.request().partitions().size() <= 1;
   }
 
   private OptionalLong knownBytes(PrunableScan scan) {
-    return queries.isHidden(scan) ? OptionalLong.empty() : scan.planned().statistics().bytes();
+    return queries.isHidden(scan) ? OptionalLong.empty() : scan.request().knownBytes();
   }
 
   private long bytesOfSecondRead(PrunableScan scan) {
     // The planner has not listed a scan that could be pruned itself.
     boolean hasUnlistedPartitions =
-        scan.planned().table().isPartitioned()
+        scan.request().table().isPartitioned()
             && knownBytes(scan).isEmpty()
-            && scan.planned().partitions().size() <= QuerySnapshot.MAX_PARTITIONS_TO_LIST_FOR_SIZE;
+            && scan.request().partitions().size() <= QuerySnapshot.MAX_PARTITIONS_TO_LIST_FOR_SIZE;
     return (scansPrunedByJoins.contains(scan) || hasUnlistedPartitions) && !queries.isHidden(scan)
         ? scan.planSplits().bytes()
         : knownBytes(scan).orElse(scan.isPartitioned() ? Long.MAX_VALUE : 0);

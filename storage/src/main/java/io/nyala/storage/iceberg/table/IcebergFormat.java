@@ -9,6 +9,8 @@ import io.nyala.spi.catalog.TableVersion;
 import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.iceberg.IcebergTables;
+import io.nyala.storage.snapshot.TableReads;
+import io.nyala.storage.split.SplitPlanner;
 import io.nyala.storage.table.TableFormat;
 import java.util.List;
 import java.util.Optional;
@@ -33,9 +35,11 @@ public final class IcebergFormat implements TableFormat {
           List.of(VirtualColumn.values()));
 
   private final IcebergTables tables;
+  private final SplitPlanner splitPlanner;
 
-  public IcebergFormat(IcebergTables tables) {
+  public IcebergFormat(IcebergTables tables, SplitPlanner splitPlanner) {
     this.tables = tables;
+    this.splitPlanner = splitPlanner;
   }
 
   @Override
@@ -67,5 +71,10 @@ public final class IcebergFormat implements TableFormat {
   public List<PartitionTransform> partitioning(TableSnapshot table, String hdfsUser) {
     return IcebergDefinition.of(tables.openSnapshot(hdfsUser, table, TableVersion.CURRENT))
         .partitioning();
+  }
+
+  @Override
+  public TableReads reads() {
+    return IcebergStates.reads(tables, splitPlanner);
   }
 }

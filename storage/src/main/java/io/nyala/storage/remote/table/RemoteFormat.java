@@ -7,6 +7,8 @@ import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTraits;
 import io.nyala.storage.metastore.model.KafkaColumns;
+import io.nyala.storage.remote.RemoteTables;
+import io.nyala.storage.snapshot.TableReads;
 import io.nyala.storage.table.TableFormat;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +17,12 @@ import java.util.Set;
 /** The format of Kafka and JDBC tables. */
 public final class RemoteFormat implements TableFormat {
   public static final String NAME = "remote";
+
+  private final RemoteTables tables;
+
+  public RemoteFormat(RemoteTables tables) {
+    this.tables = tables;
+  }
 
   @Override
   public String name() {
@@ -42,5 +50,10 @@ public final class RemoteFormat implements TableFormat {
             isKafka ? Set.of(TableCapability.PUSHED_CONDITIONS) : Set.of(),
             List.of());
     return stored.withTraits(traits, kind.withMetadataColumns(declared));
+  }
+
+  @Override
+  public TableReads reads() {
+    return query -> new PinnedRemoteTables(query, tables);
   }
 }

@@ -1,6 +1,5 @@
-package io.nyala.server.query.pruning;
+package io.nyala.storage.snapshot;
 
-import io.nyala.planner.plan.PlannedScan;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.storage.split.SplitPlanner.PlannedSplits;
@@ -15,7 +14,7 @@ import java.util.function.Predicate;
  * missing from the values if it is not constant within the partition.
  */
 public interface PrunableScan {
-  PlannedScan planned();
+  ScanRequest request();
 
   /** Returns whether the table has partitions, even if the scan reads no partition column. */
   boolean isPartitioned();

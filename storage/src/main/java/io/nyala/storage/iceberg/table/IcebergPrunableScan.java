@@ -1,15 +1,14 @@
-package io.nyala.server.query.pruning;
+package io.nyala.storage.iceberg.table;
 
-import io.nyala.planner.plan.PlannedScan;
 import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.Literal;
-import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.storage.iceberg.FilesByPartition;
+import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.iceberg.PartitionConditions;
-import io.nyala.storage.snapshot.QuerySnapshot;
-import io.nyala.storage.split.SplitPlanner;
+import io.nyala.storage.snapshot.PrunableScan;
+import io.nyala.storage.snapshot.ScanRequest;
 import io.nyala.storage.split.SplitPlanner.PlannedSplits;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +23,10 @@ import org.jspecify.annotations.Nullable;
  * A scan of an Iceberg table. Its partition values are those of the identity partition fields, and
  * come from the manifests.
  */
-public final class IcebergPrunableScan implements PrunableScan {
-  private final PlannedScan planned;
-  private final QuerySnapshot snapshot;
-  private final SplitPlanner splitPlanner;
-  private final PartitionConditions staticConditions;
+final class IcebergPrunableScan implements PrunableScan {
+  private final ScanRequest request;
+  private final IcebergStates states;
+  private final IcebergTables tables;
   private final List<PartitionTransform> partitioning;
   private ScanSpec spec;
   private Predicate<Map<Integer, Literal>> isRemaining = values -> true;
@@ -37,23 +35,17 @@ public final class IcebergPrunableScan implements PrunableScan {
   /** Null until the manifests are read. */
   private @Nullable FilesByPartition files;
 
-  public IcebergPrunableScan(
-      PlannedScan planned,
-      ScanSpec spec,
-      QueryConstants constants,
-      QuerySnapshot snapshot,
-      SplitPlanner splitPlanner) {
-    this.planned = planned;
-    this.spec = spec;
-    this.snapshot = snapshot;
-    this.splitPlanner = splitPlanner;
-    this.staticConditions = new PartitionConditions(planned.icebergConditions(), constants);
-    this.partitioning = snapshot.icebergStateOfScan(planned.table(), spec).partitioning();
+  IcebergPrunableScan(ScanRequest request, IcebergStates states, IcebergTables tables) {
+    this.request = request;
+    this.spec = request.spec();
+    this.states = states;
+    this.tables = tables;
+    this.partitioning = states.stateOfScan(request.table(), spec).partitioning();
   }
 
   @Override
-  public PlannedScan planned() {
-    return planned;
+  public ScanRequest request() {
+    return request;
   }
 
   @Override
@@ -99,21 +91,23 @@ public final class IcebergPrunableScan implements PrunableScan {
 
   @Override
   public PlannedSplits planSplits(Predicate<Map<Integer, Literal>> filter) {
-    return splitPlanner.plan(
-        planned.table(), spec, readManifests().lookUp(isRemaining.and(filter)));
+    return states.planSplits(
+        request.table(), spec, readManifests().lookUp(isRemaining.and(filter)));
   }
 
   /** A scan that nothing has pruned uses the cached list of its files. */
   @Override
   public PlannedSplits planSplits() {
-    return isPruned
-        ? planSplits(values -> true)
-        : splitPlanner.plan(snapshot, planned.table(), spec, staticConditions);
+    return isPruned ? planSplits(values -> true) : states.planSplits(request);
   }
 
   private FilesByPartition readManifests() {
     if (files == null) {
-      files = snapshot.icebergFilesByPartition(planned.table(), spec, staticConditions);
+      files =
+          tables.filesByPartition(
+              states.stateOfScan(request.table(), spec),
+              spec,
+              new PartitionConditions(request.partitionConditions(), request.constants()));
     }
     return files;
   }

@@ -1,11 +1,11 @@
-package io.nyala.server.query.pruning;
+package io.nyala.storage.plain;
 
-import io.nyala.planner.plan.PlannedScan;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.source.ScanColumn;
-import io.nyala.spi.source.ScanSpec;
+import io.nyala.storage.snapshot.PrunableScan;
+import io.nyala.storage.snapshot.ScanRequest;
 import io.nyala.storage.split.SplitPlanner.PlannedSplits;
 import java.util.HashMap;
 import java.util.List;
@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** A scan of a plain or transactional table, whose partitions are stored in the metastore. */
-public final class HivePrunableScan implements PrunableScan {
-  private final PlannedScan planned;
+final class HivePrunableScan implements PrunableScan {
+  private final ScanRequest request;
   private final Function<List<PartitionSnapshot>, PlannedSplits> splitPlanner;
   private final Map<Integer, Integer> ordinalsByPosition = new HashMap<>();
   private List<PartitionSnapshot> remaining;
@@ -26,15 +26,13 @@ public final class HivePrunableScan implements PrunableScan {
    *
    * @param splitPlanner lists the given partitions and divides their files into splits
    */
-  public HivePrunableScan(
-      PlannedScan planned,
-      ScanSpec spec,
-      Function<List<PartitionSnapshot>, PlannedSplits> splitPlanner) {
-    this.planned = planned;
+  HivePrunableScan(
+      ScanRequest request, Function<List<PartitionSnapshot>, PlannedSplits> splitPlanner) {
+    this.request = request;
     this.splitPlanner = splitPlanner;
-    this.remaining = planned.partitions();
-    for (int i = 0; i < spec.outputColumns().size(); i++) {
-      ScanColumn column = spec.outputColumns().get(i);
+    this.remaining = request.partitions();
+    for (int i = 0; i < request.spec().outputColumns().size(); i++) {
+      ScanColumn column = request.spec().outputColumns().get(i);
       if (column.isPartitionKey()) {
         ordinalsByPosition.put(i, column.ordinal());
       }
@@ -42,13 +40,13 @@ public final class HivePrunableScan implements PrunableScan {
   }
 
   @Override
-  public PlannedScan planned() {
-    return planned;
+  public ScanRequest request() {
+    return request;
   }
 
   @Override
   public boolean isPartitioned() {
-    return planned.table().isPartitioned();
+    return request.table().isPartitioned();
   }
 
   @Override

@@ -1,0 +1,98 @@
+package io.nyala.server.system;
+
+import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.source.KindDetails;
+import io.nyala.spi.source.ScanColumn;
+import io.nyala.spi.source.Split;
+import io.nyala.storage.metastore.client.SystemTables;
+import io.nyala.storage.metastore.client.SystemTables.PartitionContent;
+import io.nyala.storage.metastore.client.SystemTables.RowStorage;
+import io.nyala.storage.partition.DataFile;
+import io.nyala.storage.plain.PinnedPlainTables;
+import io.nyala.storage.snapshot.PrunableScan;
+import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.snapshot.ScanRequest;
+import io.nyala.storage.snapshot.TableDigest;
+import io.nyala.storage.split.SplitPlanner;
+import io.nyala.storage.split.SplitPlanner.PlannedSplits;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Reads system tables. Their rows are not pinned, so two scans of one query may see different rows.
+ */
+final class SystemScans extends PinnedPlainTables {
+  private final SystemTables tables;
+
+  SystemScans(QuerySnapshot query, SplitPlanner splitPlanner, SystemTables tables) {
+    super(query, splitPlanner);
+    this.tables = tables;
+  }
+
+  /** Other processes may append to the files while they are read. */
+  @Override
+  public List<List<DataFile>> files(TableSnapshot table, List<PartitionSnapshot> partitions) {
+    return super.files(table, partitions).stream()
+        .map(files -> files.stream().map(DataFile::asGrowing).toList())
+        .toList();
+  }
+
+  @Override
+  public boolean addContents(TableSnapshot table, int maxPartitions, TableDigest digest) {
+    return false;
+  }
+
+  @Override
+  public Optional<PrunableScan> prunableScan(ScanRequest scan) {
+    return Optional.empty();
+  }
+
+  @Override
+  public PlannedSplits planSplits(ScanRequest scan) {
+    RowStorage rows = tables.rowStorageOf(scan.table().name()).orElseThrow();
+    SplitPlanner.Collector splits = splitPlanner.newScan(scan.table());
+    PartitionSnapshot whole = PartitionSnapshot.ofFormat(scan.table().storage());
+    if (rows instanceof RowStorage.InMemory inMemory) {
+      splits.addLines(whole, inMemory.jsonLines().get());
+    } else if (rows instanceof RowStorage.PerUser perUser) {
+      Set<String> columns =
+          scan.spec().outputColumns().stream().map(ScanColumn::name).collect(Collectors.toSet());
+      splits.addLines(whole, perUser.jsonLines().apply(query.user(), columns));
+    } else if (rows instanceof RowStorage.InFilesAndMemory mixed) {
+      addFilesAndLines(scan.partitions(), mixed, splits);
+    } else {
+      return super.planSplits(scan);
+    }
+    return splits.finish(scan.partitions().size(), 0);
+  }
+
+  private static void addFilesAndLines(
+      List<PartitionSnapshot> partitions,
+      RowStorage.InFilesAndMemory rows,
+      SplitPlanner.Collector splits) {
+    List<String> values =
+        partitions.stream()
+            .map(partition -> partition.name().substring(partition.name().indexOf('=') + 1))
+            .toList();
+    List<PartitionContent> contents = rows.contents().apply(values);
+    for (int i = 0; i < partitions.size(); i++) {
+      for (Map.Entry<String, Long> file : contents.get(i).fileLengths().entrySet()) {
+        DataFile data =
+            new DataFile(
+                file.getKey(),
+                0,
+                file.getValue(),
+                Split.GROWING_FILE_MODIFICATION_TIME,
+                0,
+                List.of());
+        splits.addFile(partitions.get(i), data, OptionalInt.empty(), KindDetails.PLAIN);
+      }
+      splits.addLines(partitions.get(i), contents.get(i).jsonLines());
+    }
+  }
+}

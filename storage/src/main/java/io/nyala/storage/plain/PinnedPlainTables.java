@@ -1,0 +1,143 @@
+package io.nyala.storage.plain;
+
+import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableCapability;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.source.KindDetails;
+import io.nyala.storage.avro.schema.AvroTableSchema;
+import io.nyala.storage.partition.BucketFileNames;
+import io.nyala.storage.partition.DataFile;
+import io.nyala.storage.snapshot.PinnedTables;
+import io.nyala.storage.snapshot.PrunableScan;
+import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.snapshot.ScanRequest;
+import io.nyala.storage.snapshot.TableDigest;
+import io.nyala.storage.split.SplitPlanner;
+import io.nyala.storage.split.SplitPlanner.PlannedSplits;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Reads plain tables by listing the directories of their partitions. Other kinds with Hive's
+ * partitions extend this class.
+ */
+public class PinnedPlainTables implements PinnedTables {
+  protected final QuerySnapshot query;
+  protected final SplitPlanner splitPlanner;
+
+  public PinnedPlainTables(QuerySnapshot query, SplitPlanner splitPlanner) {
+    this.query = query;
+    this.splitPlanner = splitPlanner;
+  }
+
+  @Override
+  public List<List<DataFile>> files(TableSnapshot table, List<PartitionSnapshot> partitions) {
+    return query.plainFiles(table, partitions);
+  }
+
+  @Override
+  public boolean addContents(TableSnapshot table, int maxPartitions, TableDigest digest) {
+    List<PartitionSnapshot> partitions = query.partitions(table);
+    if (partitions.size() > maxPartitions) {
+      return false;
+    }
+    addFiles(table, partitions, digest);
+    return true;
+  }
+
+  protected void addFiles(
+      TableSnapshot table, List<PartitionSnapshot> partitions, TableDigest digest) {
+    digest.addFiles(partitions, files(table, partitions));
+  }
+
+  @Override
+  public Optional<PrunableScan> prunableScan(ScanRequest scan) {
+    return Optional.of(new HivePrunableScan(scan, partitions -> planSplits(scan, partitions)));
+  }
+
+  @Override
+  public PlannedSplits planSplits(ScanRequest scan) {
+    return planSplits(scan, scan.partitions());
+  }
+
+  /**
+   * Plans some of a scan's partitions. A file is always read if its name does not reliably identify
+   * its bucket.
+   *
+   * @throws NyalaException NOT_SUPPORTED for a format that has no reader
+   */
+  protected PlannedSplits planSplits(ScanRequest scan, List<PartitionSnapshot> partitions) {
+    TableSnapshot table = scan.table();
+    List<List<DataFile>> files = files(table, partitions);
+    boolean mayUseBucketNames = BucketFileNames.hasReliableBucketing(table);
+    SplitPlanner.Collector splits = splitPlanner.newScan(table);
+    int prunedFileCount = 0;
+    for (int i = 0; i < partitions.size(); i++) {
+      PartitionSnapshot partition = withTableAvroSchema(table, partitions.get(i));
+      if (!files.get(i).isEmpty()) {
+        requireReadable(table, partition.storage());
+      }
+      boolean hasReliableBuckets =
+          mayUseBucketNames
+              && BucketFileNames.hasReliableBucketNumbers(table, partition, files.get(i));
+      for (DataFile file : files.get(i)) {
+        OptionalInt bucket =
+            hasReliableBuckets ? BucketFileNames.bucketOf(file.name()) : OptionalInt.empty();
+        if (bucket.isPresent()
+            && scan.buckets().isPresent()
+            && !scan.buckets().get().contains(bucket.getAsInt())) {
+          prunedFileCount++;
+        } else if (file.length() > 0) {
+          splits.addFile(partition, file, bucket, KindDetails.PLAIN);
+        }
+      }
+    }
+    return splits.finish(partitions.size(), prunedFileCount);
+  }
+
+  /**
+   * Copies the Avro schema ({@code avro.schema.literal}) from the table properties into the
+   * partition's SerDe properties. Returns the partition unchanged if there is nothing to copy.
+   */
+  protected static PartitionSnapshot withTableAvroSchema(
+      TableSnapshot table, PartitionSnapshot partition) {
+    StorageFormat storage = partition.storage();
+    String schema = table.parameters().get(AvroTableSchema.SCHEMA_LITERAL_KEY);
+    if (storage.kind() != StorageFormat.Kind.AVRO
+        || schema == null
+        || schema.equals(storage.serdeProperties().get(AvroTableSchema.SCHEMA_LITERAL_KEY))) {
+      return partition;
+    }
+    Map<String, String> properties = new HashMap<>(storage.serdeProperties());
+    properties.put(AvroTableSchema.SCHEMA_LITERAL_KEY, schema);
+    return partition.withStorage(
+        new StorageFormat(
+            storage.kind(),
+            storage.inputFormat(),
+            storage.outputFormat(),
+            storage.serdeLibrary(),
+            properties));
+  }
+
+  protected static void requireReadable(TableSnapshot table, StorageFormat storage) {
+    if (storage.kind() == StorageFormat.Kind.UNSUPPORTED
+        || table.has(TableCapability.ROW_CHANGES) && storage.kind() != StorageFormat.Kind.ORC) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "Table "
+              + table.name()
+              + " cannot be read: it has the input format "
+              + storage.inputFormat()
+              + " and the SerDe "
+              + storage.serdeLibrary()
+              + ". Either Nyala does not support this format, or the table is a full ACID table"
+              + " that is not stored as ORC. Use Hive to copy the rows to an ORC table");
+    }
+  }
+}
