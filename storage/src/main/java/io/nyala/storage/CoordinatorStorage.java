@@ -42,6 +42,7 @@ import io.nyala.storage.metastore.MetastoreTransactions;
 import io.nyala.storage.metastore.ReaderTransactions;
 import io.nyala.storage.metastore.ScheduledQueryStore;
 import io.nyala.storage.metastore.WriterTransactions;
+import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.MetastoreAddress;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.client.SystemTables;
@@ -81,7 +82,7 @@ public final class CoordinatorStorage implements AutoCloseable {
   private final IoPools ioPools;
   private final MetastoreClient metastoreClient;
   private final TemporaryMetastore temporaryMetastore;
-  private final SystemTables systemTables = new SystemTables();
+
   private final TableFormats formats = new TableFormats();
   private final MetastoreLocks locks;
   private final MetastoreTransactions metastoreTransactions;
@@ -153,9 +154,9 @@ public final class CoordinatorStorage implements AutoCloseable {
                 coordinator,
                 config.impersonation().temporaryDirectory()));
     this.restCatalogs = new RestCatalogs(config.restCatalogs(), hadoop, locations);
-    this.metastoreClient =
-        new MetastoreClient(
-            MetastoreAddress.from(hadoop), config, temporaryMetastore, systemTables, restCatalogs);
+    this.metastoreClient = new MetastoreClient(MetastoreAddress.from(hadoop), config);
+    CatalogRouter router =
+        new CatalogRouter(metastoreClient, config, temporaryMetastore, restCatalogs);
     this.locks =
         new MetastoreLocks(
             metastoreClient, config.metastore().takesLocks(), user, coordinator, System::nanoTime);
@@ -170,8 +171,8 @@ public final class CoordinatorStorage implements AutoCloseable {
     this.icebergCommitTimes = iceberg.commitTimeGuard();
     this.catalog =
         new Catalog(
-            new MetastoreCatalog(metastoreClient, config, formats, locations::namesAtAndBelow),
-            new StatisticsStore(metastoreClient),
+            new MetastoreCatalog(router, config, formats, locations::namesAtAndBelow),
+            new StatisticsStore(router),
             new FileListings(hdfs, config),
             table -> formats.of(table).reads(),
             commitLog,
@@ -195,26 +196,23 @@ public final class CoordinatorStorage implements AutoCloseable {
             hdfs,
             catalogEditor,
             catalog.listings()::invalidate);
-    this.tableEditor =
-        new TableEditor(metastoreClient, catalog.metastore(), InstantSource.system());
+    this.tableEditor = new TableEditor(catalog.metastore(), InstantSource.system());
     this.restTables = new RestTables(restCatalogs, catalog.metastore(), iceberg, hdfs);
     this.icebergCatalog =
         new IcebergCatalog(
             catalog.metastore(),
-            new MetastoreCommits(
-                metastoreClient, catalog.metastore(), locks, config.conditionalIcebergCommits()),
+            new MetastoreCommits(catalog.metastore(), locks, config.conditionalIcebergCommits()),
             catalogEditor,
             iceberg,
             restTables);
-    this.constraints = new ConstraintStore(metastoreClient);
+    this.constraints = new ConstraintStore(router);
     this.connectors = new ConnectorStore(metastoreClient, catalog.metastore());
-    this.functions = new FunctionStore(metastoreClient, InstantSource.system());
+    this.functions = new FunctionStore(router, InstantSource.system());
     this.materializedViews =
         new MaterializedViewStore(metastoreClient, catalog.metastore(), catalogEditor);
     ParallelCalls parallel =
         new ParallelCalls(ioPools.executorForHost(""), CONCURRENT_COMMIT_CALLS);
-    this.statisticsWriter =
-        new StatisticsWriter(metastoreClient, catalog.metastore(), catalogEditor, parallel);
+    this.statisticsWriter = new StatisticsWriter(catalog.metastore(), catalogEditor, parallel);
     this.icebergWriter = new IcebergWriter(icebergCatalog, iceberg, hdfs, config, parallel);
     this.splitPlanner = new SplitPlanner(config);
     this.compactionWorkers =
@@ -240,8 +238,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     this.writeTransactions =
         new WriteTransactionService(hdfs, commitLog, steps, locks, work, refusals, faults);
     this.acidWriterTransactions = new WriterTransactions(metastoreClient, locks, user, coordinator);
-    this.acidStatisticsWriter =
-        new AcidStatisticsWriter(metastoreClient, catalog.metastore(), statisticsWriter);
+    this.acidStatisticsWriter = new AcidStatisticsWriter(catalog.metastore(), statisticsWriter);
     this.acidWriter =
         new AcidWriter(
             acidWriterTransactions,
@@ -327,7 +324,7 @@ public final class CoordinatorStorage implements AutoCloseable {
 
   /** Returns the registry of system tables. The server registers the tables when it starts. */
   public SystemTables systemTables() {
-    return systemTables;
+    return catalog.metastore().systemTables();
   }
 
   /** Returns the editor for CREATE, ALTER and DROP DATABASE. */

@@ -1,6 +1,5 @@
 package io.nyala.server.access;
 
-import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import java.util.List;
@@ -18,10 +17,8 @@ public record CatalogObjects(MetastoreCatalog catalog) {
    */
   public boolean mayExist(List<String> path) {
     String database = path.get(0);
-    if (SystemDatabase.isSystemDatabase(database)
-        || database.equals("information_schema")
-        || catalog.externalCatalogs().containsDatabase(database)
-        || catalog.remoteDatabases().isRemoteDatabase(database)) {
+    if (catalog.systemTables().hasTablesIn(database)
+        || catalog.router().sourceOf(database).isOnOtherServer()) {
       return true;
     }
     if (path.size() == 1) {

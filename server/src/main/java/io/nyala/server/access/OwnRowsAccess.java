@@ -1,6 +1,5 @@
 package io.nyala.server.access;
 
-import io.nyala.spi.catalog.InformationSchema;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.HiveErrors;
@@ -24,31 +23,32 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Controls access to the system tables that every user may read: the tables of {@link
- * InformationSchema}, and the tables that have a {@link RowVisibilityRule}. Nobody may change these
- * tables. A row filter limits users to their own rows, which are the rows that the table's {@link
- * RowVisibilityRule} assigns to them. Two privileges lift this limit: SERVICEADMIN, and, for a
- * table in the database {@code sys}, SELECT on that table. Requests for all other objects are
- * passed to {@code delegate}.
+ * Controls access to the system tables that every user may read: the tables that have a {@link
+ * RowVisibilityRule}. Nobody may change these tables. A row filter limits users to their own rows,
+ * which are the rows that the table's {@link RowVisibilityRule} assigns to them. Two privileges
+ * lift this limit: SERVICEADMIN, and, for a table in the database {@code sys}, SELECT on that
+ * table. Requests for all other objects are passed to {@code delegate}.
  */
 public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
     implements AccessControlWrapper {
   private static final AccessRequest SERVICE_ADMIN_REQUEST =
       new AccessRequest(AccessAction.SERVICEADMIN, new ServiceObject());
-  private static final RowVisibilityRule INFORMATION_SCHEMA_RULE =
-      new RowVisibilityRule("`" + InformationSchema.USER_COLUMN + "` = current_user()", Set.of());
 
   /**
    * Returns the rule that says which rows of a system table are a user's own. Returns empty for a
    * table that is not readable by every user.
    */
   private Optional<RowVisibilityRule> rowRuleOf(String database, String table) {
-    if (InformationSchema.contains(database, table)) {
-      return Optional.of(INFORMATION_SCHEMA_RULE);
-    }
-    return database.equals(SystemDatabase.NAME)
-        ? systemTables.rowVisibilityRule(new TableName(database, table))
-        : Optional.empty();
+    return systemTables.rowVisibilityRule(new TableName(database, table));
+  }
+
+  /**
+   * Returns whether policies apply to the system tables of a database. They apply only in {@code
+   * sys}, where a policy must name the database. In {@code information_schema}, a wildcard policy
+   * could grant SELECT by accident.
+   */
+  private static boolean followsPolicies(String database) {
+    return SystemDatabase.isSystemDatabase(database);
   }
 
   private boolean isReadableByEveryUser(SecurableObject object) {
@@ -70,11 +70,8 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
     if (delegate.isAllowed(context, SERVICE_ADMIN_REQUEST)) {
       return Optional.of(SERVICE_ADMIN_REQUEST);
     }
-    // SELECT gives access to all rows only in the database sys, where a policy must name the
-    // database to grant SELECT. In information_schema, a wildcard policy could grant SELECT by
-    // accident.
     return Optional.of(new AccessRequest(AccessAction.SELECT, table))
-        .filter(select -> SystemDatabase.isSystemDatabase(table.database()))
+        .filter(select -> followsPolicies(table.database()))
         .filter(select -> delegate.isAllowed(context, select));
   }
 
@@ -152,7 +149,7 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
       AccessContext context, String database, String table, List<String> columns) {
     Optional<RowVisibilityRule> rule = rowRuleOf(database, table);
     TablePolicy configured =
-        InformationSchema.contains(database, table)
+        rule.isPresent() && !followsPolicies(database)
             ? new TablePolicy(Optional.empty(), Map.of(), delegate.policyVersion())
             : delegate.tablePolicy(context, database, table, columns);
     if (rule.isEmpty() || rule.get().ownRowCondition().isEmpty()) {

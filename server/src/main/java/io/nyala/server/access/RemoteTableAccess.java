@@ -90,6 +90,7 @@ public final class RemoteTableAccess {
     storage
         .catalog()
         .metastore()
+        .router()
         .remoteDatabases()
         .setTableSource(
             new ConnectorTables(

@@ -278,7 +278,7 @@ public final class DatabaseStatements {
     return CatalogStatementFactory.cancellableAction(
         cancellation -> {
           // For a remote database, CASCADE does not drop the tables in the external server.
-          if (statement.cascade() && !metastore.remoteDatabases().isRemoteDatabase(name)) {
+          if (statement.cascade() && !metastore.router().sourceOf(name).isMirror()) {
             while (!tryDropWithTables(context, name, cancellation)) {
               // A table was created concurrently, so try again.
               cancellation.check();

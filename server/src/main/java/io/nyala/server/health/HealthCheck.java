@@ -82,7 +82,7 @@ public final class HealthCheck {
 
   /** Checks the tables of a database that the user may see. Omits tables that have no files. */
   public List<TableHealth> checkDatabase(String database) {
-    if (storage.catalog().metastore().remoteDatabases().isRemoteDatabase(database)) {
+    if (storage.catalog().metastore().router().sourceOf(database).isMirror()) {
       return List.of();
     }
     List<TableObject> tables =

@@ -9,6 +9,7 @@ import io.nyala.server.cost.LedgerAmount;
 import io.nyala.server.cost.LedgerKey;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.SystemDatabase;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.cost.Cost;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
@@ -60,7 +61,7 @@ public final class CostTable {
         new SystemTables.RowStorage.PerUser(
             (reader, columns) -> jsonLines(ledger, rowFilterFor(reader, access), columns)));
     tables.openToAllUsers(
-        NAME,
+        new TableName(SystemDatabase.NAME, NAME),
         new SystemTables.RowVisibilityRule(
             "`user_name` = current_user() AND NOT `protected`", Set.of()));
   }

@@ -67,7 +67,7 @@ public final class MetastoreListing implements CatalogListing {
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.CANCELED
           || e.code() == ErrorCode.METASTORE_ERROR
-          || !metastore.remoteDatabases().isRemoteDatabase(database)) {
+          || !metastore.router().sourceOf(database).isMirror()) {
         throw e;
       }
       LOG.warn("Metadata of the remote database {} is left out: {}", database, e.getMessage());

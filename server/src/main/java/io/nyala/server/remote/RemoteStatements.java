@@ -21,7 +21,7 @@ public final class RemoteStatements {
   public static void register(CoordinatorStorage storage, CatalogStatements statements) {
     RemoteTableAccess access = new RemoteTableAccess(storage);
     MetastoreCatalog metastore = storage.catalog().metastore();
-    RemoteTableChanges changes = new RemoteTableChanges(access, metastore.remoteDatabases());
+    RemoteTableChanges changes = new RemoteTableChanges(access, metastore.router());
     ConnectorStatements connectors =
         new ConnectorStatements(storage, statements.databaseStatements());
     statements.addKind(

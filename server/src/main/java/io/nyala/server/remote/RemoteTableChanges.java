@@ -25,7 +25,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.config.PropertySecrets;
-import io.nyala.storage.metastore.client.RemoteDatabases;
+import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.model.KafkaColumns;
 import io.nyala.storage.remote.RemoteHandler;
 import java.util.HashMap;
@@ -60,11 +60,11 @@ final class RemoteTableChanges {
           ChangeColumn.class);
 
   private final RemoteTableAccess remoteAccess;
-  private final RemoteDatabases remoteDatabases;
+  private final CatalogRouter router;
 
-  RemoteTableChanges(RemoteTableAccess remoteAccess, RemoteDatabases remoteDatabases) {
+  RemoteTableChanges(RemoteTableAccess remoteAccess, CatalogRouter router) {
     this.remoteAccess = remoteAccess;
-    this.remoteDatabases = remoteDatabases;
+    this.router = router;
   }
 
   /**
@@ -75,7 +75,7 @@ final class RemoteTableChanges {
    *     offset), because the metastore must not store them
    */
   TableSnapshot check(StatementContext context, TableSnapshot table, AlterTable statement) {
-    remoteDatabases.requireNotRemote(table.name().database(), "alter table " + table.name());
+    router.requireChangeable(table.name().database(), "alter table " + table.name());
     TableChange change = statement.change();
     if (!SUPPORTED_CHANGES.contains(change.getClass()) || !statement.partition().isEmpty()) {
       throw table.unsupported(TableChangeEntry.NAME);

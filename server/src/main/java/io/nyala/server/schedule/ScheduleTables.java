@@ -8,6 +8,7 @@ import io.nyala.spi.catalog.InformationSchema;
 import io.nyala.storage.metastore.ScheduledQueryStore.StoredSchedule;
 import io.nyala.storage.metastore.client.SystemTables;
 import io.nyala.storage.metastore.client.SystemTables.RowStorage;
+import io.nyala.storage.metastore.client.SystemTables.RowVisibilityRule;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,10 @@ public final class ScheduleTables {
   private ScheduleTables() {}
 
   public static void addTo(SystemTables tables, Schedules schedules) {
+    RowVisibilityRule ownRows =
+        new RowVisibilityRule("`" + InformationSchema.USER_COLUMN + "` = current_user()", Set.of());
+    tables.openToAllUsers(InformationSchema.SCHEDULED_QUERIES, ownRows);
+    tables.openToAllUsers(InformationSchema.SCHEDULED_EXECUTIONS, ownRows);
     tables.register(
         InformationSchema.SCHEDULED_QUERIES,
         "Scheduled queries",

@@ -91,7 +91,7 @@ public final class ActivityTables {
    */
   public boolean isNameFree(String name) {
     TableName table = new TableName(SystemDatabase.NAME, name);
-    if (metastore.loadTable(table) == null) {
+    if (!metastore.exists(table)) {
       return true;
     }
     LOG.warn(
@@ -111,7 +111,11 @@ public final class ActivityTables {
       return;
     }
     metastore.systemTables().register(name, comment, columns, rows);
-    rule.ifPresent(rowRule -> metastore.systemTables().openToAllUsers(name, rowRule));
+    rule.ifPresent(
+        rowRule ->
+            metastore
+                .systemTables()
+                .openToAllUsers(new TableName(SystemDatabase.NAME, name), rowRule));
   }
 
   private static List<String> toJsonLines(List<Map<String, Object>> rows) {

@@ -103,7 +103,7 @@ final class CatalogTable {
           metastore.table(summary.name()).ifPresent(t -> addDetails(context, t, needsSizes, row));
         }
       } catch (NyalaException e) {
-        if (metastore.loadTable(summary.name()) != null) {
+        if (metastore.exists(summary.name())) {
           throw e;
         }
         continue; // the table was dropped while it was being read

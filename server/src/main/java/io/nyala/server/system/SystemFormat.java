@@ -38,7 +38,7 @@ public final class SystemFormat implements TableFormat {
 
   @Override
   public Optional<TableSnapshot> recognize(TableSnapshot stored) {
-    return tables.isSystemTable(stored.name())
+    return tables.contains(stored.name())
         ? Optional.of(stored.withTraits(TRAITS, stored.columns()))
         : Optional.empty();
   }

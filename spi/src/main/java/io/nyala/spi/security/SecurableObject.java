@@ -8,21 +8,26 @@ public sealed interface SecurableObject {
    */
   String path();
 
-  record DatabaseObject(String database) implements SecurableObject {
+  /** A database, or an object that belongs to one. */
+  sealed interface InDatabase extends SecurableObject {
+    String database();
+  }
+
+  record DatabaseObject(String database) implements InDatabase {
     @Override
     public String path() {
       return database;
     }
   }
 
-  record TableObject(String database, String table) implements SecurableObject {
+  record TableObject(String database, String table) implements InDatabase {
     @Override
     public String path() {
       return database + "/" + table;
     }
   }
 
-  record ColumnObject(String database, String table, String column) implements SecurableObject {
+  record ColumnObject(String database, String table, String column) implements InDatabase {
     @Override
     public String path() {
       return database + "/" + table + "/" + column;
@@ -58,7 +63,7 @@ public sealed interface SecurableObject {
     }
   }
 
-  record FunctionObject(String database, String function) implements SecurableObject {
+  record FunctionObject(String database, String function) implements InDatabase {
     @Override
     public String path() {
       return database + "/" + function;

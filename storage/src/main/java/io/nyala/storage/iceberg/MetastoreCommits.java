@@ -7,7 +7,6 @@ import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.TableLock;
-import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.util.HashMap;
@@ -43,7 +42,6 @@ import org.apache.thrift.TException;
 public final class MetastoreCommits {
   private static final int PARTITIONS_PER_CALL = 1_000;
 
-  private final MetastoreClient client;
   private final MetastoreCatalog catalog;
   private final MetastoreLocks locks;
   private final boolean alwaysChecksExpectedMetadataFile;
@@ -55,11 +53,8 @@ public final class MetastoreCommits {
    *     metadata file even when the writer holds the table's lock
    */
   public MetastoreCommits(
-      MetastoreClient client,
-      MetastoreCatalog catalog,
-      MetastoreLocks locks,
-      boolean alwaysChecksExpectedMetadataFile) {
-    this.client = client;
+      MetastoreCatalog catalog, MetastoreLocks locks, boolean alwaysChecksExpectedMetadataFile) {
+
     this.catalog = catalog;
     this.locks = locks;
     this.alwaysChecksExpectedMetadataFile = alwaysChecksExpectedMetadataFile;
@@ -212,8 +207,9 @@ public final class MetastoreCommits {
       request.setDeleteData(false);
       request.setIfExists(true);
       request.setNeedResult(false);
-      client.callAtMostOnce(
-          name, "drop partitions of " + name, c -> c.drop_partitions_req(request));
+      catalog
+          .router()
+          .callAtMostOnce(name, "drop partitions of " + name, c -> c.drop_partitions_req(request));
     }
   }
 
@@ -234,14 +230,17 @@ public final class MetastoreCommits {
     options.put("DO_NOT_UPDATE_STATS", "true");
     EnvironmentContext context = new EnvironmentContext(options);
     try {
-      client.changeExactlyOnce(
-          name,
-          "commit to " + name,
-          step,
-          c -> {
-            c.alter_table_with_environment_context(name.database(), name.table(), table, context);
-            return true;
-          });
+      catalog
+          .router()
+          .changeExactlyOnce(
+              name,
+              "commit to " + name,
+              step,
+              c -> {
+                c.alter_table_with_environment_context(
+                    name.database(), name.table(), table, context);
+                return true;
+              });
     } finally {
       catalog.invalidate(name);
     }

@@ -6,7 +6,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.avro.schema.AvroTableSchema;
-import io.nyala.storage.metastore.client.MetastoreClient;
+import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,10 +31,10 @@ final class AvroTableColumns {
    */
   private static final String PLACEHOLDER_TYPE = "<derived from deserializer>";
 
-  private final MetastoreClient client;
+  private final CatalogRouter router;
 
-  AvroTableColumns(MetastoreClient client) {
-    this.client = client;
+  AvroTableColumns(CatalogRouter router) {
+    this.router = router;
   }
 
   /**
@@ -78,7 +78,7 @@ final class AvroTableColumns {
           .ifPresent(text -> setColumns(table, toFieldSchemas(AvroTableSchema.columns(text))));
       if (mayChangeWithoutEvent(table)) {
         List<FieldSchema> all =
-            client.callIdempotent(
+            router.callIdempotent(
                 name,
                 "get the columns of " + name,
                 c -> c.get_fields(name.database(), name.table()));

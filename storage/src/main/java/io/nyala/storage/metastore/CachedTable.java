@@ -2,9 +2,9 @@ package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.storage.metastore.client.RemoteDatabases;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.ProcessorCapabilities;
@@ -171,7 +171,7 @@ public final class CachedTable {
     InsertRules cached = insertRules;
     if (cached == null || !catalog.freshness().isWithinMaxAge(insertRulesLoadedNanos)) {
       long startNanos = System.nanoTime();
-      cached = new ConstraintStore(catalog.client()).insertRules(snapshot.name());
+      cached = new ConstraintStore(catalog.router()).insertRules(snapshot.name());
       insertRulesLoadedNanos = startNanos;
       insertRules = cached;
     }
@@ -185,17 +185,24 @@ public final class CachedTable {
   public synchronized List<PartitionSnapshot> partitions() {
     List<PartitionSnapshot> cached = partitions;
     if (cached == null) {
-      if (snapshot.isPartitioned()) {
-        partitionsLoadedNanos = System.nanoTime();
-        List<String> names = catalog.partitionNames(snapshot.name());
-        cached = catalog.loadPartitions(snapshot, names);
-        partitionNames = snapshot.transactionalType() == TransactionalType.NONE ? List.of() : names;
-      } else {
-        cached = List.of(MetastoreObjects.asSinglePartition(snapshot));
-      }
+      cached =
+          snapshot.isPartitioned()
+              ? catalog
+                  .router()
+                  .sourceByName(snapshot.name())
+                  .definedPartitions(snapshot)
+                  .orElseGet(this::loadPartitions)
+              : List.of(MetastoreObjects.asSinglePartition(snapshot));
       partitions = cached;
     }
     return cached;
+  }
+
+  private List<PartitionSnapshot> loadPartitions() {
+    partitionsLoadedNanos = System.nanoTime();
+    List<String> names = catalog.partitionNames(snapshot.name());
+    partitionNames = snapshot.has(TableCapability.METASTORE_TRANSACTIONS) ? names : List.of();
+    return catalog.loadPartitions(snapshot, names);
   }
 
   public synchronized boolean hasLoadedPartitions() {

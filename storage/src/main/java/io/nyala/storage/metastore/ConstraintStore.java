@@ -2,7 +2,7 @@ package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.TableName;
-import io.nyala.storage.metastore.client.MetastoreClient;
+import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.model.Constraint;
 import java.util.ArrayList;
@@ -41,19 +41,19 @@ public final class ConstraintStore {
   /** Name of the metastore's default catalog. */
   private static final String DEFAULT_CATALOG = "hive";
 
-  private final MetastoreClient client;
+  private final CatalogRouter router;
 
-  public ConstraintStore(MetastoreClient client) {
-    this.client = client;
+  public ConstraintStore(CatalogRouter router) {
+    this.router = router;
   }
 
   /** Adds a constraint. The metastore validates the constraint's name and columns. */
   public void add(TableName table, Constraint constraint) {
     if (TemporaryMetastore.isTemporary(table)) {
-      client.temporaryTables().addConstraint(table, constraint);
+      router.temporaryTables().addConstraint(table, constraint);
       return;
     }
-    client.callAtMostOnce(
+    router.callAtMostOnce(
         table,
         "add constraint to " + table,
         c -> {
@@ -82,10 +82,10 @@ public final class ConstraintStore {
 
   public void drop(TableName table, String name) {
     if (TemporaryMetastore.isTemporary(table)) {
-      client.temporaryTables().dropConstraint(table, name);
+      router.temporaryTables().dropConstraint(table, name);
       return;
     }
-    client.callAtMostOnce(
+    router.callAtMostOnce(
         table,
         "drop constraint of " + table,
         c -> {
@@ -212,11 +212,9 @@ public final class ConstraintStore {
   /** Returns all constraints of a table, ordered by kind, then by name. */
   public List<Constraint> constraintsOf(TableName table) {
     if (TemporaryMetastore.isTemporary(table)) {
-      return client.temporaryTables().constraints(table);
+      return router.temporaryTables().constraints(table);
     }
-    if (client.systemTables().isSystemTable(table)
-        || client.externalCatalogs().containsDatabase(table.database())
-        || client.remoteDatabases().isRemoteDatabase(table.database())) {
+    if (!router.isInMetastore(table)) {
       return List.of();
     }
     SQLAllTableConstraints all = fetchConstraints(table);
@@ -282,13 +280,15 @@ public final class ConstraintStore {
   }
 
   private SQLAllTableConstraints fetchConstraints(TableName table) {
-    return client.callIdempotent(
-        "get the constraints of " + table,
-        c ->
-            c.get_all_table_constraints(
-                    new AllTableConstraintsRequest(
-                        table.database(), table.table(), DEFAULT_CATALOG))
-                .getAllTableConstraints());
+    return router
+        .client()
+        .callIdempotent(
+            "get the constraints of " + table,
+            c ->
+                c.get_all_table_constraints(
+                        new AllTableConstraintsRequest(
+                            table.database(), table.table(), DEFAULT_CATALOG))
+                    .getAllTableConstraints());
   }
 
   /**
@@ -296,16 +296,14 @@ public final class ConstraintStore {
    * not included.
    */
   public List<TableName> tablesReferencing(TableName parent) {
-    if (TemporaryMetastore.isTemporary(parent)
-        || client.systemTables().isSystemTable(parent)
-        || client.externalCatalogs().containsDatabase(parent.database())
-        || client.remoteDatabases().isRemoteDatabase(parent.database())) {
+    if (!router.isInMetastore(parent)) {
       return List.of();
     }
     ForeignKeysRequest request =
         new ForeignKeysRequest(parent.database(), parent.table(), null, null);
     request.setCatName(DEFAULT_CATALOG);
-    return client
+    return router
+        .client()
         .callIdempotent(
             "get the foreign keys that reference " + parent,
             c -> c.get_foreign_keys(request).getForeignKeys())

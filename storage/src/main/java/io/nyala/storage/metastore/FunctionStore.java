@@ -5,8 +5,8 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
+import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.CatalogWalk;
-import io.nyala.storage.metastore.client.MetastoreClient;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,36 +28,41 @@ import org.apache.thrift.TException;
 public final class FunctionStore {
   private static final long MILLIS_PER_SECOND = 1000;
 
-  private final MetastoreClient client;
+  private final CatalogRouter router;
   private final InstantSource clock;
 
-  public FunctionStore(MetastoreClient client, InstantSource clock) {
-    this.client = client;
+  public FunctionStore(CatalogRouter router, InstantSource clock) {
+    this.router = router;
     this.clock = clock;
   }
 
   public Optional<StoredFunction> find(String database, String name) {
-    return client.callIdempotent(
-        "get function " + database + "." + name,
-        c -> {
-          try {
-            return Optional.of(toStoredFunction(c.get_function(database, name)));
-          } catch (NoSuchObjectException e) {
-            return Optional.empty();
-          }
-        });
+    return router
+        .client()
+        .callIdempotent(
+            "get function " + database + "." + name,
+            c -> {
+              try {
+                return Optional.of(toStoredFunction(c.get_function(database, name)));
+              } catch (NoSuchObjectException e) {
+                return Optional.empty();
+              }
+            });
   }
 
   /** Returns the names of the functions of one database. */
   public List<String> namesIn(String database) {
-    return client.callIdempotent(
-        "list the functions of " + database, c -> c.get_functions(database, "*"));
+    return router
+        .client()
+        .callIdempotent("list the functions of " + database, c -> c.get_functions(database, "*"));
   }
 
   /** Returns the functions of all databases. */
   public List<StoredFunction> listAll() {
-    return client.callIdempotent(
-        "list functions", c -> CatalogWalk.readWithRetries(c, FunctionStore::loadAll));
+    return router
+        .client()
+        .callIdempotent(
+            "list functions", c -> CatalogWalk.readWithRetries(c, FunctionStore::loadAll));
   }
 
   private static List<StoredFunction> loadAll(ThriftHiveMetastore.Iface metastore)
@@ -74,7 +79,7 @@ public final class FunctionStore {
    * @throws NyalaException FUNCTION_FAILED if a function of that name exists
    */
   public void create(StoredFunction newFunction) {
-    client.externalCatalogs().requireInMetastore(newFunction.database(), "CREATE FUNCTION");
+    router.externalCatalogs().requireInMetastore(newFunction.database(), "CREATE FUNCTION");
     List<ResourceUri> resources = new ArrayList<>();
     newFunction.jars().forEach(jar -> resources.add(new ResourceUri(ResourceType.JAR, jar)));
     Function function =
@@ -90,14 +95,19 @@ public final class FunctionStore {
     function.setCatName("hive");
     TableName name = new TableName(newFunction.database(), newFunction.name());
     try {
-      client.changeExactlyOnce(
-          "create function " + name,
-          ChangeStep.of(
-              ChangeStep.Kind.FUNCTION_CREATED, name, newFunction.owner(), newFunction.className()),
-          c -> {
-            c.create_function(function);
-            return true;
-          });
+      router
+          .client()
+          .changeExactlyOnce(
+              "create function " + name,
+              ChangeStep.of(
+                  ChangeStep.Kind.FUNCTION_CREATED,
+                  name,
+                  newFunction.owner(),
+                  newFunction.className()),
+              c -> {
+                c.create_function(function);
+                return true;
+              });
     } catch (NyalaException e) {
       if (!(e.getCause() instanceof AlreadyExistsException exists)) {
         throw e;
@@ -113,13 +123,15 @@ public final class FunctionStore {
   /** Drops a function. Returns false if it does not exist. */
   public boolean drop(String database, String name) {
     try {
-      client.changeExactlyOnce(
-          "drop function " + database + "." + name,
-          ChangeStep.of(ChangeStep.Kind.FUNCTION_DROPPED, new TableName(database, name)),
-          c -> {
-            c.drop_function(database, name);
-            return true;
-          });
+      router
+          .client()
+          .changeExactlyOnce(
+              "drop function " + database + "." + name,
+              ChangeStep.of(ChangeStep.Kind.FUNCTION_DROPPED, new TableName(database, name)),
+              c -> {
+                c.drop_function(database, name);
+                return true;
+              });
       return true;
     } catch (NyalaException e) {
       if (e.getCause() instanceof NoSuchObjectException) {

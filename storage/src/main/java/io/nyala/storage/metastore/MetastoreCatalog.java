@@ -2,7 +2,6 @@ package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -11,12 +10,11 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.storage.config.CatalogCacheConfig;
 import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.client.NotificationLogCheck;
-import io.nyala.storage.metastore.client.RemoteDatabases;
 import io.nyala.storage.metastore.client.SystemTables;
-import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.location.LocationIndex;
 import io.nyala.storage.metastore.location.LocationLoader;
 import io.nyala.storage.metastore.model.DatabaseInfo;
@@ -49,12 +47,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.hadoop.hive.metastore.api.ClientCapabilities;
-import org.apache.hadoop.hive.metastore.api.ClientCapability;
 import org.apache.hadoop.hive.metastore.api.GetDatabaseRequest;
 import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesRequest;
-import org.apache.hadoop.hive.metastore.api.GetTableRequest;
-import org.apache.hadoop.hive.metastore.api.NoSuchObjectException;
 import org.apache.hadoop.hive.metastore.api.NotificationEvent;
 import org.apache.hadoop.hive.metastore.api.Partition;
 import org.apache.hadoop.hive.metastore.api.Table;
@@ -80,6 +74,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   private static final int MAX_CACHED_TABLES = 10_000;
   private static final int PARTITIONS_PER_CALL = 1_000;
 
+  private final CatalogRouter router;
   private final MetastoreClient client;
   private final AvroTableColumns avroColumns;
   private final TableClassifier classifier;
@@ -119,8 +114,8 @@ public final class MetastoreCatalog implements AutoCloseable {
   private final Map<TableName, Object> loadTokens = new HashMap<>();
 
   /** Creates a catalog that knows only Hive's own kinds of tables. */
-  public MetastoreCatalog(MetastoreClient client, StorageConfig config) {
-    this(client, config, new TableClassifier() {}, Set::of);
+  public MetastoreCatalog(CatalogRouter router, StorageConfig config) {
+    this(router, config, new TableClassifier() {}, Set::of);
   }
 
   /**
@@ -130,13 +125,14 @@ public final class MetastoreCatalog implements AutoCloseable {
    *     point below it, according to the ViewFS mount tables
    */
   public MetastoreCatalog(
-      MetastoreClient client,
+      CatalogRouter router,
       StorageConfig config,
       TableClassifier classifier,
       Function<String, Set<String>> directoryAliases) {
     this.classifier = classifier;
-    this.client = client;
-    this.avroColumns = new AvroTableColumns(client);
+    this.router = router;
+    this.client = router.client();
+    this.avroColumns = new AvroTableColumns(router);
     this.config = config;
     this.notificationLogCheck = client.newNotificationLogCheck();
     this.eventFollower =
@@ -152,7 +148,7 @@ public final class MetastoreCatalog implements AutoCloseable {
             TimeUnit.MILLISECONDS.toNanos(config.catalogCache().maxEventDelayMillis()),
             eventFollower::hasReportedChangesBefore);
     this.locationIndex = new LocationIndex(new LocationLoader(client)::loadAll, this::awaitEvents);
-    this.tablesByLocation = new TablesByLocation(client, this, locationIndex, directoryAliases);
+    this.tablesByLocation = new TablesByLocation(this, locationIndex, directoryAliases);
     this.rewriteEnabledViews =
         new RewriteEnabledViews(
             () ->
@@ -174,13 +170,14 @@ public final class MetastoreCatalog implements AutoCloseable {
     }
   }
 
-  MetastoreClient client() {
-    return client;
+  /** Returns the router, which knows the source of each table. Its lookups bypass the cache. */
+  public CatalogRouter router() {
+    return router;
   }
 
   /** Returns the system tables, which Nyala provides without the metastore. */
   public SystemTables systemTables() {
-    return client.systemTables();
+    return router.systemTables();
   }
 
   /**
@@ -188,15 +185,7 @@ public final class MetastoreCatalog implements AutoCloseable {
    * class include their databases and tables.
    */
   public ExternalCatalogs externalCatalogs() {
-    return client.externalCatalogs();
-  }
-
-  /**
-   * Returns the remote databases. A remote database is a metastore database whose tables are those
-   * of another database server. The table lookups of this class find those tables too.
-   */
-  public RemoteDatabases remoteDatabases() {
-    return client.remoteDatabases();
+    return router.externalCatalogs();
   }
 
   /** Returns the index of tables by location. */
@@ -289,13 +278,11 @@ public final class MetastoreCatalog implements AutoCloseable {
 
   /**
    * Runs an action that changes a table, and expects a metastore event for that change. If no event
-   * follows, the notification log is no longer trusted. This check skips temporary and system
-   * tables, which are not in the metastore.
+   * follows, the notification log is no longer trusted. This check skips tables that are not in the
+   * metastore.
    */
   public <T> T runExpectingEvent(TableName name, Supplier<T> change) {
-    return TemporaryMetastore.isTemporary(name) || client.systemTables().isSystemTable(name)
-        ? change.get()
-        : eventFollower.runExpectingEvent(change);
+    return router.isInMetastore(name) ? eventFollower.runExpectingEvent(change) : change.get();
   }
 
   /**
@@ -335,7 +322,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     String database = name.toLowerCase(Locale.ROOT);
     owners.invalidate(database);
     tableListings.invalidate(database);
-    remoteDatabases().invalidate(database);
+    router.remoteDatabases().invalidate(database);
     synchronized (cacheLock) {
       loadTokens.keySet().removeIf(table -> table.database().equals(database));
       tables.keySet().removeIf(table -> table.database().equals(database));
@@ -356,7 +343,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   public void invalidateAll() {
     locationIndex.invalidate();
     owners.invalidateAll();
-    remoteDatabases().invalidateAll();
+    router.remoteDatabases().invalidateAll();
     rewriteEnabledViews.invalidate();
     tableListings.invalidateAll();
     synchronized (cacheLock) {
@@ -375,11 +362,17 @@ public final class MetastoreCatalog implements AutoCloseable {
    * query's snapshot. Returns empty if the table does not exist.
    */
   public Optional<CachedTable> cachedTable(TableName name) {
+    Optional<TableSnapshot> defined = definedTable(name);
+    if (defined.isPresent()) {
+      return defined.map(
+          table ->
+              new CachedTable(this, MetastoreObjects.forDisplay(table), table, System.nanoTime()));
+    }
     CachedTable cached;
     synchronized (cacheLock) {
       cached = tables.get(name);
     }
-    if (cached != null && isFresh(cached) && !client.systemTables().hasGrowingFiles(name)) {
+    if (cached != null && isFresh(cached)) {
       return Optional.of(cached);
     }
     Object token;
@@ -397,6 +390,10 @@ public final class MetastoreCatalog implements AutoCloseable {
         }
       }
     }
+  }
+
+  private Optional<TableSnapshot> definedTable(TableName name) {
+    return router.sourceByName(name).definedTable(name).map(classifier::classify);
   }
 
   private Optional<CachedTable> loadCacheEntry(TableName name, @Nullable CachedTable cached) {
@@ -431,6 +428,10 @@ public final class MetastoreCatalog implements AutoCloseable {
    */
   public @Nullable Map<String, String> parametersNotOlderThan(
       TableName name, long earliestLoadNanos) {
+    Optional<TableSnapshot> defined = definedTable(name);
+    if (defined.isPresent()) {
+      return defined.get().parameters();
+    }
     CachedTable cached;
     synchronized (cacheLock) {
       cached = tables.get(name);
@@ -477,7 +478,7 @@ public final class MetastoreCatalog implements AutoCloseable {
    */
   public void catchUpWithChanges() {
     freshness.distrustExistingEntries();
-    remoteDatabases().invalidateAll();
+    router.remoteDatabases().invalidateAll();
     if (usesNotifications() && isExtraPollPending.compareAndSet(false, true)) {
       try {
         eventPoller.execute(
@@ -492,42 +493,17 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /**
-   * Loads a table from the metastore, bypassing the cache. Returns null if the table does not
-   * exist.
+   * Loads a table's Thrift object, bypassing the cache. Returns null if the table does not exist.
    *
-   * <p>Also returns null if the metastore answers with a table of a different name, because
-   * permissions were checked only for the requested name. Such an answer is possible if the
-   * metastore's backing database treats different names as equal.
+   * @throws NyalaException NOT_SUPPORTED for a system table
    */
-  @Nullable
-  public Table loadTable(TableName name) {
-    if (externalCatalogs().containsDatabase(name.database())) {
-      return externalCatalogs().table(name).orElse(null);
-    }
-    Optional<DatabaseInfo> remote =
-        client.systemTables().isSystemTable(name)
-            ? Optional.empty()
-            : remoteDatabases().findRemoteDatabase(name.database());
-    if (remote.isPresent()) {
-      return remoteDatabases().tableSource().table(remote.get(), name).orElse(null);
-    }
-    GetTableRequest request = new GetTableRequest(name.database(), name.table());
-    request.setCapabilities(new ClientCapabilities(List.of(ClientCapability.INSERT_ONLY_TABLES)));
-    request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
-    request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
-    return client.callIdempotent(
-        name,
-        "get table " + name,
-        c -> {
-          try {
-            Table table = c.get_table_req(request).getTable();
-            return name.equals(new TableName(table.getDbName(), table.getTableName()))
-                ? table
-                : null;
-          } catch (NoSuchObjectException e) {
-            return null;
-          }
-        });
+  public @Nullable Table loadTable(TableName name) {
+    return router.sourceOf(name).table(name).orElse(null);
+  }
+
+  /** Returns whether a table exists, bypassing the cache. */
+  public boolean exists(TableName name) {
+    return definedTable(name).isPresent() || loadTable(name) != null;
   }
 
   List<PartitionSnapshot> loadPartitions(TableSnapshot table, List<String> names) {
@@ -544,7 +520,7 @@ public final class MetastoreCatalog implements AutoCloseable {
 
   /** Returns the names of all partitions in order, bypassing the cache. */
   public List<String> partitionNames(TableName name) {
-    return client.callIdempotent(
+    return router.callIdempotent(
         name,
         "get the partition names of " + name,
         c -> c.get_partition_names(name.database(), name.table(), (short) -1));
@@ -555,18 +531,22 @@ public final class MetastoreCatalog implements AutoCloseable {
    */
   public String describePartition(
       TableName name, String partition, Predicate<String> isColumnVisible, boolean canReadAllRows) {
-    return partitionsByNames(name, List.of(partition)).stream()
+    return partitionForDisplay(name, partition)
         .map(stored -> TableDescription.toThriftText(stored, isColumnVisible, canReadAllRows))
-        .findFirst()
         .orElse("");
   }
 
   /** Returns the SKEWED BY clause of one partition. */
   public NewTable.Skew partitionSkew(TableName name, String partition) {
-    return partitionsByNames(name, List.of(partition)).stream()
+    return partitionForDisplay(name, partition)
         .map(stored -> TableDescription.skew(stored.getSd()))
-        .findFirst()
         .orElse(NewTable.Skew.NONE);
+  }
+
+  private Optional<Partition> partitionForDisplay(TableName name, String partition) {
+    return definedTable(name)
+        .map(table -> MetastoreObjects.forDisplay(table, partition))
+        .or(() -> partitionsByNames(name, List.of(partition)).stream().findFirst());
   }
 
   public List<Partition> partitionsByNames(TableName name, List<String> names) {
@@ -575,7 +555,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     request.setNames(names);
     request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
     request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
-    return client.callIdempotent(
+    return router.callIdempotent(
         name,
         "get the partitions of " + name,
         c -> c.get_partitions_by_names_req(request).getPartitions());
@@ -598,41 +578,18 @@ public final class MetastoreCatalog implements AutoCloseable {
     List<String> stored = client.callIdempotent("list databases", c -> c.get_all_databases());
     TreeSet<String> names = new TreeSet<>(stored);
     names.removeIf(externalCatalogs()::containsDatabase);
-    if (!client.systemTables().summaries().isEmpty()) {
-      names.add(SystemDatabase.NAME);
-    }
+    systemTables().summaries().forEach(table -> names.add(table.name().database()));
     return List.copyOf(names);
   }
 
-  /**
-   * Returns the database of exactly this name, or empty. A database that the metastore returns
-   * under a different name is ignored.
-   */
+  /** Returns a database, see {@link CatalogRouter#database}. */
   public Optional<DatabaseInfo> database(String name) {
-    if (externalCatalogs().containsDatabase(name)) {
-      return externalCatalogs().database(name);
-    }
-    return remoteDatabases().loadAnyDatabase(name).or(() -> client.systemTables().database(name));
+    return router.database(name);
   }
 
   /** Returns the names of all tables and views of a database, sorted. */
   public List<String> tableNames(String database) {
-    if (externalCatalogs().containsDatabase(database)) {
-      return externalCatalogs().tableNames(database);
-    }
-    Optional<DatabaseInfo> remote = remoteDatabases().findRemoteDatabase(database);
-    if (remote.isPresent()) {
-      return remoteDatabases().tableSource().tableNames(remote.get());
-    }
-    List<String> stored =
-        client.callIdempotent(
-            "list the tables of " + database,
-            c -> c.get_all_tables(database.toLowerCase(Locale.ROOT)));
-    TreeSet<String> names = new TreeSet<>(stored);
-    if (SystemDatabase.isSystemDatabase(database)) {
-      client.systemTables().summaries().forEach(table -> names.add(table.name().table()));
-    }
-    return List.copyOf(names);
+    return router.sourceOf(database).tableNames(database);
   }
 
   /**
@@ -641,19 +598,18 @@ public final class MetastoreCatalog implements AutoCloseable {
    * @param database one database, or {@code *} for all tables that the metastore stores
    */
   public List<TableSummary> tableSummaries(String database) {
-    if (externalCatalogs().containsDatabase(database)
-        || (!database.equals("*") && remoteDatabases().isRemoteDatabase(database))) {
+    if (!database.equals("*") && router.sourceOf(database).isOnOtherServer()) {
       return tableNames(database).stream()
           .map(table -> new TableName(database, table))
           .map(name -> new TableSummary(name, TableKind.EXTERNAL_TABLE, "", ""))
           .toList();
     }
     List<TableSummary> stored = tableListings.tables(database.toLowerCase(Locale.ROOT));
-    if (!database.equals("*") && !SystemDatabase.isSystemDatabase(database)) {
+    if (!database.equals("*") && systemTables().database(database).isEmpty()) {
       return stored;
     }
     List<TableSummary> all = new ArrayList<>(stored);
-    all.addAll(client.systemTables().summaries());
+    all.addAll(router.systemTables().summaries());
     all.sort(Comparator.comparing(summary -> summary.name().toString()));
     return all;
   }

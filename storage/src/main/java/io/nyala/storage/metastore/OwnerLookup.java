@@ -69,26 +69,23 @@ public final class OwnerLookup {
 
   /** Returns whether a user owns a table or view. False also if it does not exist. */
   public boolean ownsTable(String user, TableName table) {
-    if (catalog.remoteDatabases().isRemoteDatabase(table.database())) {
+    if (catalog.router().sourceOf(table.database()).isOnOtherServer()) {
       // The owner of a remote database owns all its tables. Looking the table up would contact the
       // remote server for a user who may have no privilege at all.
       return ownsDatabase(user, table.database());
     }
-    return !catalog.externalCatalogs().containsDatabase(table.database())
-        && catalog.cachedTable(table).filter(cached -> cached.owner().equals(user)).isPresent();
+    return catalog.cachedTable(table).filter(cached -> cached.owner().equals(user)).isPresent();
   }
 
   /** Returns all tables and views of a database that a user owns. */
   public Set<TableName> tablesOwnedBy(String user, String database) {
-    if (catalog.externalCatalogs().containsDatabase(database)) {
-      return Set.of();
-    }
-    boolean isRemote = catalog.remoteDatabases().isRemoteDatabase(database);
-    if (isRemote && !ownsDatabase(user, database)) {
+
+    boolean isOnOtherServer = catalog.router().sourceOf(database).isOnOtherServer();
+    if (isOnOtherServer && !ownsDatabase(user, database)) {
       return Set.of();
     }
     return catalog.tableSummaries(database).stream()
-        .filter(table -> isRemote || table.owner().equals(user))
+        .filter(table -> isOnOtherServer || table.owner().equals(user))
         .map(TableSummary::name)
         .collect(Collectors.toSet());
   }

@@ -5,7 +5,6 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.location.LocationIndex;
 import io.nyala.storage.metastore.location.TableLocation;
 import java.util.Collection;
@@ -29,7 +28,6 @@ import java.util.function.Predicate;
  */
 public final class TablesByLocation {
 
-  private final MetastoreClient client;
   private final MetastoreCatalog catalog;
   private final LocationIndex index;
   private final Function<String, Set<String>> directoryAliases;
@@ -40,12 +38,11 @@ public final class TablesByLocation {
    * @param directoryAliases returns all paths of a directory and of the mount points below it
    */
   TablesByLocation(
-      MetastoreClient client,
       MetastoreCatalog catalog,
       LocationIndex index,
       Function<String, Set<String>> directoryAliases) {
     this.directoryAliases = directoryAliases;
-    this.client = client;
+
     this.catalog = catalog;
     this.index = index;
   }
@@ -81,7 +78,7 @@ public final class TablesByLocation {
    * @throws NyalaException ACCESS_DENIED
    */
   public void requireOutsideExternalCatalogs(TableSnapshot table) {
-    if (client.externalCatalogs().tableRootDirectories().isEmpty()) {
+    if (catalog.externalCatalogs().tableRootDirectories().isEmpty()) {
       return;
     }
     if (overlapsExternalCatalog(table.location())) {
@@ -100,7 +97,7 @@ public final class TablesByLocation {
    */
   public void requireOutsideExternalCatalogs(
       TableSnapshot table, Collection<PartitionSnapshot> partitions) {
-    if (!client.externalCatalogs().tableRootDirectories().isEmpty()
+    if (!catalog.externalCatalogs().tableRootDirectories().isEmpty()
         && partitions.stream()
             .map(PartitionSnapshot::location)
             .anyMatch(this::overlapsExternalCatalog)) {
@@ -113,7 +110,7 @@ public final class TablesByLocation {
       return false;
     }
     List<TableLocation> targets = aliasesOf(location);
-    return client.externalCatalogs().tableRootDirectories().stream()
+    return catalog.externalCatalogs().tableRootDirectories().stream()
         .map(TableLocation::of)
         .anyMatch(directory -> targets.stream().anyMatch(directory::overlaps));
   }
@@ -174,7 +171,7 @@ public final class TablesByLocation {
     }
     List<TableName> found = List.copyOf(index.findWithoutRefresh(overlaps).keySet());
     if (found.stream()
-        .anyMatch(name -> client.externalCatalogs().containsDatabase(name.database()))) {
+        .anyMatch(name -> catalog.externalCatalogs().containsDatabase(name.database()))) {
       // An overlapping table is hidden, because an external catalog has a database with the same
       // name as the table's database. Callers that look the table up to check its policies would
       // find a different table, or none.

@@ -166,7 +166,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
    */
   @Override
   public String hdfsUser(TableName table) {
-    return catalog.metastore().systemTables().isSystemTable(table) ? "" : hdfsUser;
+    return catalog.metastore().systemTables().rowStorageOf(table).isPresent() ? "" : hdfsUser;
   }
 
   @Override

@@ -1,14 +1,8 @@
 package io.nyala.storage.metastore;
 
 import io.nyala.storage.format.testing.StorageFixture;
-import io.nyala.storage.hdfs.HdfsAccess;
-import io.nyala.storage.hdfs.Locations;
-import io.nyala.storage.hdfs.TemporaryDirectories;
-import io.nyala.storage.iceberg.rest.RestCatalogs;
 import io.nyala.storage.metastore.client.MetastoreAddress;
 import io.nyala.storage.metastore.client.MetastoreClient;
-import io.nyala.storage.metastore.client.SystemTables;
-import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.partition.PartitionNames;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -16,7 +10,6 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hive.metastore.api.AbortTxnRequest;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsRequest;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsResult;
@@ -156,15 +148,7 @@ public final class InMemoryMetastore implements AutoCloseable {
   public static MetastoreClient connectTo(String uris, String... settings) {
     Configuration hadoop = StorageFixture.hadoop();
     hadoop.set("hive.metastore.uris", uris);
-    return new MetastoreClient(
-        MetastoreAddress.from(hadoop),
-        StorageFixture.config(settings),
-        new TemporaryMetastore(
-            InstantSource.system(),
-            new TemporaryDirectories(
-                new HdfsAccess(hadoop), new Path("/temporary"), "test", "/tmp")),
-        new SystemTables(),
-        new RestCatalogs(List.of(), hadoop, Locations.of(hadoop, List.of())));
+    return new MetastoreClient(MetastoreAddress.from(hadoop), StorageFixture.config(settings));
   }
 
   /** Locations of which it was told to delete the files; it never does. */

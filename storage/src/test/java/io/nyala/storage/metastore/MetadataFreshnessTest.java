@@ -59,7 +59,7 @@ class MetadataFreshnessTest {
       create(client);
       try (MetastoreCatalog catalog =
           new MetastoreCatalog(
-              client,
+              MetastoreFixture.router(client),
               StorageFixture.config(
                   "nyala.catalog.freshness", "3600000",
                   "nyala.catalog.events.poll.interval", "3600000"))) {

@@ -176,21 +176,22 @@ class NotificationLogFollowerTest {
     String unused =
         follower.runExpectingEvent(
             () ->
-                client.callAtMostOnce(
-                    new TableName("default", table),
-                    "alter",
-                    c -> {
-                      c.alter_table_with_environment_context(
-                          "default", table, table(table), new EnvironmentContext());
-                      return table;
-                    }));
+                MetastoreFixture.router(client)
+                    .callAtMostOnce(
+                        new TableName("default", table),
+                        "alter",
+                        c -> {
+                          c.alter_table_with_environment_context(
+                              "default", table, table(table), new EnvironmentContext());
+                          return table;
+                        }));
   }
 
   @Test
   void theCatalogAsksAgainWhereNobodyTellsOfChanges() throws Exception {
     try (MetastoreCatalog catalog =
         new MetastoreCatalog(
-            client,
+            MetastoreFixture.router(client),
             StorageFixture.config(
                 "nyala.catalog.freshness", "0", "nyala.catalog.events.poll.interval", "1"))) {
       create("t");

@@ -106,7 +106,8 @@ class TableListingsTest {
     StorageConfig patient =
         StorageFixture.config(
             "nyala.catalog.freshness", "3600000", "nyala.catalog.events.poll.interval", "0");
-    try (MetastoreCatalog catalog = new MetastoreCatalog(client, patient)) {
+    try (MetastoreCatalog catalog =
+        new MetastoreCatalog(MetastoreFixture.router(client), patient)) {
       assertThat(catalog.tableSummaries("default")).hasSize(2);
       Table renamed =
           client.callIdempotent(

@@ -109,7 +109,7 @@ public final class TableRename {
       MetastoreCatalog catalog, StatementContext context, TableName source, TableName target) {
     context.require(AccessAction.CREATE, target);
     context.require(AccessAction.ALTER, target);
-    catalog.remoteDatabases().requireNotRemote(target.database(), "rename a table to " + target);
+    catalog.router().requireChangeable(target.database(), "rename a table to " + target);
     ExternalCatalogs externalCatalogs = catalog.externalCatalogs();
     if (!externalCatalogs
         .catalogOf(source.database())

@@ -6,7 +6,6 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.model.DatabaseInfo;
 import java.util.List;
 import java.util.Optional;
-import org.apache.hadoop.hive.metastore.api.Table;
 
 /**
  * Gives access to the external catalogs, which are the configured Iceberg REST catalogs. Users see
@@ -15,7 +14,7 @@ import org.apache.hadoop.hive.metastore.api.Table;
  * #catalogOf} finds a catalog for that database. Such methods block on the catalog and throw
  * METASTORE_ERROR if the catalog does not answer. Thread-safe.
  */
-public interface ExternalCatalogs {
+public interface ExternalCatalogs extends CatalogSource {
   /**
    * Returns the name of the external catalog that is responsible for a database; empty if the
    * metastore is responsible. The database need not exist. Does not block.
@@ -33,14 +32,6 @@ public interface ExternalCatalogs {
    * seconds.
    */
   List<String> databases();
-
-  Optional<DatabaseInfo> database(String name);
-
-  /** Returns the sorted names of a database's tables; empty if there is no such database. */
-  List<String> tableNames(String database);
-
-  /** Returns a table, converted to the metastore's Thrift object; empty if it does not exist. */
-  Optional<Table> table(TableName name);
 
   /** Creates a database. Callers must have authorized the change. */
   void createDatabase(DatabaseInfo database);
@@ -70,16 +61,29 @@ public interface ExternalCatalogs {
    * @throws NyalaException NOT_SUPPORTED
    */
   default void requireInMetastore(String database, String operation) {
-    Optional<String> catalog = catalogOf(database);
-    if (catalog.isPresent()) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          operation
-              + " is not supported in the database "
-              + database
-              + ", which belongs to the Iceberg REST catalog "
-              + catalog.get()
-              + ". Use a database of the metastore");
+    if (containsDatabase(database)) {
+      throw unsupported(database, operation);
     }
+  }
+
+  @Override
+  default NyalaException refusal(String database, String action) {
+    return unsupported(database, "This statement (" + action + ")");
+  }
+
+  private NyalaException unsupported(String database, String operation) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        operation
+            + " is not supported in the database "
+            + database
+            + ", which belongs to the Iceberg REST catalog "
+            + catalogOf(database).orElseThrow()
+            + ". Use a database of the metastore");
+  }
+
+  @Override
+  default boolean isOnOtherServer() {
+    return true;
   }
 }

@@ -1,6 +1,5 @@
 package io.nyala.storage.metastore.client;
 
-import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -12,7 +11,6 @@ import io.nyala.spi.session.ChangeStep.Effect;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.HdfsAccess;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.hadoop.hive.metastore.api.LockRequest;
@@ -33,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * reports that the outcome is unknown.
  *
  * <p>Cancelling a statement interrupts an idempotent call at any time. Any other call can be
- * cancelled only before it is sent. Thread-safe; blocks its callers.
+ * cancelled only before it is sent. Calls about one table go through {@link CatalogRouter}.
+ * Thread-safe; blocks its callers.
  */
 public final class MetastoreClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetastoreClient.class);
@@ -51,37 +50,17 @@ public final class MetastoreClient implements AutoCloseable {
 
   private final MetastoreAddress address;
   private final StorageConfig config;
-  private final TemporaryMetastore temporaryTables;
-  private final SystemTables systemTables;
-  private final ExternalCatalogs externalCatalogs;
-  private final RemoteDatabases remoteDatabases;
   private final ConnectionPermits connectionPermits;
   private final MetastoreServers servers;
   private final LongAdder brokenCallCount = new LongAdder();
   private final LongAdder callCount = new LongAdder();
   private volatile MetastoreCall<Boolean> lockCheck = c -> true;
 
-  /**
-   * Creates a client; connections are opened on demand.
-   *
-   * @param temporaryTables stores the temporary tables of sessions
-   * @param systemTables the tables that Nyala provides without the metastore
-   * @param externalCatalogs the Iceberg REST catalogs; calls about their tables must never be sent
-   *     to the metastore
-   */
-  public MetastoreClient(
-      MetastoreAddress address,
-      StorageConfig config,
-      TemporaryMetastore temporaryTables,
-      SystemTables systemTables,
-      ExternalCatalogs externalCatalogs) {
-    this.externalCatalogs = externalCatalogs;
+  /** Creates a client; connections are opened on demand. */
+  public MetastoreClient(MetastoreAddress address, StorageConfig config) {
     this.address = address;
     this.config = config;
     this.servers = new MetastoreServers(address, config.metastore().timeoutMillis());
-    this.temporaryTables = temporaryTables;
-    this.systemTables = systemTables;
-    this.remoteDatabases = new RemoteDatabases(this, config.catalogCache().metadataMaxAgeMillis());
     this.connectionPermits = new ConnectionPermits(config.metastore().maxConnections());
   }
 
@@ -121,58 +100,20 @@ public final class MetastoreClient implements AutoCloseable {
   }
 
   /**
-   * Like {@link #callIdempotent(String, MetastoreCall)}, but sends the call to the store that has
-   * the table: the metastore, the temporary tables or the system tables.
-   */
-  public <T> T callIdempotent(TableName table, String description, MetastoreCall<T> call) {
-    return runIdempotent(table, description, call, Duration.ZERO);
-  }
-
-  /**
    * Runs an idempotent call that overwrites column statistics. Waits for a hanging metastore before
    * it tries another one, because a delayed call would overwrite newer statistics. A call that
    * stores a whole table or partition must not use this method: its second copy would undo the
    * changes that were made during the wait.
    */
-  public <T> T replaceIdempotently(TableName table, String description, MetastoreCall<T> call) {
-    return runIdempotent(table, description, call, waitForHangingServer());
-  }
-
-  private <T> T runIdempotent(
-      TableName table, String description, MetastoreCall<T> call, Duration minimumWait) {
-    externalCatalogs.requireInMetastore(table.database(), "This statement (" + description + ")");
-    if (TemporaryMetastore.isTemporary(table)) {
-      return temporaryTables.run(description, call);
-    }
-    return systemTables.isSystemTable(table)
-        ? systemTables.run(description, call)
-        : run(description, call, null, minimumWait);
-  }
-
-  /**
-   * Like {@link #callAtMostOnce(String, MetastoreCall)}, but sends the call to the store that has
-   * the table: the metastore, the temporary tables or the system tables. Also waits for a server
-   * that hangs.
-   */
-  public <T> T callAtMostOnce(TableName table, String description, MetastoreCall<T> call) {
-    return callAtMostOnce(table, description, ChangeStep.UNTRACEABLE, call);
-  }
-
-  /**
-   * Sends a change at most once. If the reply is lost, the caller must find out whether the change
-   * took effect.
-   */
-  public <T> T callAtMostOnce(
-      TableName table, String description, ChangeStep step, MetastoreCall<T> call) {
-    Optional<T> local = changeIfTemporaryOrSystemTable(table, description, call);
-    return local.isPresent() ? local.get() : sendChange(description, step, call);
+  <T> T replaceIdempotently(String description, MetastoreCall<T> call) {
+    return run(description, call, null, waitForHangingServer());
   }
 
   /**
    * Sends a change to the metastore once, and waits for the reply even if the server hangs for a
    * while. Commits do not wait, because the metastore refuses a commit that has become outdated.
    */
-  private <T> T sendChange(String description, ChangeStep step, MetastoreCall<T> call) {
+  <T> T sendChange(String description, ChangeStep step, MetastoreCall<T> call) {
     Duration minimumWait = step.kind().isCommit() ? Duration.ZERO : waitForHangingServer();
     return run(description, call, checksBeforeChange(step), minimumWait);
   }
@@ -183,36 +124,6 @@ public final class MetastoreClient implements AutoCloseable {
    */
   private Duration waitForHangingServer() {
     return Duration.ofMillis(config.metastore().timeoutMillis() / 2);
-  }
-
-  /** Runs a change of a temporary or system table. Returns empty for a table of the metastore. */
-  private <T> Optional<T> changeIfTemporaryOrSystemTable(
-      TableName table, String description, MetastoreCall<T> call) {
-    externalCatalogs.requireInMetastore(table.database(), "This statement (" + description + ")");
-    if (TemporaryMetastore.isTemporary(table)) {
-      // beginChange() throws if the statement was cancelled, so the temporary table stays
-      // unchanged. Otherwise the cancellation would be detected only in the middle of the change,
-      // while the table's files are being removed.
-      CancellationToken.beforeExternalChange();
-      ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
-      return Optional.of(temporaryTables.run(description, call));
-    }
-    if (systemTables.isSystemTable(table)) {
-      return Optional.of(systemTables.run(description, call));
-    }
-    remoteDatabases.requireNotRemote(table.database(), description);
-    return Optional.empty();
-  }
-
-  /**
-   * Like {@link #changeExactlyOnce(String, ChangeStep, MetastoreCall)}, but also handles temporary
-   * and system tables, which are not in the metastore.
-   */
-  public void changeExactlyOnce(
-      TableName table, String description, ChangeStep step, MetastoreCall<?> call) {
-    if (changeIfTemporaryOrSystemTable(table, description, call).isEmpty()) {
-      changeExactlyOnce(description, step, call);
-    }
   }
 
   /**
@@ -326,25 +237,6 @@ public final class MetastoreClient implements AutoCloseable {
    */
   public Effect lookUpEffect(ChangeStep step) {
     return callIdempotent("look up a change", c -> CatalogChangeTracer.lookUpEffect(c, step));
-  }
-
-  /**
-   * Returns the remote databases: Hive databases that show the tables of another database server.
-   */
-  public RemoteDatabases remoteDatabases() {
-    return remoteDatabases;
-  }
-
-  public TemporaryMetastore temporaryTables() {
-    return temporaryTables;
-  }
-
-  public SystemTables systemTables() {
-    return systemTables;
-  }
-
-  public ExternalCatalogs externalCatalogs() {
-    return externalCatalogs;
   }
 
   /**

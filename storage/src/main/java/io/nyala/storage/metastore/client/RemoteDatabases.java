@@ -1,6 +1,5 @@
 package io.nyala.storage.metastore.client;
 
-import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -45,7 +44,7 @@ public final class RemoteDatabases {
     Optional<Table> table(DatabaseInfo database, TableName name);
   }
 
-  private record CachedDatabase(DatabaseInfo database, long loadedNanos) {}
+  private record CachedDatabase(Optional<CatalogSource> mirror, long loadedNanos) {}
 
   private final MetastoreClient client;
   private final long freshnessNanos;
@@ -70,7 +69,7 @@ public final class RemoteDatabases {
    *
    * @throws NyalaException POLICY_UNAVAILABLE if none has been set
    */
-  public TableSource tableSource() {
+  private TableSource tableSource() {
     TableSource current = source;
     if (current == null) {
       throw new NyalaException(
@@ -81,7 +80,7 @@ public final class RemoteDatabases {
   }
 
   /** Loads a database, whether remote or not, from the metastore, and caches the result. */
-  public Optional<DatabaseInfo> loadAnyDatabase(String name) {
+  Optional<DatabaseInfo> loadAnyDatabase(String name) {
     String key = name.toLowerCase(Locale.ROOT);
     long startNanos = System.nanoTime();
     Optional<DatabaseInfo> found =
@@ -96,49 +95,23 @@ public final class RemoteDatabases {
               }
             });
     found.ifPresentOrElse(
-        database -> cachedDatabases.put(key, new CachedDatabase(database, startNanos)),
+        database -> cachedDatabases.put(key, new CachedDatabase(mirrorOf(database), startNanos)),
         () -> cachedDatabases.remove(key));
     return found;
   }
 
-  /** Returns a remote database; empty if the database is of another kind or does not exist. */
-  public Optional<DatabaseInfo> findRemoteDatabase(String name) {
-    if (SystemDatabase.isSystemDatabase(name)
-        || TemporaryMetastore.isTemporary(new TableName(name, ""))
-        || client.externalCatalogs().containsDatabase(name)) {
-      return Optional.empty();
-    }
+  /** Returns the source of a remote database; empty if the database is not remote or is missing. */
+  Optional<CatalogSource> sourceOf(String name) {
     CachedDatabase entry = cachedDatabases.get(name.toLowerCase(Locale.ROOT));
     boolean isFresh =
         entry != null
             && System.nanoTime() - entry.loadedNanos()
-                <= (entry.database().isRemote() ? freshnessNanos : NON_REMOTE_CACHE_NANOS);
-    return (isFresh ? Optional.of(entry.database()) : loadAnyDatabase(name))
-        .filter(DatabaseInfo::isRemote);
+                <= (entry.mirror().isPresent() ? freshnessNanos : NON_REMOTE_CACHE_NANOS);
+    return isFresh ? entry.mirror() : loadAnyDatabase(name).flatMap(this::mirrorOf);
   }
 
-  public boolean isRemoteDatabase(String name) {
-    return findRemoteDatabase(name).isPresent();
-  }
-
-  /**
-   * Throws if the database is remote, because the table definitions of a remote database cannot be
-   * changed through Nyala.
-   *
-   * @param action the words that follow "Cannot" in the error message
-   * @throws NyalaException NOT_SUPPORTED
-   */
-  public void requireNotRemote(String name, String action) {
-    if (isRemoteDatabase(name)) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          "Cannot "
-              + action
-              + ": "
-              + name
-              + " is a remote database, whose tables are defined on another server. Make the"
-              + " change there, or use another database");
-    }
+  private Optional<CatalogSource> mirrorOf(DatabaseInfo database) {
+    return database.isRemote() ? Optional.of(new Mirror(database)) : Optional.empty();
   }
 
   public void invalidate(String name) {
@@ -147,5 +120,46 @@ public final class RemoteDatabases {
 
   public void invalidateAll() {
     cachedDatabases.clear();
+  }
+
+  /** The tables of one remote database. */
+  private final class Mirror implements CatalogSource {
+    private final DatabaseInfo info;
+
+    Mirror(DatabaseInfo info) {
+      this.info = info;
+    }
+
+    @Override
+    public List<String> tableNames(String database) {
+      return tableSource().tableNames(info);
+    }
+
+    @Override
+    public Optional<Table> table(TableName name) {
+      return tableSource().table(info, name);
+    }
+
+    @Override
+    public NyalaException refusal(String database, String action) {
+      return new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "Cannot "
+              + action
+              + ": "
+              + database
+              + " is a remote database, whose tables are defined on another server. Make the"
+              + " change there, or use another database");
+    }
+
+    @Override
+    public boolean isOnOtherServer() {
+      return true;
+    }
+
+    @Override
+    public boolean isMirror() {
+      return true;
+    }
   }
 }

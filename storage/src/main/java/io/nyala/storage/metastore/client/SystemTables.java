@@ -1,62 +1,41 @@
 package io.nyala.storage.metastore.client;
 
-import static java.util.Objects.requireNonNull;
-
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.metastore.model.DatabaseInfo;
-import io.nyala.storage.metastore.model.MetastoreObjects;
-import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.TableSummary;
 import io.nyala.storage.partition.PartitionNames;
-import java.lang.reflect.Proxy;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.nyala.storage.partition.PartitionValues;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.hadoop.hive.metastore.api.AggrStats;
-import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesRequest;
-import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesResult;
-import org.apache.hadoop.hive.metastore.api.GetTableRequest;
-import org.apache.hadoop.hive.metastore.api.GetTableResult;
-import org.apache.hadoop.hive.metastore.api.Partition;
-import org.apache.hadoop.hive.metastore.api.PartitionsStatsResult;
-import org.apache.hadoop.hive.metastore.api.Table;
-import org.apache.hadoop.hive.metastore.api.TableStatsResult;
-import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
-import org.apache.thrift.TException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The tables of the system database ({@link SystemDatabase}), which Nyala provides without the
- * metastore. This class emulates the metastore's Thrift interface for these tables. Callers can
- * therefore list, describe and read system tables like any other table. The metastore may have a
- * database of the same name with other tables, because Hive creates such a database for its own
- * system tables. Thread-safe.
+ * metastore. Nothing can change these tables. The metastore may have a database of the same name
+ * with other tables, because Hive creates such a database for its own system tables. Thread-safe.
  */
-public final class SystemTables {
+public final class SystemTables implements CatalogSource {
   private static final String OWNER = "nyala";
 
-  private final Map<String, RegisteredTable> tables = new ConcurrentSkipListMap<>();
-  private final Map<String, RowVisibilityRule> rowRules = new ConcurrentSkipListMap<>();
-  private final ThriftHiveMetastore.Iface metastoreProxy =
-      (ThriftHiveMetastore.Iface)
-          Proxy.newProxyInstance(
-              SystemTables.class.getClassLoader(),
-              new Class<?>[] {ThriftHiveMetastore.Iface.class},
-              (proxy, method, arguments) -> handleCall(method.getName(), arguments));
+  private final Map<TableName, RegisteredTable> tables = new ConcurrentHashMap<>();
+  private final Map<TableName, RowVisibilityRule> rowRules = new ConcurrentHashMap<>();
+  private final AtomicLong lastSnapshotId = new AtomicLong();
 
   /**
    * Describes where the rows of a system table are stored. Each row is a JSON object with one
@@ -132,156 +111,135 @@ public final class SystemTables {
    */
   public record RowVisibilityRule(String ownRowCondition, Set<String> privateColumns) {}
 
-  private record RegisteredTable(Table table, RowStorage rows) {}
+  private record RegisteredTable(List<Column> columns, String comment, RowStorage rows, long id) {}
 
   /** Registers a table of the system database. */
   public void register(String name, String comment, List<Column> columns, RowStorage rows) {
     register(new TableName(SystemDatabase.NAME, name), comment, columns, rows);
   }
 
-  /**
-   * Registers a table. Its unqualified name must be unique among all system tables. Only the tables
-   * of the system database appear in listings.
-   */
+  /** Registers a table. Only the tables of the system database appear in listings. */
   public void register(TableName name, String comment, List<Column> columns, RowStorage rows) {
-    Optional<RowStorage.Partitioned> fileRows =
-        rows instanceof RowStorage.Partitioned files ? Optional.of(files) : Optional.empty();
-    Table table =
-        MetastoreObjects.toMetastoreTable(
-            new NewTable(
-                name,
-                true,
-                OWNER,
-                fileRows.map(RowStorage.Partitioned::location),
-                FileFormat.JSONFILE.toStorageFormat(Map.of()),
-                columns,
-                fileRows.map(files -> List.of(files.partitionColumn())).orElse(List.of()),
-                Optional.empty(),
-                Optional.empty(),
-                Map.of()),
-            TableKind.EXTERNAL_TABLE,
-            Map.of("comment", comment));
-    tables.put(name.table(), new RegisteredTable(table, rows));
+    tables.put(name, new RegisteredTable(columns, comment, rows, lastSnapshotId.incrementAndGet()));
   }
 
-  /**
-   * Lets every user query a registered table of the system database. The rule decides which rows
-   * each user sees.
-   */
-  public void openToAllUsers(String name, RowVisibilityRule rule) {
+  /** Lets every user query a registered table. The rule decides which rows each user sees. */
+  public void openToAllUsers(TableName name, RowVisibilityRule rule) {
     rowRules.put(name, rule);
   }
 
   /** Returns the rule of a table that every user may read; empty for any other table. */
   public Optional<RowVisibilityRule> rowVisibilityRule(TableName name) {
-    return Optional.ofNullable(isSystemTable(name) ? rowRules.get(name.table()) : null);
+    return Optional.ofNullable(contains(name) ? rowRules.get(name) : null);
   }
 
   /** Returns where the rows of a system table are; empty for any other table. */
   public Optional<RowStorage> rowStorageOf(TableName name) {
-    return isSystemTable(name) ? Optional.of(requireTable(name.table()).rows()) : Optional.empty();
+    return Optional.ofNullable(tables.get(name)).map(RegisteredTable::rows);
   }
 
-  public boolean isSystemTable(TableName name) {
-    RegisteredTable registered = tables.get(name.table());
-    return registered != null && registered.table().getDbName().equalsIgnoreCase(name.database());
+  /** Returns whether a database, named in lower case, has system tables, whether listed or not. */
+  public boolean hasTablesIn(String database) {
+    return tables.keySet().stream().anyMatch(name -> name.database().equals(database));
+  }
+
+  public boolean contains(TableName name) {
+    return tables.containsKey(name);
   }
 
   /** Returns whether other processes may append to the table's files while they are read. */
   public boolean hasGrowingFiles(TableName name) {
-    return isSystemTable(name)
-        && requireTable(name.table()).rows() instanceof RowStorage.Partitioned;
+    return partitionedRowsOf(name).isPresent();
   }
 
-  /** Returns the system database if {@code name} is its name; otherwise empty. */
+  private Optional<RowStorage.Partitioned> partitionedRowsOf(TableName name) {
+    return rowStorageOf(name)
+        .map(rows -> rows instanceof RowStorage.Partitioned files ? files : null);
+  }
+
+  @Override
   public Optional<DatabaseInfo> database(String name) {
-    return SystemDatabase.isSystemDatabase(name) && !summaries().isEmpty()
-        ? Optional.of(
-            new DatabaseInfo(
-                SystemDatabase.NAME,
-                "Tables of the server itself",
-                "",
-                "",
-                OWNER,
-                "USER",
-                Map.of()))
-        : Optional.empty();
+    String comment = "Tables of the server itself";
+    return tableNames(name).isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new DatabaseInfo(SystemDatabase.NAME, comment, "", "", OWNER, "USER", Map.of()));
   }
 
+  @Override
+  public List<String> tableNames(String database) {
+    return summaries().stream()
+        .map(TableSummary::name)
+        .filter(name -> name.equals(new TableName(database, name.table())))
+        .map(TableName::table)
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the tables that appear in listings, in no particular order. */
   public List<TableSummary> summaries() {
-    List<TableSummary> summaries = new ArrayList<>();
-    tables.forEach(
-        (name, registered) ->
-            summaries.add(
+    return tables.entrySet().stream()
+        .filter(table -> SystemDatabase.isSystemDatabase(table.getKey().database()))
+        .map(
+            table ->
                 new TableSummary(
-                    new TableName(SystemDatabase.NAME, name),
+                    table.getKey(), TableKind.EXTERNAL_TABLE, table.getValue().comment(), ""))
+        .toList();
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>A partitioned table gets a new snapshot id each time, because partitions appear without
+   * notice, and a cached plan would miss them.
+   */
+  @Override
+  public Optional<TableSnapshot> definedTable(TableName name) {
+    Optional<RowStorage.Partitioned> files = partitionedRowsOf(name);
+    return Optional.ofNullable(tables.get(name))
+        .map(
+            table ->
+                new TableSnapshot(
+                    name,
                     TableKind.EXTERNAL_TABLE,
-                    registered.table().getParameters().get("comment"),
-                    "")));
-    summaries.removeIf(summary -> !isSystemTable(summary.name()));
-    return summaries;
+                    OWNER,
+                    files.map(RowStorage.Partitioned::location).orElse(""),
+                    FileFormat.JSONFILE.toStorageFormat(Map.of()),
+                    table.columns(),
+                    files.map(RowStorage.Partitioned::partitionColumn).stream().toList(),
+                    Optional.empty(),
+                    Map.of("comment", table.comment()),
+                    Optional.empty(),
+                    files.isPresent() ? lastSnapshotId.incrementAndGet() : table.id()));
   }
 
-  /** Runs a metastore call for a system table. */
-  <T> T run(String description, MetastoreCall<T> call) {
-    try {
-      return call.run(metastoreProxy);
-    } catch (TException e) {
-      throw MetastoreErrors.translate(description, e);
-    }
+  @Override
+  public Optional<List<PartitionSnapshot>> definedPartitions(TableSnapshot table) {
+    return partitionedRowsOf(table.name())
+        .map(
+            files ->
+                files.partitionValues().get().stream()
+                    .map(value -> partition(table, files.partitionColumn(), value))
+                    .sorted(Comparator.comparing(PartitionSnapshot::name))
+                    .toList());
   }
 
-  private RegisteredTable requireTable(String table) {
-    return requireNonNull(tables.get(table), table);
+  private static PartitionSnapshot partition(TableSnapshot table, Column key, String value) {
+    String name = PartitionNames.buildName(List.of(key.name()), List.of(value));
+    return new PartitionSnapshot(
+        name,
+        List.of(PartitionValues.parse(key.type(), value)),
+        table.location() + "/" + name,
+        table.storage(),
+        Map.of());
   }
 
-  /** Answers the metastore calls that are needed to read a table. Any other call is refused. */
-  private Object handleCall(String method, Object @Nullable [] arguments) {
-    Object[] callArguments = requireNonNull(arguments, method);
-    return switch (method) {
-      case "get_table_req" ->
-          new GetTableResult(
-              requireTable(((GetTableRequest) callArguments[0]).getTblName()).table().deepCopy());
-      case "get_partition_names" -> partitionNames(requireTable((String) callArguments[1]));
-      case "get_partitions_by_names_req" ->
-          partitions((GetPartitionsByNamesRequest) callArguments[0]);
-      case "get_table_statistics_req" -> new TableStatsResult(List.of());
-      case "get_aggr_stats_for" -> new AggrStats(List.of(), 0);
-      case "get_partitions_statistics_req" -> new PartitionsStatsResult(new HashMap<>());
-      default ->
-          throw new NyalaException(
-              ErrorCode.NOT_SUPPORTED,
-              "Tables of the database "
-                  + SystemDatabase.NAME
-                  + " belong to the server and cannot be changed");
-    };
-  }
-
-  private static List<String> partitionNames(RegisteredTable registered) {
-    return registered.rows() instanceof RowStorage.Partitioned files
-        ? files.partitionValues().get().stream()
-            .map(value -> PartitionNames.buildName(partitionKeyNames(files), List.of(value)))
-            .toList()
-        : List.of();
-  }
-
-  private static List<String> partitionKeyNames(RowStorage.Partitioned files) {
-    return List.of(files.partitionColumn().name());
-  }
-
-  private GetPartitionsByNamesResult partitions(GetPartitionsByNamesRequest request) {
-    RegisteredTable registered = requireTable(request.getTbl_name());
-    List<Partition> found = new ArrayList<>();
-    for (String name : request.getNames()) {
-      Partition partition = new Partition();
-      partition.setDbName(SystemDatabase.NAME);
-      partition.setTableName(request.getTbl_name());
-      partition.setValues(List.of(name.substring(name.indexOf('=') + 1)));
-      partition.setSd(registered.table().getSd().deepCopy());
-      partition.getSd().setLocation(registered.table().getSd().getLocation() + "/" + name);
-      partition.setParameters(new HashMap<>());
-      found.add(partition);
-    }
-    return new GetPartitionsByNamesResult(found);
+  @Override
+  public NyalaException refusal(String database, String action) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        "Tables of the database "
+            + SystemDatabase.NAME
+            + " belong to the server and cannot be changed");
   }
 }

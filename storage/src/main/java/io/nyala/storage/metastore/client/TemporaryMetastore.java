@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * name, and no real database can have it. Each session translates the table names in its statements
  * into internal names. Thread-safe.
  */
-public final class TemporaryMetastore {
+public final class TemporaryMetastore implements CatalogSource {
   private static final String INTERNAL_DATABASE_PREFIX = "/temporary-";
 
   // Guarded by this; keyed by the database part of the internal name.
@@ -99,8 +99,8 @@ public final class TemporaryMetastore {
     return name.database().startsWith(INTERNAL_DATABASE_PREFIX);
   }
 
-  /** Runs a metastore call for a temporary table. */
-  <T> T run(String description, MetastoreCall<T> call) {
+  @Override
+  public <T> T call(TableName table, String description, MetastoreCall<T> call) {
     try {
       return call.run(metastoreProxy);
     } catch (TException e) {

@@ -6,7 +6,6 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.MetastoreCatalog;
-import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.metastore.statistics.StatisticsDelta;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
@@ -37,13 +36,11 @@ public final class AcidStatisticsWriter {
   private static final Logger LOG = LoggerFactory.getLogger(AcidStatisticsWriter.class);
   private static final int PARTITIONS_PER_CALL = 500;
 
-  private final MetastoreClient client;
   private final MetastoreCatalog catalog;
   private final StatisticsWriter statisticsWriter;
 
-  public AcidStatisticsWriter(
-      MetastoreClient client, MetastoreCatalog catalog, StatisticsWriter statisticsWriter) {
-    this.client = client;
+  public AcidStatisticsWriter(MetastoreCatalog catalog, StatisticsWriter statisticsWriter) {
+
     this.catalog = catalog;
     this.statisticsWriter = statisticsWriter;
   }
@@ -172,11 +169,13 @@ public final class AcidStatisticsWriter {
           request.setWriteId(write.writeId());
           request.setValidWriteIdList(write.visibleWrites());
         });
-    client.callAtMostOnce(
-        name,
-        "update the statistics of " + name,
-        ChangeStep.REPEATABLE,
-        c -> c.alter_table_req(request));
+    catalog
+        .router()
+        .callAtMostOnce(
+            name,
+            "update the statistics of " + name,
+            ChangeStep.REPEATABLE,
+            c -> c.alter_table_req(request));
   }
 
   private void alterPartitions(
@@ -193,11 +192,13 @@ public final class AcidStatisticsWriter {
           request.setWriteId(write.writeId());
           request.setValidWriteIdList(write.visibleWrites());
         });
-    client.callAtMostOnce(
-        name,
-        "update the statistics of " + name,
-        ChangeStep.REPEATABLE,
-        c -> c.alter_partitions_req(request));
+    catalog
+        .router()
+        .callAtMostOnce(
+            name,
+            "update the statistics of " + name,
+            ChangeStep.REPEATABLE,
+            c -> c.alter_partitions_req(request));
   }
 
   /**

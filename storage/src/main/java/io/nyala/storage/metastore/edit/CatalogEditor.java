@@ -200,8 +200,8 @@ public final class CatalogEditor {
   }
 
   private DatabaseInfo databaseOf(TableName name) {
-    client.remoteDatabases().requireNotRemote(name.database(), "create table " + name);
-    client
+    catalog.router().requireChangeable(name.database(), "create table " + name);
+    catalog
         .externalCatalogs()
         .requireInMetastore(name.database(), "A table without STORED BY ICEBERG");
     return catalog
@@ -245,7 +245,7 @@ public final class CatalogEditor {
       String expandedText,
       Map<String, String> parameters,
       boolean replace) {
-    client.externalCatalogs().requireInMetastore(name.database(), "CREATE VIEW");
+    catalog.externalCatalogs().requireInMetastore(name.database(), "CREATE VIEW");
     StorageDescriptor storage = StorageFormats.toStorageDescriptor(StorageFormats.text(Map.of()));
     storage.getSerdeInfo().setSerializationLib(null);
     storage.getSerdeInfo().setParameters(new HashMap<>());
@@ -283,21 +283,23 @@ public final class CatalogEditor {
   private boolean createInMetastore(Table table, boolean ifNotExists) {
     TableName name = new TableName(table.getDbName(), table.getTableName());
     try {
-      client.changeExactlyOnce(
-          name,
-          "create table " + name,
-          CatalogChangeTracer.stampNewTable(table),
-          c -> {
-            if (TransactionalType.of(table.getParameters()) == TransactionalType.NONE) {
-              c.create_table(table);
-            } else {
-              CreateTableRequest request = new CreateTableRequest(table);
-              request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
-              request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
-              c.create_table_req(request);
-            }
-            return true;
-          });
+      catalog
+          .router()
+          .changeExactlyOnce(
+              name,
+              "create table " + name,
+              CatalogChangeTracer.stampNewTable(table),
+              c -> {
+                if (TransactionalType.of(table.getParameters()) == TransactionalType.NONE) {
+                  c.create_table(table);
+                } else {
+                  CreateTableRequest request = new CreateTableRequest(table);
+                  request.setProcessorCapabilities(ProcessorCapabilities.DECLARED_CAPABILITIES);
+                  request.setProcessorIdentifier(ProcessorCapabilities.PROCESSOR_NAME);
+                  c.create_table_req(request);
+                }
+                return true;
+              });
       return true;
     } catch (NyalaException e) {
       if (ifNotExists && e.getCause() instanceof AlreadyExistsException) {
@@ -350,8 +352,8 @@ public final class CatalogEditor {
    * @throws NyalaException ACCESS_DENIED
    */
   void requireDropKeepsExternalCatalogs(TableName name) {
-    if (!client.externalCatalogs().tableRootDirectories().isEmpty()
-        && !client.externalCatalogs().containsDatabase(name.database())) {
+    if (!catalog.externalCatalogs().tableRootDirectories().isEmpty()
+        && !catalog.externalCatalogs().containsDatabase(name.database())) {
       catalog
           .table(name)
           .filter(CatalogEditor::isDataDeletedOnDrop)
@@ -371,14 +373,17 @@ public final class CatalogEditor {
       context.putToProperties("ifPurge", "TRUE");
     }
     Table dropped = catalog.loadTable(name);
-    client.changeExactlyOnce(
-        name,
-        "drop table " + name,
-        dropped == null ? ChangeStep.UNTRACEABLE : CatalogChangeTracer.describeDrop(dropped),
-        c -> {
-          c.drop_table_with_environment_context(name.database(), name.table(), deleteData, context);
-          return true;
-        });
+    catalog
+        .router()
+        .changeExactlyOnce(
+            name,
+            "drop table " + name,
+            dropped == null ? ChangeStep.UNTRACEABLE : CatalogChangeTracer.describeDrop(dropped),
+            c -> {
+              c.drop_table_with_environment_context(
+                  name.database(), name.table(), deleteData, context);
+              return true;
+            });
     catalog.invalidate(name);
   }
 
@@ -485,11 +490,13 @@ public final class CatalogEditor {
                 ? ChangeStep.REPEATABLE
                 : CatalogChangeTracer.stampNewPartition(
                     table.name(), PartitionNames.buildName(keys, first.getValues()), first);
-        client.changeExactlyOnce(
-            table.name(),
-            "add partitions to " + table.name(),
-            step,
-            c -> c.add_partitions_req(request));
+        catalog
+            .router()
+            .changeExactlyOnce(
+                table.name(),
+                "add partitions to " + table.name(),
+                step,
+                c -> c.add_partitions_req(request));
       }
     } finally {
       catalog.invalidate(table.name());
@@ -575,11 +582,13 @@ public final class CatalogEditor {
       request.setDeleteData(deleteData);
       request.setIfExists(true);
       request.setNeedResult(false);
-      client.changeExactlyOnce(
-          table,
-          "drop partitions of " + table,
-          ChangeStep.of(ChangeStep.Kind.PARTITIONS_DROPPED, table, names.get(from)),
-          c -> c.drop_partitions_req(request));
+      catalog
+          .router()
+          .changeExactlyOnce(
+              table,
+              "drop partitions of " + table,
+              ChangeStep.of(ChangeStep.Kind.PARTITIONS_DROPPED, table, names.get(from)),
+              c -> c.drop_partitions_req(request));
     }
   }
 
@@ -653,15 +662,17 @@ public final class CatalogEditor {
         Objects.requireNonNull(edits.get(PartitionNames.buildName(keys, partition.getValues())))
             .accept(partition);
       }
-      client.callAtMostOnce(
-          name,
-          "alter partitions of " + name,
-          ChangeStep.REPEATABLE,
-          c -> {
-            c.alter_partitions_with_environment_context(
-                name.database(), name.table(), batch, keepStatisticsContext());
-            return true;
-          });
+      catalog
+          .router()
+          .callAtMostOnce(
+              name,
+              "alter partitions of " + name,
+              ChangeStep.REPEATABLE,
+              c -> {
+                c.alter_partitions_with_environment_context(
+                    name.database(), name.table(), batch, keepStatisticsContext());
+                return true;
+              });
     }
     alterTable(name, table -> table.putToParameters(stampParameter, UUID.randomUUID().toString()));
   }
@@ -680,15 +691,17 @@ public final class CatalogEditor {
           catalog.runExpectingEvent(
               name,
               () ->
-                  client.callAtMostOnce(
-                      name,
-                      "alter " + name,
-                      ChangeStep.REPEATABLE,
-                      c -> {
-                        c.alter_table_with_environment_context(
-                            name.database(), name.table(), table, environment);
-                        return true;
-                      }));
+                  catalog
+                      .router()
+                      .callAtMostOnce(
+                          name,
+                          "alter " + name,
+                          ChangeStep.REPEATABLE,
+                          c -> {
+                            c.alter_table_with_environment_context(
+                                name.database(), name.table(), table, environment);
+                            return true;
+                          }));
     } finally {
       catalog.invalidate(name);
     }

@@ -87,12 +87,12 @@ public final class DatabaseEditor {
    * @throws NyalaException ACCESS_DENIED if HDFS does not let the user create the directory
    */
   public void create(DatabaseInfo info) {
-    client.remoteDatabases().invalidate(info.name());
+    catalog.router().remoteDatabases().invalidate(info.name());
     if (info.isRemote()) {
-      client.externalCatalogs().requireInMetastore(info.name(), "CREATE REMOTE DATABASE");
+      catalog.externalCatalogs().requireInMetastore(info.name(), "CREATE REMOTE DATABASE");
     }
-    if (client.externalCatalogs().containsDatabase(info.name())) {
-      client.externalCatalogs().createDatabase(info);
+    if (catalog.externalCatalogs().containsDatabase(info.name())) {
+      catalog.externalCatalogs().createDatabase(info);
       return;
     }
     if (tableDirectories.areDirectoriesManagedByMetastore()) {
@@ -149,8 +149,8 @@ public final class DatabaseEditor {
    *     Iceberg REST catalog would be deleted
    */
   public void drop(String name, boolean cascade) {
-    if (client.externalCatalogs().containsDatabase(name)) {
-      client.externalCatalogs().dropDatabase(name);
+    if (catalog.externalCatalogs().containsDatabase(name)) {
+      catalog.externalCatalogs().dropDatabase(name);
       return;
     }
     catalog.invalidateDatabase(name);
@@ -160,7 +160,7 @@ public final class DatabaseEditor {
             // The metastore creates a directory for a remote database too, but never removes it.
             || database.filter(DatabaseInfo::isRemote).isPresent()
             || database.filter(this::containsListedFilesOfOtherDatabase).isPresent();
-    if (!nyalaHandlesFiles && !client.externalCatalogs().tableRootDirectories().isEmpty()) {
+    if (!nyalaHandlesFiles && !catalog.externalCatalogs().tableRootDirectories().isEmpty()) {
       // The metastore deletes the directory for managed tables even if the database has no
       // MANAGEDLOCATION.
       database
@@ -242,7 +242,7 @@ public final class DatabaseEditor {
 
   /** Replaces the comment, owner, parameters and locations of a database. */
   public void alter(DatabaseInfo info) {
-    client.externalCatalogs().requireInMetastore(info.name(), "ALTER DATABASE");
+    catalog.externalCatalogs().requireInMetastore(info.name(), "ALTER DATABASE");
     try {
       client.changeExactlyOnce(
           "alter database " + info.name(),

@@ -79,7 +79,7 @@ public final class MaterializedViewStore {
     for (TableName source : definition.sources()) {
       // The metastore stores a reference to each source table, so a source table cannot be in an
       // external catalog.
-      client
+      catalog
           .externalCatalogs()
           .requireInMetastore(source.database(), "A materialized view over " + source);
     }

@@ -53,7 +53,6 @@ public final class StatisticsWriter {
 
   private static final int MAX_ATTEMPTS = 8;
 
-  private final MetastoreClient client;
   private final MetastoreCatalog catalog;
   private final CatalogEditor editor;
   private final StatisticsStore statisticsStore;
@@ -65,14 +64,11 @@ public final class StatisticsWriter {
    * @param parallelCalls runs metastore calls for several partitions of one table in parallel
    */
   public StatisticsWriter(
-      MetastoreClient client,
-      MetastoreCatalog catalog,
-      CatalogEditor editor,
-      ParallelCalls parallelCalls) {
-    this.client = client;
+      MetastoreCatalog catalog, CatalogEditor editor, ParallelCalls parallelCalls) {
+
     this.catalog = catalog;
     this.editor = editor;
-    this.statisticsStore = new StatisticsStore(client);
+    this.statisticsStore = new StatisticsStore(catalog.router());
     this.parallelCalls = parallelCalls;
   }
 
@@ -209,15 +205,17 @@ public final class StatisticsWriter {
             altered.add(partition);
           }
         }
-        client.callAtMostOnce(
-            name,
-            "alter partitions of " + name,
-            ChangeStep.REPEATABLE,
-            c -> {
-              c.alter_partitions_with_environment_context(
-                  name.database(), name.table(), altered, environment);
-              return true;
-            });
+        catalog
+            .router()
+            .callAtMostOnce(
+                name,
+                "alter partitions of " + name,
+                ChangeStep.REPEATABLE,
+                c -> {
+                  c.alter_partitions_with_environment_context(
+                      name.database(), name.table(), altered, environment);
+                  return true;
+                });
       }
     } finally {
       catalog.invalidate(name);
@@ -361,8 +359,10 @@ public final class StatisticsWriter {
     request.setEngine(StatisticsStore.HIVE_ENGINE_NAME);
     request.setNeedMerge(false);
     try {
-      return client.replaceIdempotently(
-          table, "store column statistics of " + table, c -> c.set_aggr_stats_for(request));
+      return catalog
+          .router()
+          .replaceIdempotently(
+              table, "store column statistics of " + table, c -> c.set_aggr_stats_for(request));
     } catch (NyalaException e) {
       if (!(e.getCause() instanceof MetaException
           || e.getCause() instanceof TApplicationException)) {
@@ -379,12 +379,17 @@ public final class StatisticsWriter {
 
   private void storeColumnStatistics(ColumnStatistics statistics) {
     ColumnStatisticsDesc description = statistics.getStatsDesc();
-    client.replaceIdempotently(
-        new TableName(description.getDbName(), description.getTableName()),
-        "store column statistics of " + description.getDbName() + "." + description.getTableName(),
-        c ->
-            description.isIsTblLevel()
-                ? c.update_table_column_statistics(statistics)
-                : c.update_partition_column_statistics(statistics));
+    catalog
+        .router()
+        .replaceIdempotently(
+            new TableName(description.getDbName(), description.getTableName()),
+            "store column statistics of "
+                + description.getDbName()
+                + "."
+                + description.getTableName(),
+            c ->
+                description.isIsTblLevel()
+                    ? c.update_table_column_statistics(statistics)
+                    : c.update_partition_column_statistics(statistics));
   }
 }

@@ -19,7 +19,6 @@ import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.client.MetastoreCall;
-import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.partition.BucketFileNames;
@@ -58,22 +57,20 @@ import org.slf4j.LoggerFactory;
 public final class TableEditor {
   private static final Logger LOG = LoggerFactory.getLogger(TableEditor.class);
 
-  private final MetastoreClient client;
   private final MetastoreCatalog catalog;
   private final InstantSource clock;
   private final @Nullable TableSnapshot snapshotAtAuthorization;
 
-  public TableEditor(MetastoreClient client, MetastoreCatalog catalog, InstantSource clock) {
-    this(client, catalog, clock, null);
+  public TableEditor(MetastoreCatalog catalog, InstantSource clock) {
+    this(catalog, clock, null);
   }
 
   private TableEditor(
-      MetastoreClient client,
       MetastoreCatalog catalog,
       InstantSource clock,
       @Nullable TableSnapshot snapshotAtAuthorization) {
     this.snapshotAtAuthorization = snapshotAtAuthorization;
-    this.client = client;
+
     this.catalog = catalog;
     this.clock = clock;
   }
@@ -89,7 +86,7 @@ public final class TableEditor {
    * together could give a user access to a URL that only the owner may use.
    */
   public TableEditor withAuthorizedSnapshot(TableSnapshot table) {
-    return new TableEditor(client, catalog, clock, table);
+    return new TableEditor(catalog, clock, table);
   }
 
   private void requireUnchangedSinceAuthorization(Table stored) {
@@ -616,7 +613,7 @@ public final class TableEditor {
           catalog.runExpectingEvent(
               name,
               () -> {
-                client.changeExactlyOnce(name, "alter " + name, step, call);
+                catalog.router().changeExactlyOnce(name, "alter " + name, step, call);
                 return true;
               });
     } catch (NyalaException e) {

@@ -299,6 +299,30 @@ public final class MetastoreObjects {
         parameters);
   }
 
+  /** Builds the object that DESCRIBE prints for a table that the metastore does not store. */
+  public static Table forDisplay(TableSnapshot table) {
+    StorageDescriptor storage = StorageFormats.toStorageDescriptor(table.storage());
+    storage.setCols(toFieldSchemas(table.columns()));
+    storage.setLocation(table.location().isEmpty() ? null : table.location());
+    List<FieldSchema> keys = toFieldSchemas(table.partitionColumns());
+    return table(table.name(), table.owner(), table.kind(), storage, keys, table.parameters());
+  }
+
+  /** Builds the object that DESCRIBE prints for a partition that the metastore does not store. */
+  public static Partition forDisplay(TableSnapshot table, String name) {
+    StorageDescriptor storage = forDisplay(table).getSd();
+    storage.setLocation(table.location() + "/" + name);
+    TableName tableName = table.name();
+    return new Partition(
+        PartitionNames.parseValues(name),
+        tableName.database(),
+        tableName.table(),
+        0,
+        0,
+        storage,
+        Map.of());
+  }
+
   /** Builds the metastore's object for a table or view of any kind. */
   public static Table table(
       TableName name,

@@ -6,7 +6,7 @@ import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.metastore.client.MetastoreClient;
+import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.statistics.ColumnSummary;
 import io.nyala.storage.statistics.HiveColumnStatistics;
 import java.util.Collection;
@@ -49,10 +49,10 @@ public final class StatisticsStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(StatisticsStore.class);
 
-  private final MetastoreClient client;
+  private final CatalogRouter router;
 
-  public StatisticsStore(MetastoreClient client) {
-    this.client = client;
+  public StatisticsStore(CatalogRouter router) {
+    this.router = router;
   }
 
   /**
@@ -126,7 +126,10 @@ public final class StatisticsStore {
       TableSnapshot table, Collection<PartitionSnapshot> partitions, List<String> columns) {
     List<String> existingColumns =
         table.columns().stream().map(Column::name).filter(columns::contains).toList();
-    if (existingColumns.isEmpty() || partitions.isEmpty() || table.isView()) {
+    if (existingColumns.isEmpty()
+        || partitions.isEmpty()
+        || table.isView()
+        || router.sourceByName(table.name()).definedTable(table.name()).isPresent()) {
       return Map.of();
     }
     Map<String, Long> rows = new HashMap<>();
@@ -151,7 +154,7 @@ public final class StatisticsStore {
     TableStatsRequest request =
         new TableStatsRequest(table.name().database(), table.name().table(), columns);
     request.setEngine(HIVE_ENGINE_NAME);
-    return client.callIdempotent(
+    return router.callIdempotent(
         table.name(),
         "read column statistics of " + table.name(),
         c -> c.get_table_statistics_req(request).getTableStats());
@@ -166,6 +169,7 @@ public final class StatisticsStore {
   public Map<String, Map<String, ColumnSummary>> columnStatisticsByPartition(
       TableSnapshot table, Map<String, Long> rows, List<String> columns) {
     Map<String, Map<String, ColumnSummary>> result = new HashMap<>();
+
     if (!table.isPartitioned()) {
       result.put(
           "",
@@ -173,7 +177,7 @@ public final class StatisticsStore {
               fetchTableStatistics(table, columns), rows.getOrDefault("", 0L)));
       return result;
     }
-    client
+    router
         .callIdempotent(
             table.name(),
             "read column statistics of " + table.name(),
@@ -202,7 +206,7 @@ public final class StatisticsStore {
       TableSnapshot table, Collection<String> partitions, List<String> columns) {
     try {
       AggrStats stats =
-          client.callIdempotent(
+          router.callIdempotent(
               table.name(),
               "read column statistics of " + table.name(),
               c -> c.get_aggr_stats_for(partitionStatisticsRequest(table, partitions, columns)));

@@ -14,6 +14,7 @@ import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.ParallelCalls;
 import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.MetastoreFixture;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.metastore.statistics.StatisticsDelta;
@@ -55,7 +56,8 @@ class StatisticsWriterTest {
             .mapToObj(i -> new StatisticsDelta("k=" + i, 0, Set.of(), added))
             .toList();
     MetastoreClient client = metastore.connect();
-    try (MetastoreCatalog catalog = new MetastoreCatalog(client, StorageFixture.config())) {
+    try (MetastoreCatalog catalog =
+        new MetastoreCatalog(MetastoreFixture.router(client), StorageFixture.config())) {
       CatalogEditor editor =
           new CatalogEditor(
               client,
@@ -63,7 +65,7 @@ class StatisticsWriterTest {
               new HdfsAccess(StorageFixture.hadoop()),
               location -> {},
               location -> {});
-      new StatisticsWriter(client, catalog, editor, new ParallelCalls(Runnable::run, 1))
+      new StatisticsWriter(catalog, editor, new ParallelCalls(Runnable::run, 1))
           .updateColumnStatistics(TABLE, changes);
     }
     assertThat(metastore.partitionStatistics()).hasSize(PARTITIONS).containsEntry("k=999", 3);

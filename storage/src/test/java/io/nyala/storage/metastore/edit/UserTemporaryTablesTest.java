@@ -1,21 +1,17 @@
 package io.nyala.storage.metastore.edit;
 
 import static io.nyala.storage.format.testing.StorageFixture.columns;
-import static io.nyala.storage.format.testing.StorageFixture.config;
 import static io.nyala.storage.metastore.model.NewTables.orcTable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.catalog.TableName;
-import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.GuardedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.apache.hadoop.conf.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +22,7 @@ class UserTemporaryTablesTest {
   @TempDir Path directory;
 
   private Path shared;
-  private CoordinatorStorage storage;
+  private TemporaryCatalog storage;
 
   @BeforeEach
   void start() throws IOException {
@@ -34,20 +30,12 @@ class UserTemporaryTablesTest {
     storage = coordinator(shared);
   }
 
-  private CoordinatorStorage coordinator(Path ofUsers) {
-    Configuration hadoop = GuardedFiles.cluster();
-    hadoop.set("hive.metastore.uris", "thrift://localhost:1");
-    return new CoordinatorStorage(
-        hadoop,
-        config(
-            "nyala.storage.commit.directory", "guarded:" + directory.resolve("commits"),
-            "nyala.storage.impersonation.temporary.directory", ofUsers.toString(),
-            "nyala.metastore.locks", "false",
-            "nyala.metastore.retry.duration", "0",
-            "nyala.catalog.events.poll.interval", "0"),
+  private TemporaryCatalog coordinator(Path ofUsers) {
+    return TemporaryCatalog.start(
+        GuardedFiles.cluster(),
         "one",
-        "nyala",
-        FaultPoints.NONE);
+        "guarded:" + directory.resolve("commits"),
+        ofUsers.toString());
   }
 
   @AfterEach
@@ -67,7 +55,7 @@ class UserTemporaryTablesTest {
   }
 
   private Path place(TableName name) {
-    String location = storage.catalog().openSnapshot().table(name).orElseThrow().location();
+    String location = storage.catalog().table(name).orElseThrow().location();
     return Path.of(location.substring("guarded:".length()));
   }
 
@@ -114,7 +102,7 @@ class UserTemporaryTablesTest {
     Path alive = place(create(Optional.empty()));
     storage.temporaryMetastore().removeUnusedDirectories();
     assertThat(alive).exists();
-    try (CoordinatorStorage restarted = coordinator(shared)) {
+    try (TemporaryCatalog restarted = coordinator(shared)) {
       GuardedFiles.close("ann", left);
       restarted.temporaryMetastore().removeUnusedDirectories();
       assertThat(left).exists();

@@ -13,6 +13,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableStatistics;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.metastore.InMemoryMetastore;
+import io.nyala.storage.metastore.MetastoreFixture;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.util.List;
@@ -78,7 +79,7 @@ class StatisticsStoreTest {
         IntStream.range(0, 3_000).mapToObj(i -> partition("k=" + i, Map.of())).toList();
     assertThatThrownBy(
             () ->
-                new StatisticsStore(client)
+                new StatisticsStore(MetastoreFixture.router(client))
                     .read(table(columns("k", DataType.INT)), many, List.of("a")))
         .hasMessageContaining("did not answer (read column statistics of default.t)");
   }

@@ -23,14 +23,8 @@ public final class SystemDatabasePolicies {
 
   /** Returns whether an object is the system database or belongs to it. */
   public static boolean isSystemObject(SecurableObject object) {
-    return object instanceof SecurableObject.DatabaseObject database
-            && SystemDatabase.isSystemDatabase(database.database())
-        || object instanceof SecurableObject.TableObject table
-            && SystemDatabase.isSystemDatabase(table.database())
-        || object instanceof SecurableObject.ColumnObject column
-            && SystemDatabase.isSystemDatabase(column.database())
-        || object instanceof SecurableObject.FunctionObject function
-            && SystemDatabase.isSystemDatabase(function.database());
+    return object instanceof SecurableObject.InDatabase member
+        && SystemDatabase.isSystemDatabase(member.database());
   }
 
   /**

@@ -4,7 +4,7 @@ import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
 import io.nyala.security.ranger.policy.TagMatch;
-import io.nyala.spi.catalog.SystemDatabase;
+import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -164,7 +164,8 @@ final class DelegatedAdministration {
     // policies that name that database explicitly can give the right to grant access to the
     // database.
     boolean isSystemDatabase =
-        SystemDatabase.isSystemDatabase(String.valueOf(resource.get("database")));
+        SystemDatabasePolicies.isSystemObject(
+            new DatabaseObject(String.valueOf(resource.get("database"))));
     Set<String> undelegatedAccesses = new HashSet<>(accesses);
     for (RangerPolicy policy : policies) {
       PolicyJson.fillAbsentLists(policy);
