@@ -2,6 +2,7 @@ package io.nyala.storage;
 
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.storage.acid.table.AcidFormat;
+import io.nyala.storage.acid.table.AcidWrites;
 import io.nyala.storage.commit.AcidWriter;
 import io.nyala.storage.commit.CommitSteps;
 import io.nyala.storage.commit.DeferredDeletions;
@@ -57,7 +58,9 @@ import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.edit.WriteEvents;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.plain.PlainFormat;
+import io.nyala.storage.plain.PlainWrites;
 import io.nyala.storage.remote.table.RemoteFormat;
+import io.nyala.storage.remote.table.RemoteWrites;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.FileListings;
 import io.nyala.storage.split.SplitPlanner;
@@ -94,7 +97,6 @@ public final class CoordinatorStorage implements AutoCloseable {
   private final IcebergCatalog icebergCatalog;
   private final RestCatalogs restCatalogs;
   private final RestTables restTables;
-  private final IcebergWriter icebergWriter;
   private final ConstraintStore constraints;
   private final FunctionStore functions;
   private final ConnectorStore connectors;
@@ -213,7 +215,6 @@ public final class CoordinatorStorage implements AutoCloseable {
     ParallelCalls parallel =
         new ParallelCalls(ioPools.executorForHost(""), CONCURRENT_COMMIT_CALLS);
     this.statisticsWriter = new StatisticsWriter(catalog.metastore(), catalogEditor, parallel);
-    this.icebergWriter = new IcebergWriter(icebergCatalog, iceberg, hdfs, config, parallel);
     this.splitPlanner = new SplitPlanner(config);
     this.compactionWorkers =
         new CompactionWorkers(
@@ -253,8 +254,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     MarkClaimResolver outcomes =
         new MarkClaimResolver(
             commitLog, writeTransactions, acidWriterTransactions, work, catalog.metastore());
-    this.tableMarks =
-        new TableMarks(steps, outcomes, catalog.metastore(), tableEditor, icebergCatalog, faults);
+    this.tableMarks = new TableMarks(steps, outcomes, catalog.metastore(), tableEditor, faults);
     this.directoryMoves =
         new DirectoryMoves(hdfs, commitLog, catalog.metastore(), tableEditor, locks, work, faults);
     this.smallFileMerger = new SmallFileMerger(catalog, writeTransactions, hdfs, config, ioPools);
@@ -268,10 +268,19 @@ public final class CoordinatorStorage implements AutoCloseable {
             acidWriterTransactions,
             new AbandonedLockSweeper(metastoreClient, locks, user, coordinator),
             commitLog);
-    formats.register(new PlainFormat(splitPlanner));
-    formats.register(new AcidFormat(splitPlanner));
-    formats.register(new RemoteFormat(remoteTableStorage.tables()));
-    formats.register(new IcebergFormat(iceberg, splitPlanner));
+    formats.register(
+        new PlainFormat(splitPlanner, new PlainWrites(writeTransactions, catalog, tableMarks)));
+    formats.register(new AcidFormat(splitPlanner, new AcidWrites(acidWriter, catalog, tableMarks)));
+    formats.register(
+        new RemoteFormat(
+            remoteTableStorage.tables(), new RemoteWrites(remoteTableStorage.tables())));
+    formats.register(
+        new IcebergFormat(
+            iceberg,
+            splitPlanner,
+            new IcebergWriter(
+                icebergCatalog,
+                new IcebergWriter.Services(iceberg, hdfs, config, parallel, tableMarks))));
   }
 
   /** Returns the registry of the kinds of tables. */
@@ -370,11 +379,6 @@ public final class CoordinatorStorage implements AutoCloseable {
   /** Returns the service that renames and drops the tables of Iceberg REST catalogs. */
   public RestTables restTables() {
     return restTables;
-  }
-
-  /** Returns the service through which statements write rows to Iceberg tables. */
-  public IcebergWriter icebergWriter() {
-    return icebergWriter;
   }
 
   public ConstraintStore constraints() {

@@ -27,10 +27,10 @@ public interface BatchCompiler {
       Function<StatementScope, CompiledStatement> compiler);
 
   /**
-   * Compiles a statement that merges the small files of an Iceberg table.
+   * Compiles a statement that merges the small files of a table by copying their rows.
    *
    * @param minFiles the number of small files that a partition must have to be merged
    */
-  CompiledStatement compileIcebergFileMerge(
+  CompiledStatement compileSmallFileRewrite(
       StatementScope scope, TableSnapshot table, long smallFileBytes, int minFiles);
 }

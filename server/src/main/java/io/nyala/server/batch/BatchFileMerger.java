@@ -9,9 +9,9 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.session.CancellationToken;
@@ -106,7 +106,7 @@ public final class BatchFileMerger {
                       scope
                           .snapshot()
                           .table(batch.target())
-                          .filter(table -> !table.isRemote())
+                          .filter(table -> table.has(TableCapability.FILES))
                           .filter(FileMerges::permitsAutomaticMerges)
                           .map(table -> compileMerge(scope, table, batch))
                           .orElseGet(BatchFileMerger::noOpStatement))
@@ -139,12 +139,12 @@ public final class BatchFileMerger {
       StatementScope scope, TableSnapshot table, CommittedBatch batch) {
     List<WrittenFile> written = batch.files();
     StatementContext context = scope.context();
-    if (table.isIceberg()) {
+    if (table.has(TableCapability.FILE_REWRITES)) {
       // Finding the small files reads all manifests, so the search does not run after every batch.
       // The merge runs as a query with the user's privileges, so the user must be allowed to read
       // the table.
       return batch.number() % MIN_FILES_TO_MERGE == 0 && context.mayReadAllData(table)
-          ? compiler.compileIcebergFileMerge(
+          ? compiler.compileSmallFileRewrite(
               scope,
               table,
               fileMerges.smallFileBytes(context.session().settings()),
@@ -154,7 +154,7 @@ public final class BatchFileMerger {
     if (written.isEmpty()) {
       return noOpStatement();
     }
-    if (table.transactionalType() != TransactionalType.NONE) {
+    if (table.has(TableCapability.METASTORE_TRANSACTIONS)) {
       return CatalogStatementFactory.cancellableAction(
           unused -> requestCompactions(scope, table, written));
     }

@@ -9,10 +9,12 @@ import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
+import io.nyala.server.write.WriteRunner;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -40,6 +42,7 @@ final class ImportCompiler {
 
   private final CoordinatorStorage storage;
   private final TableStatements tableStatements;
+  private final WriteRunner runner;
   private final RowRewriter rewriter;
   private final StatementScope scope;
   private final StatementContext context;
@@ -48,11 +51,13 @@ final class ImportCompiler {
   ImportCompiler(
       CoordinatorStorage storage,
       TableStatements tableStatements,
+      WriteRunner runner,
       RowRewriter rewriter,
       StatementScope scope,
       ImportTable statement) {
     this.storage = storage;
     this.tableStatements = tableStatements;
+    this.runner = runner;
     this.rewriter = rewriter;
     this.scope = scope;
     this.context = scope.context();
@@ -142,6 +147,7 @@ final class ImportCompiler {
     TableImport tableImport =
         new TableImport(
             storage,
+            runner,
             scope,
             source,
             keepsFilesUnchanged ? Optional.empty() : analyzeRewriteQuery(source, table.name(), ""));
@@ -151,7 +157,7 @@ final class ImportCompiler {
   private CompiledStatement compileImportIntoExistingTable(
       ImportSource source, QualifiedName name) {
     TableSnapshot table = context.authorizedLoadTarget(context.resolve(name));
-    if (table.isIceberg()
+    if (!table.has(TableCapability.HIVE_PARTITIONS)
         || table.parameters().containsKey(RemoteTableKind.HANDLER_PARAMETER)
         || StorageFormats.kindOfFiles(table.storage()) == StorageFormat.Kind.UNSUPPORTED) {
       throw new NyalaException(
@@ -175,7 +181,7 @@ final class ImportCompiler {
     // Imported files may violate the table's bucketing or constraints. If the table has either, the
     // rows are therefore rewritten, as in LOAD DATA.
     boolean keepsFilesUnchanged =
-        table.transactionalType() == TransactionalType.NONE
+        table.has(TableCapability.PLAIN_DIRECTORIES)
             && table.buckets().isEmpty()
             && context.snapshot().insertRules(table).equals(InsertRules.NONE)
             && source.hasFilesCompatibleWith(
@@ -183,6 +189,7 @@ final class ImportCompiler {
     String insert = "INSERT INTO " + quoteName(context.qualify(name)) + " ";
     return new TableImport(
             storage,
+            runner,
             scope,
             source,
             keepsFilesUnchanged

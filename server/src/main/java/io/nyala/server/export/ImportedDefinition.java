@@ -10,11 +10,9 @@ import io.nyala.planner.parser.DefinitionStatement.TransactionalKeyword;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.QualifiedName;
-import io.nyala.server.ddl.table.TransactionalTypeChooser;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.storage.export.ExportedTable;
 import java.util.HashMap;
 import java.util.List;
@@ -36,11 +34,8 @@ final class ImportedDefinition {
       ExportedTable export, QualifiedName name, boolean external, Optional<String> location) {
     TableSnapshot table = export.table();
     Map<String, String> properties = new HashMap<>(table.parameters());
-    if (!external && export.transactionalType() != TransactionalType.NONE) {
-      properties.put(TransactionalTypeChooser.TRANSACTIONAL_KEY, "true");
-      properties.put(
-          TransactionalTypeChooser.TRANSACTIONAL_PROPERTIES_KEY,
-          export.transactionalType() == TransactionalType.FULL ? "default" : "insert_only");
+    if (!external) {
+      properties.putAll(export.transactionalParameters());
     }
     return new CreateTable(
         name,

@@ -2,10 +2,8 @@ package io.nyala.server.export;
 
 import io.nyala.server.access.FilesAsTable;
 import io.nyala.server.statement.StatementScope;
-import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.server.write.OpenTarget;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.spi.source.SinkReport;
-import io.nyala.storage.commit.StagedWrite;
 import java.util.Optional;
 
 /**
@@ -23,24 +21,16 @@ public interface RowRewriter {
    */
   AnalyzedRewriteQuery analyze(StatementScope scope, String text, Optional<FilesAsTable> files);
 
-  /**
-   * A query that has been analysed but has not run yet. {@link #writeToStaging} produces its rows.
-   */
+  /** A query that has been analysed but has not run yet. {@link #fill} produces its rows. */
   @FunctionalInterface
   interface AnalyzedRewriteQuery {
     /**
-     * Runs the query, and writes its rows into the staging directory of {@code write}. That write
-     * must have exactly one target table.
+     * Runs the query, and adds its rows to a target.
      *
-     * @param target a table with the same columns as the query; the new files get this table's
-     *     format
+     * @param target has the same columns as the query; the new files get its table's format
      * @param partitionCount the number of partitions that may be written; replaces the session's
      *     limits on the number of partitions
      */
-    SinkReport writeToStaging(
-        TableSnapshot target,
-        int partitionCount,
-        StagedWrite write,
-        CancellationToken cancellation);
+    void fill(OpenTarget target, int partitionCount, CancellationToken cancellation);
   }
 }

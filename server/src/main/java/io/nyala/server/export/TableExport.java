@@ -9,18 +9,18 @@ import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
+import io.nyala.server.write.OpenTarget;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
-import io.nyala.spi.catalog.SystemDatabase;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -31,15 +31,12 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryTarget;
-import io.nyala.storage.commit.WriteTransaction;
-import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.export.ExportDirectory;
 import io.nyala.storage.export.ExportedTable;
 import io.nyala.storage.export.PortableProperties;
 import io.nyala.storage.export.StagingFileCopier;
 import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.hdfs.HdfsAccess;
-import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
@@ -47,6 +44,8 @@ import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
+import io.nyala.storage.write.TableWrite;
+import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -112,7 +111,7 @@ final class TableExport implements CompiledStatement {
             ? context.snapshot().partitions(table)
             : new PartitionSpecs().requireMatchingPartitions(context, table, statement.partition());
     boolean rewritesRows =
-        table.transactionalType() == TransactionalType.FULL
+        table.has(TableCapability.ROW_CHANGES)
             || !partitionsHaveFormatOfTable()
             || !mayCopyFilesUnchanged();
     if (rewritesRows && SerdeClasses.isRegex(table.storage())) {
@@ -136,9 +135,9 @@ final class TableExport implements CompiledStatement {
     boolean hasOwnFiles =
         !table.isView()
             && !table.isMaterializedView()
-            && !table.isIceberg()
+            && (table.has(TableCapability.PLAIN_DIRECTORIES)
+                || table.has(TableCapability.METASTORE_TRANSACTIONS))
             && !table.parameters().containsKey(RemoteTableKind.HANDLER_PARAMETER)
-            && !SystemDatabase.isSystemDatabase(table.name().database())
             && StorageFormats.kindOfFiles(table.storage()) != StorageFormat.Kind.UNSUPPORTED;
     if (!hasOwnFiles) {
       throw new NyalaException(
@@ -251,40 +250,32 @@ final class TableExport implements CompiledStatement {
   @Override
   public long run(ResultConsumer consumer, CancellationToken cancellation) {
     cancellation.check();
-    TableSnapshot target =
+    TableSnapshot files =
         tableOverExportedFiles(DirectoryTarget.pseudoTableName(location), location);
+    WriteTarget target = new WriteTarget(files, context.access().queryId(), WriteTarget.Mode.FILL);
     // The write transaction only supplies a lock and a staging directory, which recovery removes
     // after a crash. The transaction is never committed, because a commit could publish the
     // metadata file before the data files.
-    WriteTransaction write =
+    try (TableWrite write =
         storage
-            .writeTransactions()
-            .begin(
-                List.of(
-                    new WriteTransactionService.Target(target, context.access().queryId(), false)),
-                Set.of(target.name()),
-                hdfs.user(),
-                cancellation,
-                MetastoreLocks.LOCK_TIMEOUT_MILLIS);
-    try {
-      List<WrittenFile> files =
-          rewriteQuery.isPresent()
-              ? rewriteQuery
-                  .get()
-                  .writeToStaging(target, partitions.size(), write, cancellation)
-                  .files()
-              : copyFiles(write.stagingLocation(), cancellation);
+            .formats()
+            .of(files)
+            .writes()
+            .begin(List.of(target), scope.snapshot(), cancellation)) {
+      OpenTarget open = new OpenTarget(target, write, 0, () -> {});
+      rewriteQuery.ifPresent(query -> query.fill(open, partitions.size(), cancellation));
+      List<WrittenFile> written =
+          rewriteQuery.isPresent() ? open.rows().files() : copyFiles(open.location(), cancellation);
       if (!context.mayReadAllData(table)) { // access may have been revoked during the copy
         context.requireOnAllColumns(AccessAction.SELECT, table);
         context.requireNoRowFilterOrMask(AccessAction.SELECT, table);
       }
       directory.requireEmpty();
       cancellation.preventCancellation();
-      directory.publish(exportMetadata(), files, write.stagingLocation());
-      scope.listener().log("Exported " + files.size() + " files of " + nameInStatement);
+      directory.publish(exportMetadata(), written, open.location());
+      scope.listener().log("Exported " + written.size() + " files of " + nameInStatement);
       return 0;
     } finally {
-      write.abort();
       storage.catalog().listings().invalidate(location);
     }
   }

@@ -11,6 +11,7 @@ import io.nyala.planner.parser.TableExportStatement.ImportTable;
 import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementSection;
+import io.nyala.server.write.WriteRunner;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.storage.CoordinatorStorage;
@@ -19,12 +20,17 @@ import io.nyala.storage.CoordinatorStorage;
 public final class TableExportStatements {
   private final CoordinatorStorage storage;
   private final TableStatements tableStatements;
+  private final WriteRunner runner;
   private final RowRewriter rewriter;
 
   public TableExportStatements(
-      CoordinatorStorage storage, TableStatements tableStatements, RowRewriter rewriter) {
+      CoordinatorStorage storage,
+      TableStatements tableStatements,
+      WriteRunner runner,
+      RowRewriter rewriter) {
     this.storage = storage;
     this.tableStatements = tableStatements;
+    this.runner = runner;
     this.rewriter = rewriter;
   }
 
@@ -51,6 +57,7 @@ public final class TableExportStatements {
         .handlerRequires(WRITE, UrlObject.class)
         .handleInScope(
             (scope, statement) ->
-                new ImportCompiler(storage, tableStatements, rewriter, scope, statement).compile());
+                new ImportCompiler(storage, tableStatements, runner, rewriter, scope, statement)
+                    .compile());
   }
 }

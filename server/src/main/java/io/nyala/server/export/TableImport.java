@@ -5,11 +5,15 @@ import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
+import io.nyala.server.write.CommitPoint;
+import io.nyala.server.write.WriteRunner;
+import io.nyala.server.write.WriteRunner.Attempt;
+import io.nyala.server.write.WriteRunner.TargetFill;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -17,14 +21,9 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.commit.AcidWriter;
-import io.nyala.storage.commit.StagedWrite;
-import io.nyala.storage.commit.WriteTransaction;
-import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.export.StagingFileCopier;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.TableLock;
-import io.nyala.storage.metastore.WriterTransactions.WriteOperation;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.CatalogEditor.NewPartition;
@@ -33,6 +32,7 @@ import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
+import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +51,7 @@ final class TableImport {
   private static final int MAX_LOCK_PREFIX_LENGTH = 100;
 
   private final CoordinatorStorage storage;
+  private final WriteRunner runner;
   private final StatementScope scope;
   private final StatementContext context;
   private final ImportSource source;
@@ -74,10 +75,12 @@ final class TableImport {
    */
   TableImport(
       CoordinatorStorage storage,
+      WriteRunner runner,
       StatementScope scope,
       ImportSource source,
       Optional<RowRewriter.AnalyzedRewriteQuery> rewriteQuery) {
     this.storage = storage;
+    this.runner = runner;
     this.scope = scope;
     this.context = scope.context();
     this.source = source;
@@ -141,52 +144,39 @@ final class TableImport {
         });
   }
 
-  private void loadRowsInto(TableSnapshot table, CancellationToken cancellation) {
-    StagedWrite write = beginExclusiveWrite(table, cancellation);
-    try {
-      List<PartitionSnapshot> targets = requireEmptyTargetPartitions(table);
-      SinkReport report =
-          rewriteQuery.isPresent()
-              ? rewriteQuery.get().writeToStaging(table, targets.size(), write, cancellation)
-              : copyFiles(table, write.stagingLocation(0), cancellation);
-      cancellation.check();
-      mayHaveLeftChanges = true;
-      storage
-          .tableEditor()
-          .addColumnTags(
-              table.name(),
-              context.user(),
-              source.missingTags(table.name(), new TableTags(table.parameters())));
-      commit(table, write, report, targets);
-      scope.listener().log("Imported " + report.files().size() + " files");
-    } finally {
-      write.abort(); // does nothing after a commit
-      storage.catalog().invalidate(table);
-    }
-  }
-
   /**
-   * Begins the write, and locks the table against all other writers. The target partitions
-   * therefore stay empty until the import commits.
+   * Writes and commits the rows. The write locks the table against all other writers. The target
+   * partitions therefore stay empty until the import commits.
    */
-  private StagedWrite beginExclusiveWrite(TableSnapshot table, CancellationToken cancellation) {
-    String queryId = context.access().queryId();
-    return table.transactionalType() == TransactionalType.NONE
-        ? storage
-            .writeTransactions()
-            .begin(
-                List.of(new WriteTransactionService.Target(table, queryId, false)),
-                Set.of(table.name()),
-                context.hdfsUser(table.name()),
-                cancellation,
-                MetastoreLocks.LOCK_TIMEOUT_MILLIS)
-        : storage
-            .acidWriter()
-            .begin(
-                List.of(new AcidWriter.Destination(table, queryId, WriteOperation.OVERWRITE, "")),
-                scope.snapshot(),
-                cancellation,
-                MetastoreLocks.LOCK_TIMEOUT_MILLIS);
+  private void loadRowsInto(TableSnapshot table, CancellationToken cancellation) {
+    WriteTarget target =
+        new WriteTarget(table, context.access().queryId(), WriteTarget.Mode.FILL)
+            .withMissingTags(
+                () -> source.missingTags(table.name(), new TableTags(table.parameters())));
+    List<PartitionSnapshot> partitions = new ArrayList<>();
+    TargetFill fill =
+        new TargetFill(
+            target,
+            open -> {
+              partitions.addAll(requireEmptyTargetPartitions(table));
+              rewriteQuery.ifPresentOrElse(
+                  query -> query.fill(open, partitions.size(), cancellation),
+                  () -> open.add(copyFiles(table, open.location(), cancellation), List.of()));
+              return 0;
+            });
+    CommitPoint commitPoint = new CommitPoint();
+    try {
+      List<WrittenFile> files =
+          runner
+              .run(List.of(fill), new Attempt(scope, cancellation, commitPoint))
+              .get(0)
+              .rows()
+              .files();
+      addEmptyPartitions(table, files, partitions);
+      scope.listener().log("Imported " + files.size() + " files");
+    } finally {
+      mayHaveLeftChanges = commitPoint.isPassed();
+    }
   }
 
   /**
@@ -216,7 +206,7 @@ final class TableImport {
       List<List<DataFile>> files = current.files(table, checked);
       for (int i = 0; i < checked.size(); i++) {
         if (!files.get(i).isEmpty()) {
-          hasRowsOfOtherWriters = table.transactionalType() != TransactionalType.NONE;
+          hasRowsOfOtherWriters = table.has(TableCapability.METASTORE_TRANSACTIONS);
           throw notEmptyError(table, checked.get(i));
         }
       }
@@ -257,15 +247,10 @@ final class TableImport {
     return new SinkReport(copies.copyAll(cancellation), List.of());
   }
 
-  /**
-   * Commits the files. The commit adds only the partitions that have files, so this method adds the
-   * empty partitions afterwards.
-   */
-  private void commit(
-      TableSnapshot table, StagedWrite write, SinkReport report, List<PartitionSnapshot> targets) {
-    write.commit(List.of(new WriteTransaction.TargetOutput(report, "")));
-    Set<String> filled =
-        Set.copyOf(report.files().stream().map(WrittenFile::partitionName).toList());
+  /** Adds the partitions without files, which the commit has left out. */
+  private void addEmptyPartitions(
+      TableSnapshot table, List<WrittenFile> files, List<PartitionSnapshot> targets) {
+    Set<String> filled = Set.copyOf(files.stream().map(WrittenFile::partitionName).toList());
     List<PartitionSnapshot> empty =
         targets.stream().filter(target -> !filled.contains(target.name())).toList();
     if (table.isPartitioned() && !empty.isEmpty()) {

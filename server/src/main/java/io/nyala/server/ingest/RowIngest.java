@@ -193,7 +193,9 @@ public final class RowIngest {
           Map<String, String> marks =
               batch.isKeyed()
                   ? storage
-                      .tableMarks()
+                      .formats()
+                      .of(target.table())
+                      .writes()
                       .readMarks(
                           target.table(), context.hdfsUser(batch.table()), new CancellationToken())
                   : Map.of();

@@ -22,6 +22,7 @@ import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.kafka.KafkaHandler;
 import io.nyala.storage.kafka.TopicOffsets;
 import io.nyala.storage.kafka.TopicOffsets.Range;
+import io.nyala.storage.table.TableFormats;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.HashMap;
@@ -43,11 +44,11 @@ final class LandingSources {
   private static final List<String> POSITION_COLUMNS =
       List.of("__partition", "__offset", "__timestamp");
 
-  private final TableMarks tableMarks;
+  private final TableFormats formats;
   private final RemoteTableAccess remoteAccess;
 
   LandingSources(CoordinatorStorage storage) {
-    this.tableMarks = storage.tableMarks();
+    this.formats = storage.formats();
     this.remoteAccess = new RemoteTableAccess(storage);
   }
 
@@ -108,7 +109,10 @@ final class LandingSources {
       TableSnapshot target,
       CancellationToken cancellation) {
     Map<String, String> current =
-        tableMarks.readMarks(target, scope.context().hdfsUser(target.name()), cancellation);
+        formats
+            .of(target)
+            .writes()
+            .readMarks(target, scope.context().hdfsUser(target.name()), cancellation);
     RemoteTable table = RemoteTable.of(source);
     KafkaHandler kafka = authorizedKafkaHandler(scope, table);
     TopicOffsets offsets = kafka.committedOffsetRanges(table);

@@ -29,8 +29,9 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.TableMarks;
-import io.nyala.storage.iceberg.IcebergCaller;
 import io.nyala.storage.marks.WriteMarks;
+import io.nyala.storage.table.TableFormats;
+import io.nyala.storage.write.WriteTarget;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -57,7 +58,7 @@ public final class LandingStatements {
               new ResultColumn("lag", DataType.BIGINT, ""),
               new ResultColumn("state", DataType.STRING, "")));
 
-  private final TableMarks tableMarks;
+  private final TableFormats formats;
   private final LandingSources sources;
   private final LandingInsertCompiler insertCompiler;
   private final BatchFileMerger fileMerger;
@@ -66,7 +67,7 @@ public final class LandingStatements {
       CoordinatorStorage storage,
       LandingInsertCompiler insertCompiler,
       BatchFileMerger fileMerger) {
-    this.tableMarks = storage.tableMarks();
+    this.formats = storage.formats();
     this.sources = new LandingSources(storage);
     this.insertCompiler = insertCompiler;
     this.fileMerger = fileMerger;
@@ -188,7 +189,7 @@ public final class LandingStatements {
                 cancellation,
                 () -> {
                   Map<String, String> current =
-                      tableMarks.readMarks(target, hdfsUser, cancellation);
+                      formats.of(target).writes().readMarks(target, hdfsUser, cancellation);
                   return current.containsKey(name)
                       ? WriteMarks.NONE.andRemove(name, current.get(name))
                       : WriteMarks.NONE;
@@ -205,14 +206,16 @@ public final class LandingStatements {
       CancellationToken cancellation,
       Supplier<WriteMarks> change) {
     StatementContext context = scope.context();
-    IcebergCaller caller =
-        new IcebergCaller(
-            context.hdfsUser(target.name()), context.access().queryId(), cancellation);
+    WriteTarget marked =
+        new WriteTarget(target, context.access().queryId(), WriteTarget.Mode.APPEND);
     for (int attempt = 1; ; attempt++) {
       try {
         WriteMarks changed = cancellation.runInterruptibly(change);
         if (!changed.isEmpty()) {
-          tableMarks.changeMarks(target, changed, caller);
+          formats
+              .of(target)
+              .writes()
+              .changeMarks(marked, changed, context.hdfsUser(target.name()), cancellation);
         }
         return;
       } catch (NyalaException e) {

@@ -5,8 +5,8 @@ import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
 import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -213,7 +213,7 @@ public final class FileMerges {
       String property = table.parameters().getOrDefault(AUTO_MERGE_PROPERTY, "");
       if (write.files().isEmpty()
           || !permitsAutomaticMerges(table)
-          || table.transactionalType() != TransactionalType.NONE
+          || !table.has(TableCapability.PLAIN_DIRECTORIES)
           || table.isMaterializedView()
           || DirectoryTarget.isDirectoryTarget(table.name())
           || merger.whyNotMergeable(table).isPresent()) {

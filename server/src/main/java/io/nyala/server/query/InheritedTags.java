@@ -5,6 +5,7 @@ import io.nyala.planner.analyzer.Analysis.ReadTable;
 import io.nyala.planner.logical.ColumnLineage.SourceColumn;
 import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
@@ -97,7 +98,7 @@ final class InheritedTags {
    */
   private static Set<String> sourceTags(TableSnapshot source, String name, TagPolicies policies) {
     Set<String> tags = new TreeSet<>(policies.tagsOfColumn(source, name));
-    if (source.isIceberg()
+    if (source.has(TableCapability.TIME_TRAVEL)
         && source.columns().stream().noneMatch(column -> column.name().equals(name))) {
       source.columns().forEach(column -> tags.addAll(policies.tagsOfColumn(source, column.name())));
     }

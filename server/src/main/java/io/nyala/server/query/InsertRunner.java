@@ -5,7 +5,7 @@ import io.nyala.planner.analyzer.table.AccessDecisions;
 import io.nyala.planner.authorization.GrantedAccess;
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.plan.PlannedQuery;
-import io.nyala.server.access.RemoteTableAccess;
+import io.nyala.planner.plan.PlannedScan;
 import io.nyala.server.lineage.LineageCapture;
 import io.nyala.server.merge.FileMerges;
 import io.nyala.server.query.QueryPlans.ReadPlan;
@@ -14,35 +14,37 @@ import io.nyala.server.query.execution.QueryRunner.RunReport;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
-import io.nyala.server.statement.StatementSession;
+import io.nyala.server.statement.StatementScope;
+import io.nyala.server.write.CommitPoint;
+import io.nyala.server.write.OpenTarget;
+import io.nyala.server.write.WriteRunner;
+import io.nyala.server.write.WriteRunner.Attempt;
+import io.nyala.server.write.WriteRunner.TargetFill;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.plan.SinkReportCodec;
+import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.spi.session.ChangeGate;
-import io.nyala.spi.source.AcidWrite;
+import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SinkReport;
+import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.commit.AcidWriter;
-import io.nyala.storage.commit.StagedWrite;
-import io.nyala.storage.commit.TableMarks;
-import io.nyala.storage.commit.WriteTransaction;
-import io.nyala.storage.commit.WriteTransactionService;
+import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.format.ColumnView;
-import io.nyala.storage.marks.WriteMarks;
-import io.nyala.storage.metastore.MetastoreLocks;
-import io.nyala.storage.metastore.edit.TableEditor;
-import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.format.OutputCompression;
 import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.write.TableWrite;
+import io.nyala.storage.write.WriteProtocol;
+import io.nyala.storage.write.WriteTarget;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -54,63 +56,48 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Runs the query of a statement that writes rows, such as INSERT, and stores the rows in a table.
- * The runner locks the table, writes files to a staging directory, and commits the files.
- * Thread-safe.
+ * Runs the queries of statements that write rows, such as INSERT, and passes their output to the
+ * {@link WriteRunner}. Thread-safe.
  */
 final class InsertRunner {
-
-  private final Catalog catalog;
-  private final WriteTransactionService nonAcidWriter;
-  private final AcidWriter acidWriter;
-  private final TableMarks tableMarks;
-  private final TableEditor editor;
+  private final WriteRunner writeRunner;
   private final FileMerges fileMerges;
   private final QueryPlans plans;
   private final QueryRunner queryRunner;
   private final InstantSource clock;
-  private final RemoteTableAccess remoteAccess;
 
   InsertRunner(
-      CoordinatorStorage storage, QueryPlans plans, QueryRunner queryRunner, InstantSource clock) {
-    this.catalog = storage.catalog();
-    this.nonAcidWriter = storage.writeTransactions();
-    this.acidWriter = storage.acidWriter();
-    this.tableMarks = storage.tableMarks();
-    this.editor = storage.tableEditor();
-    this.fileMerges = new FileMerges(storage);
+      WriteRunner writeRunner,
+      FileMerges fileMerges,
+      QueryPlans plans,
+      QueryRunner queryRunner,
+      InstantSource clock) {
+    this.writeRunner = writeRunner;
+    this.fileMerges = fileMerges;
     this.plans = plans;
     this.queryRunner = queryRunner;
     this.clock = clock;
-    this.remoteAccess = new RemoteTableAccess(storage);
   }
 
-  /**
-   * The source of the rows of one write: the analysed query and the context in which it runs.
-   *
-   * @param marks the write marks: small named values that are committed with the rows, so that a
-   *     repeated write can be detected
-   */
-  record WriteSource(
-      Analysis analysis,
-      PlannerContext context,
-      QuerySnapshot snapshot,
-      StatementSession session,
-      ExecutionListener listener,
-      WriteMarks marks) {
-    WriteSource(
-        Analysis analysis,
-        PlannerContext context,
-        QuerySnapshot snapshot,
-        StatementSession session,
-        ExecutionListener listener) {
-      this(analysis, context, snapshot, session, listener, WriteMarks.NONE);
+  /** The source of the rows of one write: the analysed query and the context in which it runs. */
+  record WriteSource(Analysis analysis, PlannerContext context, StatementScope scope) {
+    QuerySnapshot snapshot() {
+      return scope.snapshot();
+    }
+
+    ExecutionListener listener() {
+      return scope.listener();
     }
 
     SessionSettings settings() {
-      return session.settings();
+      return scope.context().session().settings();
+    }
+
+    String queryId() {
+      return context.constants().queryId();
     }
   }
 
@@ -122,184 +109,74 @@ final class InsertRunner {
   PrivilegeCheck privilegeCheck(List<WriteSource> sources) {
     return new PrivilegeCheck(
         sources.stream().map(source -> source.analysis().grantedAccess()).toList(),
-        sources.get(0).session(),
+        sources.get(0).scope().context().session(),
         clock);
   }
 
-  /** A write target, paired with the query that produces its rows. */
-  record PlannedWrite(WriteTarget target, WriteSource source) {
-    String queryId() {
-      return source.context().constants().queryId();
+  /**
+   * A write target, paired with the query that produces its rows.
+   *
+   * @param copy the query of {@link WriteProtocol#copyQuery}, if the write needs one
+   */
+  record PlannedWrite(WriteTarget target, WriteSource source, Optional<WriteSource> copy) {
+    PlannedWrite(WriteTarget target, WriteSource source) {
+      this(target, source, Optional.empty());
+    }
+
+    Stream<WriteSource> sources() {
+      return Stream.concat(Stream.of(source), copy.stream());
     }
   }
 
   /**
-   * Writes the rows of one query into one target, see {@link #write(List, CancellationToken,
-   * CommitPoint)}.
+   * Runs several queries, writes the rows of each into its target, and commits them.
    *
-   * @return number of rows written
-   */
-  long write(
-      WriteTarget target,
-      WriteSource source,
-      CancellationToken cancellation,
-      CommitPoint commitPoint) {
-    return write(List.of(new PlannedWrite(target, source)), cancellation, commitPoint);
-  }
-
-  /**
-   * Runs several queries, and writes the rows of each into its target. All rows go to staging
-   * directories first. The commit then changes either all targets or none.
-   *
-   * @param commitPoint is marked as passed just before the changes become visible; after that, the
+   * @param commitPoint is marked as passed when the changes may be visible; after that, the
    *     statement cannot be retried
    * @return number of rows written
    */
   long write(List<PlannedWrite> writes, CancellationToken cancellation, CommitPoint commitPoint) {
-    if (writes.stream().anyMatch(write -> write.target().table().isRemote())) {
-      return new RemoteInsert(this, plans, remoteAccess).write(writes, cancellation, commitPoint);
+    WriteSource first = writes.get(0).source();
+    List<TargetFill> fills = new ArrayList<>();
+    for (PlannedWrite write : writes) {
+      WriteTarget target =
+          write.target().withMissingTags(() -> missingTags(write.target(), write.source()));
+      fills.add(new TargetFill(target, open -> fill(open, write, 0, cancellation)));
     }
-    StagedWrite stagedWrite = beginStagedWrite(writes, cancellation);
-    try {
-      WriteMarks marks = writes.get(0).source().marks();
-      if (!marks.isEmpty()) {
-        stagedWrite.attachMarkUpdate(
-            tableMarks.prepareUpdate(writes.get(0).target().table().name(), marks));
-      }
-      List<StagedRows> staged = new ArrayList<>();
-      for (int i = 0; i < writes.size(); i++) {
-        staged.add(
-            writeToStaging(
-                writes.get(i),
-                stagedWrite.stagingLocation(i),
-                stagedWrite.acidWrite(i),
-                cancellation));
-      }
-      cancellation.check();
-      for (int i = 0; i < writes.size(); i++) {
-        recheckPrivileges(writes.get(i).source(), staged.get(i).access());
-      }
-      commitPoint.markPassed();
-      writes.forEach(this::inheritTags);
-      List<WriteTransaction.TargetOutput> outputs =
-          staged.stream().map(StagedRows::output).toList();
-      ChangeGate.current().setRowCountOfNextCommit(stagedWrite.rowCount(outputs));
-      List<WriteTransaction.Result> results = stagedWrite.commit(outputs);
-      long rows = 0;
-      for (int i = 0; i < results.size(); i++) {
-        logRowCounts(writes.get(i).target(), results.get(i), writes.get(i).source().listener());
-        rows += results.get(i).rows();
-        writes.get(i).source().listener().onFilesCommitted(staged.get(i).output().report().files());
-      }
-      mergeSmallFiles(writes, staged);
-      return rows;
-    } finally {
-      // After a successful commit, abort() does nothing.
-      stagedWrite.abort();
-      writes.forEach(write -> catalog.invalidate(write.target().table()));
-    }
-  }
-
-  /**
-   * Checks that the user still has the privileges that were needed to read the source rows of a
-   * write.
-   */
-  void recheckPrivileges(WriteSource source, GrantedAccess access) {
-    new PrivilegeCheck(List.of(access), source.session(), clock).run();
-  }
-
-  private void mergeSmallFiles(List<PlannedWrite> writes, List<StagedRows> staged) {
+    List<OpenTarget> committed =
+        writeRunner.run(fills, new Attempt(first.scope(), cancellation, commitPoint));
     Map<TableName, FileMerges.CommittedWrite> tables = new LinkedHashMap<>();
-    for (int i = 0; i < writes.size(); i++) {
-      PlannedWrite write = writes.get(i);
-      TableSnapshot table = write.target().table();
+    for (OpenTarget open : committed) {
+      TableSnapshot table = open.target().table();
+      logRowCounts(open.target(), open.rows(), first.listener());
+      first.listener().onFilesCommitted(open.rows().files());
       tables
           .computeIfAbsent(
               table.name(),
               name ->
                   new FileMerges.CommittedWrite(
-                      table, write.queryId(), hdfsUser(write), new ArrayList<>()))
+                      table,
+                      open.target().queryId(),
+                      first.snapshot().hdfsUser(name),
+                      new ArrayList<>()))
           .files()
-          .addAll(staged.get(i).output().report().files());
+          .addAll(open.rows().files());
     }
-    tables
-        .values()
-        .forEach(write -> fileMerges.mergeAfterWrite(write, writes.get(0).source().settings()));
-  }
-
-  private StagedWrite beginStagedWrite(List<PlannedWrite> writes, CancellationToken cancellation) {
-    if (writes.stream().anyMatch(write -> write.target().isTransactional())) {
-      return acidWriter.begin(
-          writes.stream().map(write -> write.target().toAcidDestination(write.queryId())).toList(),
-          writes.get(0).source().snapshot(),
-          cancellation,
-          MetastoreLocks.LOCK_TIMEOUT_MILLIS);
-    }
-    List<WriteTransactionService.Target> targets =
-        writes.stream()
-            .map(
-                write ->
-                    new WriteTransactionService.Target(
-                        write.target().table(), write.queryId(), write.target().overwrites()))
-            .toList();
-    return nonAcidWriter.begin(
-        targets, hdfsUser(writes.get(0)), cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS);
-  }
-
-  /**
-   * Returns the HDFS user that writes the files. The same HDFS user writes all targets of a
-   * statement.
-   */
-  private static String hdfsUser(PlannedWrite write) {
-    return write.source().snapshot().hdfsUser(write.target().table().name());
-  }
-
-  /**
-   * Returns an access decision that is signed by the coordinator. The decision allows executors to
-   * write to the staging directory as the impersonated HDFS user. Returns empty if impersonation is
-   * not used; executors then write as the service user.
-   */
-  static Optional<AccessDecision> signWriteDecision(
-      WriteSource source, TableName table, String stagingLocation) {
-    PlannerContext context = source.context();
-    String hdfsUser = source.snapshot().hdfsUser(table);
-    return hdfsUser.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            context
-                .accessControl()
-                .signDecision(
-                    AccessDecisions.ofWrite(
-                        context.constants(),
-                        stagingLocation,
-                        hdfsUser,
-                        context.accessControl().policyVersion())));
-  }
-
-  /**
-   * Copies the tags (security classifications) of the source columns to the target columns before
-   * the new rows become visible. If the commit then fails, the table keeps the additional tags.
-   */
-  void inheritTags(PlannedWrite write) {
-    WriteSource source = write.source();
-    if (source.analysis().destination().orElse(null) instanceof Analysis.InsertDirectory) {
-      return;
-    }
-    TableSnapshot table = write.target().table();
-    List<Column> columns = new ArrayList<>(table.columns());
-    columns.addAll(write.target().dynamicPartitionColumns());
-    editor.addColumnTags(
-        table.name(), source.session().identity().user(), missingTags(source, table, columns));
+    tables.values().forEach(write -> fileMerges.mergeAfterWrite(write, first.settings()));
+    return committed.stream().mapToLong(open -> open.rows().count()).sum();
   }
 
   /**
    * Returns the tags (security classifications) that the target columns still lack, by column name.
    * A target column must inherit all tags of its source columns.
-   *
-   * @param columns the target columns, in the order of the query's output
    */
-  static Map<String, Set<String>> missingTags(
-      WriteSource source, TableSnapshot table, List<Column> columns) {
+  private static Map<String, Set<String>> missingTags(WriteTarget target, WriteSource source) {
+    TableSnapshot table = target.table();
+    if (DirectoryTarget.isDirectoryTarget(table.name())) {
+      return Map.of();
+    }
+    List<Column> columns = new ArrayList<>(table.columns());
+    columns.addAll(target.dynamicPartitionColumns());
     return InheritedTags.missingTags(
         table.name(),
         columns,
@@ -310,78 +187,110 @@ final class InsertRunner {
   }
 
   /**
-   * The staged rows of one write, which are not visible yet.
+   * Runs the query of a write, and adds its rows to the target. Returns their number.
    *
-   * @param access the privileges that were needed to read the source rows
-   */
-  private record StagedRows(WriteTransaction.TargetOutput output, GrantedAccess access) {}
-
-  /**
-   * Runs the query, and writes its rows to the staging directory of {@code stagedWrite}. The caller
-   * has begun {@code stagedWrite}, and must commit it.
-   *
-   * @param exemptPartitions the number by which the session's limits on dynamic partitions are
+   * @param extraPartitions the number by which the session's limits on dynamic partitions are
    *     raised for this write
    */
-  SinkReport stageWithoutCommit(
-      PlannedWrite write,
-      StagedWrite stagedWrite,
-      int exemptPartitions,
-      CancellationToken cancellation) {
-    StagedRows staged =
-        writeToStaging(
-            write,
-            stagedWrite.stagingLocation(0),
-            stagedWrite.acidWrite(0),
-            exemptPartitions,
-            cancellation);
-    recheckPrivileges(write.source(), staged.access());
-    return staged.output().report();
-  }
-
-  private StagedRows writeToStaging(
-      PlannedWrite write,
-      String stagingLocation,
-      Optional<AcidWrite> acidWrite,
-      CancellationToken cancellation) {
+  long fill(
+      OpenTarget open, PlannedWrite write, int extraPartitions, CancellationToken cancellation) {
     WriteSource source = write.source();
-    WriteTarget target = write.target();
+    TableSnapshot table = open.target().table();
+    boolean hasHivePartitions = table.has(TableCapability.HIVE_PARTITIONS);
     // The limits on dynamic partitions are meant to restrict the creation of partitions. UPDATE and
     // DELETE only write to existing partitions, so for these statements the limits are raised by
     // the number of existing partitions.
     int exemptPartitions =
-        target.changesRows() ? source.snapshot().partitions(target.table()).size() : 0;
-    return writeToStaging(write, stagingLocation, acidWrite, exemptPartitions, cancellation);
-  }
-
-  private StagedRows writeToStaging(
-      PlannedWrite write,
-      String stagingLocation,
-      Optional<AcidWrite> acidWrite,
-      int exemptPartitions,
-      CancellationToken cancellation) {
-    WriteSource source = write.source();
-    WriteTarget target = write.target();
-    WriteSpec spec =
-        target.toWriteSpec(
-            stagingLocation,
-            source.settings(),
-            signWriteDecision(source, target.table().name(), stagingLocation),
-            acidWrite,
-            exemptPartitions);
+        hasHivePartitions && open.target().changesRows()
+            ? source.snapshot().partitions(table).size()
+            : extraPartitions;
     PlannedQuery planned =
-        plans.planWrite(source.analysis(), spec, source.context(), source.settings(), cancellation);
-    GrantedAccess access = QueryDriver.requiredAccess(source.analysis(), planned);
+        plan(source, open.spec(options(open, source, exemptPartitions)), cancellation);
+    List<GrantedAccess> access = new ArrayList<>();
+    access.add(QueryDriver.requiredAccess(source.analysis(), planned));
+    write.copy().ifPresent(copy -> access.add(copy.analysis().grantedAccess()));
     Set<Integer> hiddenNodes =
         ReadSummary.hiddenPlanNodeIds(planned, source.analysis().grantedAccess());
     ReadPlan readPlan = plans.planSplits(planned, source, hiddenNodes, cancellation);
     ReadSummary.logScans(planned, hiddenNodes, readPlan, source.listener());
-    SinkReport report = run(planned, readPlan, source, cancellation);
-    requireWithinPartitionLimit(report.files(), exemptPartitions, source.settings());
-    return new StagedRows(
-        new WriteTransaction.TargetOutput(
-            report, spec.staticPartition(), target.mode() == WriteTarget.Mode.OVERWRITE_ALL),
-        access);
+    open.beforeQuery(new PrivilegeCheck(access, source.scope().context().session(), clock));
+    SinkReport report =
+        run(planned, readPlan, source, cancellation, open.write()::deleteUnlessCommitted);
+    if (hasHivePartitions) {
+      requireWithinPartitionLimit(report.files(), exemptPartitions, source.settings());
+    }
+    long rows = open.add(report, QueryPlans.scanSpecsOf(planned, table));
+    open.write()
+        .rowCopy()
+        .ifPresent(copy -> copyRows(open, copy, write.copy().orElseThrow(), cancellation));
+    return rows;
+  }
+
+  /** Runs a query from {@link WriteProtocol#copyQuery}, with its scan restricted to some files. */
+  void copyRows(
+      OpenTarget open,
+      TableWrite.RowCopy copy,
+      WriteSource source,
+      CancellationToken cancellation) {
+    PlannedQuery planned =
+        plan(source, copy.spec().apply(signDecision(open, source)), cancellation);
+    PlannedScan scan = planned.scans().get(0);
+    ScanSpec spec = QueryPlans.scanSpecsOf(planned, scan.table()).get(0);
+    var splits = cancellation.runInterruptibly(() -> copy.splits().apply(spec));
+    ReadPlan readPlan =
+        new ReadPlan(Map.of(scan.nodeId(), splits.splits()), Map.of(scan.nodeId(), splits));
+    ReadSummary.logScans(planned, Set.of(), readPlan, source.listener());
+    copy.output()
+        .accept(run(planned, readPlan, source, cancellation, open.write()::deleteUnlessCommitted));
+  }
+
+  private PlannedQuery plan(WriteSource source, WriteSpec spec, CancellationToken cancellation) {
+    return plans.planWrite(
+        source.analysis(), spec, source.context(), source.settings(), cancellation);
+  }
+
+  private static TableWrite.Options options(
+      OpenTarget open, WriteSource source, int exemptPartitions) {
+    SessionSettings settings = source.settings();
+    TableSnapshot table = open.target().table();
+    boolean gathersColumnStatistics =
+        !open.target().changesRows()
+            && settings.booleanValue(SessionSetting.GATHER_STATISTICS)
+            && settings.booleanValue(SessionSetting.GATHER_COLUMN_STATISTICS);
+    long maxPartitions =
+        (long) exemptPartitions + settings.intValue(SessionSetting.MAX_DYNAMIC_PARTITIONS_PER_NODE);
+    return new TableWrite.Options(
+        () -> {
+          Map<String, String> parameters =
+              settings.writeParameters(table.storage(), table.parameters());
+          return settings.booleanValue(SessionSetting.COMPRESS_OUTPUT)
+              ? OutputCompression.withSessionCompression(parameters, settings::get)
+              : parameters;
+        },
+        new StatisticsSpec(gathersColumnStatistics, histogramSketchAccuracy(settings), false),
+        (int) Math.min(maxPartitions, Integer.MAX_VALUE),
+        signDecision(open, source));
+  }
+
+  /**
+   * Returns an access decision that is signed by the coordinator. The decision allows executors to
+   * write to another server, or to write files as the impersonated HDFS user. Returns empty for
+   * files if impersonation is not used; executors then write as the service user.
+   */
+  private static Optional<AccessDecision> signDecision(OpenTarget open, WriteSource source) {
+    TableSnapshot table = open.target().table();
+    boolean writesFiles = table.has(TableCapability.FILES);
+    String hdfsUser = writesFiles ? source.snapshot().hdfsUser(table.name()) : "";
+    AccessControl policies = source.context().accessControl();
+    return writesFiles && hdfsUser.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            policies.signDecision(
+                AccessDecisions.ofWrite(
+                    source.context().constants(),
+                    open.location(),
+                    hdfsUser,
+                    policies.policyVersion())));
   }
 
   /**
@@ -399,7 +308,7 @@ final class InsertRunner {
    *
    * @param onFailure receives the report of the sinks that had finished when the plan failed
    */
-  SinkReport run(
+  private SinkReport run(
       PlannedQuery planned,
       ReadPlan readPlan,
       WriteSource source,
@@ -410,7 +319,7 @@ final class InsertRunner {
         new PlanWithVisibility(
             planned,
             PlanVisibility.isVisible(source.analysis(), planned, source.context()),
-            source.session().temporaryTables());
+            source.scope().context().session().temporaryTables());
     List<ByteBuffer> rows = new ArrayList<>();
     try {
       RunReport report =
@@ -434,12 +343,12 @@ final class InsertRunner {
   }
 
   private static void logRowCounts(
-      WriteTarget target, WriteTransaction.Result result, ExecutionListener listener) {
+      WriteTarget target, TableWrite.Rows result, ExecutionListener listener) {
     if (target.changesRows()) {
-      listener.log(target.table().name() + ": " + result.rows() + " rows changed");
+      listener.log(target.table().name() + ": " + result.count() + " rows changed");
       return;
     }
-    new TreeMap<>(result.rowsByPartition())
+    new TreeMap<>(result.countByPartition())
         .forEach(
             (partition, rows) ->
                 listener.log(

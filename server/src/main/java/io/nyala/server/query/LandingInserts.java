@@ -8,7 +8,9 @@ import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.storage.write.WriteProtocol;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -36,9 +38,9 @@ record LandingInserts(QueryDriver driver, QueryBasedStatements statements)
   }
 
   @Override
-  public CompiledStatement compileIcebergFileMerge(
+  public CompiledStatement compileSmallFileRewrite(
       StatementScope scope, TableSnapshot table, long smallFileBytes, int minFiles) {
     return statements.compileRewriteOfChosenFiles(
-        scope, table, write -> write.planMerge(smallFileBytes, minFiles));
+        scope, table, Optional.of(new WriteProtocol.SmallFileLimits(smallFileBytes, minFiles)));
   }
 }

@@ -16,32 +16,35 @@ import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.statement.StatementScope;
 import io.nyala.server.upload.StatementUpload;
+import io.nyala.server.write.CommitPoint;
+import io.nyala.server.write.OpenTarget;
+import io.nyala.server.write.WriteRunner;
+import io.nyala.server.write.WriteRunner.Attempt;
+import io.nyala.server.write.WriteRunner.TargetFill;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
-import io.nyala.spi.catalog.TableVersion;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.commit.WriteTransaction;
-import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.load.SourceFiles.SourceFile;
 import io.nyala.storage.load.SourceFiles.SourceListing;
 import io.nyala.storage.load.UploadDirectory;
-import io.nyala.storage.marks.WriteMarks;
-import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.model.ReadAffectingParameters;
-import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.PartitionNames;
+import io.nyala.storage.write.WriteProtocol;
+import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -176,7 +179,7 @@ final class LoadStatement {
             // Source and target columns are matched by position. In an Iceberg table, a partition
             // column can precede other columns. If the files lack that column, the positions in the
             // files differ from those in the table.
-            table.isIceberg() ? columnsInFiles() : table.allColumns(),
+            table.has(TableCapability.HIVE_PARTITIONS) ? table.allColumns() : columnsInFiles(),
             new TableTags(table.parameters()));
   }
 
@@ -187,7 +190,7 @@ final class LoadStatement {
   private boolean acceptsFilesUnchanged() {
     boolean loadsSingleDirectory = !table.isPartitioned() || !statement.partition().isEmpty();
     return loadsSingleDirectory
-        && !table.isIceberg()
+        && table.has(TableCapability.HIVE_PARTITIONS)
         && table.buckets().isEmpty()
         && statement.format().isEmpty();
   }
@@ -220,7 +223,7 @@ final class LoadStatement {
   /** Returns whether the files are moved into the table, instead of being read by an INSERT. */
   boolean movesFiles() {
     return removesSourceFiles
-        && table.transactionalType() == TransactionalType.NONE
+        && table.has(TableCapability.PLAIN_DIRECTORIES)
         && !(statement.local() && storage.hdfs().isObjectStore(new Path(table.location())));
   }
 
@@ -264,7 +267,8 @@ final class LoadStatement {
   }
 
   /** Returns the compiled statement that moves the files into the table's directory. */
-  CompiledStatement move(ExecutionListener listener, WriteMarks marks) {
+  CompiledStatement move(WriteRunner runner, StatementScope scope) {
+    ExecutionListener listener = scope.listener();
     String partition =
         statement.partition().isEmpty()
             ? ""
@@ -284,50 +288,51 @@ final class LoadStatement {
                 + (partition.isEmpty() ? "" : " partition (" + partition + ")"));
         boolean replacesAll = statement.overwrite() && partition.isEmpty();
         LineageCapture.reportLoad(sourcePaths, table.name(), replacesAll, listener);
-        move(partition, marks, cancellation);
+        move(partition, runner, new Attempt(scope, cancellation, new CommitPoint()));
         return 0;
       }
     };
   }
 
-  private void move(String partition, WriteMarks marks, CancellationToken cancellation) {
+  private void move(String partition, WriteRunner runner, Attempt attempt) {
     String queryId = context.access().queryId();
+    CancellationToken cancellation = attempt.cancellation();
     List<String> files =
         statement.local()
             ? List.of()
             : sourceListing.files().stream().map(SourceFile::path).toList();
-    WriteTransaction write =
-        storage
-            .writeTransactions()
-            .begin(
-                List.of(
-                    new WriteTransactionService.Target(
-                        table, queryId, statement.overwrite(), files)),
-                hdfsUser,
-                cancellation,
-                MetastoreLocks.LOCK_TIMEOUT_MILLIS);
+    WriteTarget target =
+        new WriteTarget(
+            table,
+            queryId,
+            WriteTarget.Mode.ofInsert(statement.overwrite()),
+            List.of(),
+            () -> tagsToAdd);
+    TargetFill fill =
+        new TargetFill(
+            target,
+            open -> {
+              List<String> staged =
+                  statement.local()
+                      ? sourceFiles.copyInto(open.location(), sourceListing.files(), cancellation)
+                      : open.write().takeFiles();
+              open.add(new SinkReport(checkStagedFiles(staged, partition), List.of()), List.of());
+              return 0;
+            });
+    WriteProtocol protocol = runner.protocolOf(table);
     try {
-      if (!marks.isEmpty()) {
-        write.attachMarkUpdate(storage.tableMarks().prepareUpdate(table.name(), marks));
-      }
-      List<WrittenFile> staged =
-          checkStagedFiles(
-              statement.local()
-                  ? sourceFiles.copyInto(
-                      write.stagingLocation(), sourceListing.files(), cancellation)
-                  : write.stageLoadDataFiles(),
-              partition);
-      storage
-          .tableEditor()
-          .addColumnTags(table.name(), context.access().identity().user(), tagsToAdd);
-      write.commit(staged, partition);
+      OpenTarget committed =
+          runner.run(
+              fill,
+              () ->
+                  protocol.beginLoad(
+                      target, partition, files, attempt.scope().snapshot(), cancellation),
+              attempt);
       new FileMerges(storage)
           .mergeAfterLoad(
-              new FileMerges.CommittedWrite(table, queryId, hdfsUser, staged),
+              new FileMerges.CommittedWrite(table, queryId, hdfsUser, committed.rows().files()),
               context.session().settings());
     } finally {
-      write.abort(); // does nothing after a commit
-      storage.catalog().invalidate(table);
       sourcePaths.forEach(storage.catalog().listings()::invalidate);
     }
   }
@@ -375,7 +380,7 @@ final class LoadStatement {
         statement
             .format()
             .map(TableClauses::toStorageFormat)
-            .orElseGet(this::fileFormatOfTargetTable);
+            .orElseGet(() -> storage.formats().of(table).writes().fileFormat(table, hdfsUser));
     sourceFiles.checkFormatAndCountRows(sourceListing.files(), format.inputFormat());
     Map<String, String> parameters =
         new HashMap<>(new TableTags(Map.of()).parametersWithAddedTags(tagsToAdd));
@@ -401,19 +406,6 @@ final class LoadStatement {
         removesSourceFiles
             ? sourceListing.files().stream().map(SourceFile::path).toList()
             : sourcePaths);
-  }
-
-  private StorageFormat fileFormatOfTargetTable() {
-    if (table.isIceberg()) {
-      return storage
-          .icebergCatalog()
-          .tables()
-          .openSnapshot(hdfsUser, table, TableVersion.CURRENT)
-          .dataFileFormat();
-    }
-    return table.transactionalType() == TransactionalType.NONE
-        ? table.storage()
-        : StorageFormats.withRealFileKind(table.storage());
   }
 
   private TableName sourceTableName() {

@@ -11,7 +11,6 @@ import static io.nyala.spi.security.AccessAction.SELECT;
 import static io.nyala.spi.security.AccessAction.WRITE;
 
 import io.nyala.planner.Planner;
-import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.analyzer.MaterializedViewAnalysis;
 import io.nyala.planner.context.MaterializedViewTrust;
 import io.nyala.planner.context.PlannerContext;
@@ -39,7 +38,6 @@ import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.TableLock;
@@ -52,6 +50,7 @@ import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
 import io.nyala.storage.snapshot.ViewDigests;
+import io.nyala.storage.write.WriteTarget;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -73,13 +72,15 @@ final class MaterializedViews {
   private final CatalogStatements catalogStatements;
   private final MaterializedViewStatements viewStatements;
   private final InsertRunner insertRunner;
+  private final TableWrites tableWrites;
 
   MaterializedViews(
       Planner planner,
       PlannerContextFactory plannerContexts,
       CoordinatorStorage storage,
       CatalogStatements catalogStatements,
-      InsertRunner insertRunner) {
+      InsertRunner insertRunner,
+      TableWrites tableWrites) {
     this.planner = planner;
     this.plannerContexts = plannerContexts;
     this.storage = storage;
@@ -88,6 +89,7 @@ final class MaterializedViews {
     this.catalogStatements = catalogStatements;
     this.viewStatements = catalogStatements.materializedViewStatements();
     this.insertRunner = insertRunner;
+    this.tableWrites = tableWrites;
   }
 
   void registerStatements(StatementRegistry table) {
@@ -151,13 +153,7 @@ final class MaterializedViews {
                 context.accessControl().tagPolicies()),
             create,
             analysis,
-            writeSource(analysis.fillQuery(), plannerContext, scope));
-  }
-
-  private static WriteSource writeSource(
-      Analysis rows, PlannerContext plannerContext, StatementScope scope) {
-    return new WriteSource(
-        rows, plannerContext, scope.snapshot(), scope.context().session(), scope.listener());
+            new WriteSource(analysis.fillQuery(), plannerContext, scope));
   }
 
   private CompiledStatement compileRebuild(StatementScope scope, RebuildMaterializedView rebuild) {
@@ -168,7 +164,7 @@ final class MaterializedViews {
     MaterializedViewAnalysis analysis =
         planner.analyzeMaterializedViewRebuild(view, plannerContext);
     return compileRebuild(
-        view, analysis.sources(), writeSource(analysis.fillQuery(), plannerContext, scope));
+        view, analysis.sources(), new WriteSource(analysis.fillQuery(), plannerContext, scope));
   }
 
   private CompiledStatement compileSetRewriteEnabled(
@@ -197,55 +193,31 @@ final class MaterializedViews {
             analysis.sources().tables(),
             mayChangeSources);
     String hdfsUser = source.snapshot().hdfsUser(storageTable.name());
-    return TableWrites.createAndFill(
-        insertRunner,
-        catalog,
-        new TableWrites.TableCreator() {
-          @Override
-          public TableName name() {
-            return storageTable.name();
-          }
-
-          @Override
-          public boolean create() {
-            return store.create(
-                storageTable, definition, create.definition().ifNotExists(), hdfsUser);
-          }
-
-          @Override
-          public boolean undoCreation() {
-            return storage
-                .creationRollback(hdfsUser, source.context().constants().queryId())
-                .undo(storageTable.name(), storageTable.location().isPresent());
-          }
-
-          @Override
-          public ChangeStep creationIntent() {
-            return storage
-                .creationRollback(hdfsUser, source.context().constants().queryId())
-                .describeProvisionalTable(storageTable);
-          }
-
-          @Override
-          public void onRowsWritten(CancellationToken cancellation) {
+    return tableWrites.createAndFill(
+        storageTable,
+        storage.creationRollback(hdfsUser, source.queryId()),
+        () -> store.create(storageTable, definition, create.definition().ifNotExists(), hdfsUser),
+        cancellation ->
             recordBuild(
                 storageTable.name(),
                 definition.expandedText(),
                 analysis.sources(),
                 source,
-                cancellation);
-          }
-        },
+                cancellation),
         source);
   }
 
   private CompiledStatement compileRebuild(
       TableSnapshot view, Sources sources, WriteSource source) {
-    WriteTarget target = new WriteTarget(view, WriteTarget.Mode.OVERWRITE_ALL);
+    WriteTarget target = new WriteTarget(view, source.queryId(), WriteTarget.Mode.OVERWRITE_ALL);
     return TableWrites.retryableStatement(
         insertRunner.privilegeCheck(List.of(source)),
         (cancellation, commitPoint) -> {
-          long rows = insertRunner.write(target, source, cancellation, commitPoint);
+          long rows =
+              insertRunner.write(
+                  List.of(new InsertRunner.PlannedWrite(target, source)),
+                  cancellation,
+                  commitPoint);
           recordBuild(view.name(), view.viewText().orElse(""), sources, source, cancellation);
           return rows;
         });
@@ -263,7 +235,7 @@ final class MaterializedViews {
       Sources sources,
       WriteSource source,
       CancellationToken cancellation) {
-    String queryId = source.context().constants().queryId();
+    String queryId = source.queryId();
     long lockId =
         storage
             .locks()

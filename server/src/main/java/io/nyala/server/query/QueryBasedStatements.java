@@ -26,9 +26,11 @@ import io.nyala.planner.parser.RowChange;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.server.access.FilesAsTable;
+import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.export.RowRewriter;
 import io.nyala.server.export.TableExportStatements;
+import io.nyala.server.merge.FileMerges;
 import io.nyala.server.query.InsertRunner.WriteSource;
 import io.nyala.server.query.execution.QueryRunner;
 import io.nyala.server.statement.CompiledStatement;
@@ -38,6 +40,8 @@ import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.upload.StatementUpload;
+import io.nyala.server.write.WriteRunner;
+import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -48,18 +52,15 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.TableMarks;
-import io.nyala.storage.iceberg.write.FileRewrite;
-import io.nyala.storage.iceberg.write.IcebergTableWrite;
-import io.nyala.storage.iceberg.write.RowChangeKind;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.NewTable;
-import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.write.WriteProtocol;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Compiles the statements that contain a query but are not queries themselves: INSERT, UPDATE,
@@ -70,7 +71,6 @@ final class QueryBasedStatements {
   private final Planner planner;
   private final PlannerContextFactory plannerContexts;
   private final CoordinatorStorage storage;
-  private final Catalog catalog;
   private final CatalogEditor editor;
   private final AccessControl accessControl;
   private final CatalogStatements catalogStatements;
@@ -80,7 +80,8 @@ final class QueryBasedStatements {
   private final QueryPlans plans;
 
   private final InsertRunner insertRunner;
-  private final IcebergWriteStatements icebergWrites;
+  private final WriteRunner writeRunner;
+  private final TableWrites tableWrites;
   private final StatisticsStatements statisticsStatements;
   private final MaterializedViews materializedViews;
   private final Clock clock;
@@ -97,17 +98,20 @@ final class QueryBasedStatements {
     this.planner = planner;
     this.plannerContexts = plannerContexts;
     this.storage = storage;
-    this.catalog = storage.catalog();
     this.editor = storage.catalogEditor();
     this.accessControl = accessControl;
     this.catalogStatements = catalogStatements;
     this.runner = runner;
     this.plans = plans;
-    this.insertRunner = new InsertRunner(storage, plans, runner, clock);
-    this.icebergWrites = new IcebergWriteStatements(planner, storage, plans, insertRunner);
+    this.writeRunner =
+        new WriteRunner(storage.formats(), storage.tableEditor(), new RemoteTableAccess(storage));
+    this.insertRunner =
+        new InsertRunner(writeRunner, new FileMerges(storage), plans, runner, clock);
+    this.tableWrites = new TableWrites(planner, storage.catalog(), writeRunner, insertRunner);
     this.statisticsStatements = new StatisticsStatements(insertRunner, plans, storage);
     this.materializedViews =
-        new MaterializedViews(planner, plannerContexts, storage, catalogStatements, insertRunner);
+        new MaterializedViews(
+            planner, plannerContexts, storage, catalogStatements, insertRunner, tableWrites);
     this.clock = clock;
   }
 
@@ -116,7 +120,7 @@ final class QueryBasedStatements {
     registerInsertsAndLoad(table.section(ROWS));
     registerRowChanges(table.section(ROWS));
     new TableExportStatements(
-            storage, catalogStatements.tableStatements(), this::analyzeRowsToRewrite)
+            storage, catalogStatements.tableStatements(), writeRunner, this::analyzeRowsToRewrite)
         .addTo(table);
     registerTableStatements(table);
     registerViewStatements(table.section(VIEWS));
@@ -279,11 +283,7 @@ final class QueryBasedStatements {
         text -> {
           PlannerContext plannerContext = plannerContexts.createContext(scope.context());
           return new WriteSource(
-              planner.analyze(planner.parse(text), plannerContext),
-              plannerContext,
-              scope.snapshot(),
-              scope.context().session(),
-              scope.listener());
+              planner.analyze(planner.parse(text), plannerContext), plannerContext, scope);
         });
   }
 
@@ -312,25 +312,15 @@ final class QueryBasedStatements {
     analyses.forEach(check);
     List<WriteSource> sources = new ArrayList<>();
     for (int i = 0; i < writeStatements.size(); i++) {
-      sources.add(
-          new WriteSource(
-              analyses.get(i),
-              contexts.get(i),
-              scope.snapshot(),
-              context.session(),
-              scope.listener(),
-              scope.marks()));
+      sources.add(new WriteSource(analyses.get(i), contexts.get(i), scope));
     }
     if (!scope.marks().isEmpty()) {
       TableMarks.requireTableSupportsMarks(targetOfWriteMarks(analyses));
     }
-    if (!IcebergWriteStatements.writesIcebergTables(sources)) {
-      return TableWrites.writeToExistingTargets(insertRunner, sources, () -> {});
-    }
     return writeStatements.get(0) instanceof RowChange change
-        ? icebergWrites.compileRowChange(
-            sources.get(0), kindOf(change), plannerContexts.createContexts(context, 2).get(1))
-        : icebergWrites.compileInsert(sources);
+        ? tableWrites.compileRowChange(
+            change, sources.get(0), () -> plannerContexts.createContexts(context, 2).get(1))
+        : tableWrites.compileInserts(sources, () -> {});
   }
 
   /**
@@ -358,22 +348,17 @@ final class QueryBasedStatements {
             + " without IF NOT EXISTS");
   }
 
-  /** Compiles the rewrite of an Iceberg table's data files. */
+  /** Compiles the rewrite of all data files of a table that are worth rewriting. */
   CompiledStatement compileFileRewrite(StatementScope scope, TableSnapshot table) {
-    return compileRewriteOfChosenFiles(scope, table, IcebergTableWrite::planRewrite);
+    return compileRewriteOfChosenFiles(scope, table, Optional.empty());
   }
 
   CompiledStatement compileRewriteOfChosenFiles(
-      StatementScope scope, TableSnapshot table, Function<IcebergTableWrite, FileRewrite> chooser) {
-    return icebergWrites.compileFileRewrite(
-        table, plannerContexts.createContext(scope.context()), scope, chooser);
-  }
-
-  private static RowChangeKind kindOf(RowChange change) {
-    if (change instanceof RowChange.Merge) {
-      return RowChangeKind.MERGE;
-    }
-    return change instanceof RowChange.Update ? RowChangeKind.UPDATE : RowChangeKind.DELETE;
+      StatementScope scope,
+      TableSnapshot table,
+      Optional<WriteProtocol.SmallFileLimits> smallFiles) {
+    return tableWrites.compileFileRewrite(
+        table, smallFiles, plannerContexts.createContext(scope.context()), scope);
   }
 
   /**
@@ -413,24 +398,14 @@ final class QueryBasedStatements {
       TableMarks.requireTableSupportsMarks(load.targetTable());
     }
     if (load.movesFiles()) {
-      return load.move(scope.listener(), scope.marks());
+      return load.move(writeRunner, scope);
     }
     PlannerContext plannerContext =
         load.sourceTable().addTo(plannerContexts.createContext(context));
     Analysis analysis = planner.analyze(insert(load), plannerContext);
-    List<WriteSource> sources =
-        List.of(
-            new WriteSource(
-                analysis,
-                plannerContext,
-                scope.snapshot(),
-                context.session(),
-                scope.listener(),
-                scope.marks()));
-    return IcebergWriteStatements.writesIcebergTables(sources)
-        ? icebergWrites.compileInsert(sources)
-        : TableWrites.writeToExistingTargets(
-            insertRunner, sources, () -> load.deleteSourceFiles(scope.listener()));
+    return tableWrites.compileInserts(
+        List.of(new WriteSource(analysis, plannerContext, scope)),
+        () -> load.deleteSourceFiles(scope.listener()));
   }
 
   /** Builds the INSERT that replaces a LOAD DATA whose files cannot be moved. */
@@ -444,16 +419,11 @@ final class QueryBasedStatements {
     PlannerContext plain = plannerContexts.createContext(scope.context());
     PlannerContext context = files.map(table -> table.addTo(plain)).orElse(plain);
     WriteSource source =
-        new WriteSource(
-            planner.analyze(planner.parse(text), context),
-            context,
-            scope.snapshot(),
-            scope.context().session(),
-            scope.listener());
-    return (target, partitionCount, write, cancellation) ->
-        insertRunner.stageWithoutCommit(
-            new InsertRunner.PlannedWrite(new WriteTarget(target, WriteTarget.Mode.APPEND), source),
-            write,
+        new WriteSource(planner.analyze(planner.parse(text), context), context, scope);
+    return (open, partitionCount, cancellation) ->
+        insertRunner.fill(
+            open,
+            new InsertRunner.PlannedWrite(open.target(), source),
             partitionCount,
             cancellation);
   }
@@ -463,10 +433,8 @@ final class QueryBasedStatements {
     PlannerContext plannerContext = plannerContexts.createContext(context);
     Analysis analysis = planner.analyze(create, plannerContext);
     Analysis.CreateTable write = (Analysis.CreateTable) analysis.destination().orElseThrow();
+    WriteSource source = new WriteSource(analysis, plannerContext, scope);
     if (create.table().iceberg().isPresent()) {
-      WriteSource source =
-          new WriteSource(
-              analysis, plannerContext, scope.snapshot(), context.session(), scope.listener());
       return catalogStatements
           .tableStatements()
           .prepareTableOfAnyKind(context, create.table(), write.columns(), write.partitionColumns())
@@ -476,11 +444,12 @@ final class QueryBasedStatements {
                       table, analysis, scope.snapshot(), accessControl.tagPolicies()))
           .map(
               table ->
-                  icebergWrites.compileCreateTableAs(
-                      source,
+                  tableWrites.compileAtomicCreation(
+                      draftOf(table, Map.of("table_type", "ICEBERG")),
                       table,
                       create.table().iceberg().get().partitioning(),
-                      create.table().ifNotExists()))
+                      create.table().ifNotExists(),
+                      source))
           .orElseGet(catalogStatements::noOpStatement);
     }
     Optional<NewTable> newTable =
@@ -495,20 +464,35 @@ final class QueryBasedStatements {
     NewTable table =
         InheritedTags.withInheritedTags(
             newTable.get(), analysis, scope.snapshot(), accessControl.tagPolicies());
-    return TableWrites.compileCreateTableAs(
-        insertRunner,
-        catalog,
-        editor.asUser(context.hdfsUser(table.name())),
-        storage.creationRollback(
-            context.hdfsUser(table.name()), plannerContext.constants().queryId()),
+    String hdfsUser = context.hdfsUser(table.name());
+    return tableWrites.createAndFill(
         table,
-        create.table().ifNotExists(),
-        () ->
+        storage.creationRollback(hdfsUser, source.queryId()),
+        () -> editor.asUser(hdfsUser).createTable(table, create.table().ifNotExists()),
+        unused ->
             catalogStatements
                 .tableStatements()
                 .registerIfTemporary(context, create.table().name(), table.name()),
-        new WriteSource(
-            analysis, plannerContext, scope.snapshot(), context.session(), scope.listener()));
+        source);
+  }
+
+  /** Describes a table that does not exist yet. The parameters identify its kind. */
+  private TableSnapshot draftOf(NewTable table, Map<String, String> parameters) {
+    return storage
+        .formats()
+        .classify(
+            new TableSnapshot(
+                table.name(),
+                TableKind.EXTERNAL_TABLE,
+                table.owner(),
+                table.location().orElse(""),
+                table.storage(),
+                table.columns(),
+                List.of(),
+                Optional.empty(),
+                parameters,
+                Optional.empty(),
+                0));
   }
 
   private CompiledStatement explainAnalyze(Statement.Explain explain, StatementScope scope) {

@@ -210,7 +210,9 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
           TableSnapshot target =
               context.authorizedLoadTarget(session.temporaryTables().resolve(table));
           return storage
-              .tableMarks()
+              .formats()
+              .of(target)
+              .writes()
               .readMarks(target, context.hdfsUser(target.name()), cancellation);
         });
   }

@@ -1,41 +1,63 @@
 package io.nyala.server.query;
 
+import io.nyala.planner.Planner;
 import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.analyzer.Analysis.InsertInto;
+import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.parser.RowChange;
 import io.nyala.server.ddl.table.TableClauses;
+import io.nyala.server.query.InsertRunner.PlannedWrite;
 import io.nyala.server.query.InsertRunner.WriteSource;
-import io.nyala.server.query.WriteTarget.Mode;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.statement.StatementScope;
+import io.nyala.server.write.CommitPoint;
+import io.nyala.server.write.OpenTarget;
+import io.nyala.server.write.WriteRunner;
+import io.nyala.server.write.WriteRunner.Attempt;
+import io.nyala.server.write.WriteRunner.TargetFill;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.ChangeGate;
-import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.avro.schema.AvroWriteSchema;
 import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.format.SerdeClasses;
-import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
-import java.util.ArrayList;
+import io.nyala.storage.write.TableWrite;
+import io.nyala.storage.write.WriteProtocol;
+import io.nyala.storage.write.WriteTarget;
+import io.nyala.storage.write.WriteTarget.Mode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Creates the executable statements for INSERT, UPDATE, DELETE, MERGE and CREATE TABLE AS. */
+/** Creates the executable statements that write the rows of queries. */
 final class TableWrites {
-  private TableWrites() {}
+  private final Planner planner;
+  private final Catalog catalog;
+  private final WriteRunner writeRunner;
+  private final InsertRunner runner;
+
+  TableWrites(Planner planner, Catalog catalog, WriteRunner writeRunner, InsertRunner runner) {
+    this.planner = planner;
+    this.catalog = catalog;
+    this.writeRunner = writeRunner;
+    this.runner = runner;
+  }
 
   /** The work of a statement that writes. {@code run} returns the number of rows written. */
   interface WriteAction {
@@ -43,167 +65,185 @@ final class TableWrites {
   }
 
   /**
-   * Returns an INSERT, UPDATE, DELETE or MERGE statement that writes to existing tables or to
-   * directories.
+   * Compiles the INSERTs of a statement, which write to existing tables or to directories.
    *
-   * @param sources the queries that produce the rows: one for each INSERT of the statement, or a
-   *     single one for UPDATE, DELETE or MERGE
    * @param afterCommit runs after the commit
    */
-  static CompiledStatement writeToExistingTargets(
-      InsertRunner runner, List<WriteSource> sources, Runnable afterCommit) {
+  CompiledStatement compileInserts(List<WriteSource> sources, Runnable afterCommit) {
+    return compile(
+        sources.stream().map(source -> new PlannedWrite(targetOfInsert(source), source)).toList(),
+        afterCommit);
+  }
+
+  private static WriteTarget targetOfInsert(WriteSource source) {
+    Analysis.WriteDestination write = source.analysis().destination().orElseThrow();
+    if (write instanceof InsertInto insert) {
+      Mode mode = Mode.ofInsert(insert.overwrite());
+      return new WriteTarget(
+          insert.table(), source.queryId(), mode, insert.staticPartition(), Map::of);
+    }
+    Analysis.InsertDirectory insert = (Analysis.InsertDirectory) write;
+    TableSnapshot directory =
+        DirectoryTarget.asTableSnapshot(
+            insert.location(), TableClauses.toStorageFormat(insert.storage()), insert.columns());
+    return new WriteTarget(directory, source.queryId(), Mode.OVERWRITE);
+  }
+
+  /**
+   * Compiles UPDATE, DELETE or MERGE.
+   *
+   * @param copyContext creates the planner context for a second query, which copies unchanged rows
+   */
+  CompiledStatement compileRowChange(
+      RowChange statement, WriteSource source, Supplier<PlannerContext> copyContext) {
+    var change = (Analysis.ChangeRows) source.analysis().destination().orElseThrow();
+    Mode mode = statement instanceof RowChange.Update ? Mode.UPDATE : Mode.DELETE;
+    if (statement instanceof RowChange.Merge) {
+      mode = change.canInsert() ? Mode.MERGE_AND_APPEND : Mode.MERGE;
+    }
+    WriteTarget target = new WriteTarget(change.table(), source.queryId(), mode);
+    Optional<WriteSource> copy = analyzeCopyQuery(target, copyContext, source.scope());
+    return compile(List.of(new PlannedWrite(target, source, copy)), () -> {});
+  }
+
+  private CompiledStatement compile(List<PlannedWrite> writes, Runnable afterCommit) {
     return retryableStatement(
-        runner.privilegeCheck(sources),
+        runner.privilegeCheck(writes.stream().flatMap(PlannedWrite::sources).toList()),
+        writeRunner.maxAttempts(writes.get(0).target().table()),
         (cancellation, commitPoint) -> {
-          List<InsertRunner.PlannedWrite> writes = new ArrayList<>();
-          for (WriteSource source : sources) {
-            Analysis.WriteDestination write = source.analysis().destination().orElseThrow();
-            if (write instanceof Analysis.InsertDirectory directory) {
-              writes.add(new InsertRunner.PlannedWrite(toWriteTarget(directory), source));
-            } else if (write instanceof Analysis.ChangeRows change) {
-              Mode mode = change.canInsert() ? Mode.CHANGE_AND_APPEND : Mode.CHANGE;
-              writes.add(
-                  new InsertRunner.PlannedWrite(new WriteTarget(change.table(), mode), source));
-            } else if (write instanceof InsertInto insert
-                && (!insert.ifNotExists() || !partitionExists(insert, source))) {
-              requireEmptyIfImmutable(insert, source);
-              writes.add(new InsertRunner.PlannedWrite(toWriteTarget(insert), source));
-            }
-          }
-          long rows = writes.isEmpty() ? 0 : runner.write(writes, cancellation, commitPoint);
+          List<PlannedWrite> needed = writes.stream().filter(write -> !isSkipped(write)).toList();
+          needed.forEach(this::requireEmptyIfImmutable);
+          long rows = needed.isEmpty() ? 0 : runner.write(needed, cancellation, commitPoint);
           afterCommit.run();
           return rows;
         });
   }
 
-  private static WriteTarget toWriteTarget(InsertInto insert) {
-    return new WriteTarget(
-        insert.table(),
-        Mode.ofInsert(insert.overwrite()),
-        insert.staticPartition(),
-        insert.dynamicPartitionColumns());
-  }
-
-  private static WriteTarget toWriteTarget(Analysis.InsertDirectory insert) {
-    TableSnapshot directory =
-        DirectoryTarget.asTableSnapshot(
-            insert.location(), TableClauses.toStorageFormat(insert.storage()), insert.columns());
-    return new WriteTarget(directory, Mode.OVERWRITE);
+  /** Returns whether an INSERT says IF NOT EXISTS, and its partition exists. */
+  private static boolean isSkipped(PlannedWrite write) {
+    return write.source().analysis().destination().orElseThrow() instanceof InsertInto insert
+        && insert.ifNotExists()
+        && write.source().snapshot().partitions(insert.table()).stream()
+            .anyMatch(partition -> partition.values().equals(insert.staticPartition()));
   }
 
   /**
    * Enforces the table property {@code immutable}: INSERT INTO is rejected if the target table or
-   * partition already has files.
+   * partition already has rows.
    */
-  private static void requireEmptyIfImmutable(InsertInto insert, WriteSource source) {
-    TableSnapshot table = insert.table();
-    if (insert.overwrite() || !"true".equalsIgnoreCase(table.parameters().get("immutable"))) {
-      return;
-    }
-    List<Literal> fixedPartitionValues = insert.staticPartition();
-    List<PartitionSnapshot> targets =
-        source.snapshot().partitions(table).stream()
-            .filter(
-                partition ->
-                    partition
-                        .values()
-                        .subList(0, fixedPartitionValues.size())
-                        .equals(fixedPartitionValues))
-            .toList();
-    if (source.snapshot().files(table, targets).stream().anyMatch(files -> !files.isEmpty())) {
-      throw immutableTableError(table);
+  private void requireEmptyIfImmutable(PlannedWrite write) {
+    TableSnapshot table = write.target().table();
+    if (write.target().mode() == Mode.APPEND
+        && "true".equalsIgnoreCase(table.parameters().get("immutable"))
+        && writeRunner.protocolOf(table).hasRows(write.target(), write.source().snapshot())) {
+      throw HiveErrors.semanticError(
+          ErrorCode.INSERT_INTO_IMMUTABLE,
+          "Inserting into a non-empty immutable table is not allowed " + table.name().table());
     }
   }
 
-  static NyalaException immutableTableError(TableSnapshot table) {
-    return HiveErrors.semanticError(
-        ErrorCode.INSERT_INTO_IMMUTABLE,
-        "Inserting into a non-empty immutable table is not allowed " + table.name().table());
+  /** Compiles OPTIMIZE TABLE, ALTER TABLE … COMPACT and CONCATENATE as a query that copies rows. */
+  CompiledStatement compileFileRewrite(
+      TableSnapshot table,
+      Optional<WriteProtocol.SmallFileLimits> smallFiles,
+      PlannerContext context,
+      StatementScope scope) {
+    WriteTarget target = new WriteTarget(table, context.constants().queryId(), Mode.REWRITE);
+    WriteSource source =
+        analyzeCopyQuery(target, () -> context, scope)
+            .orElseThrow(() -> table.unsupported("Rewriting files"));
+    PrivilegeCheck privilegeCheck = runner.privilegeCheck(List.of(source));
+    WriteProtocol protocol = writeRunner.protocolOf(table);
+    return retryableStatement(
+        privilegeCheck,
+        writeRunner.maxAttempts(table),
+        (cancellation, commitPoint) -> {
+          TargetFill fill =
+              new TargetFill(
+                  target,
+                  open -> {
+                    open.beforeQuery(privilegeCheck);
+                    open.write()
+                        .rowCopy()
+                        .ifPresent(copy -> runner.copyRows(open, copy, source, cancellation));
+                    return 0;
+                  });
+          OpenTarget committed =
+              writeRunner.run(
+                  fill,
+                  () -> protocol.beginRewrite(target, smallFiles, scope.snapshot(), cancellation),
+                  new Attempt(scope, cancellation, commitPoint));
+          int files = committed.write().rowCopy().map(TableWrite.RowCopy::fileCount).orElse(0);
+          scope.listener().log(table.name() + ": " + files + " data files rewritten");
+          return -1;
+        });
   }
 
-  private static boolean partitionExists(InsertInto insert, WriteSource source) {
-    List<Literal> staticValues = insert.staticPartition();
-    return source.snapshot().partitions(insert.table()).stream()
-        .map(PartitionSnapshot::values)
-        .anyMatch(values -> values.size() == staticValues.size() && values.equals(staticValues));
+  /** Analyses and authorizes the query that copies rows into new files, if the write needs one. */
+  private Optional<WriteSource> analyzeCopyQuery(
+      WriteTarget target, Supplier<PlannerContext> contexts, StatementScope scope) {
+    Optional<String> query =
+        writeRunner.protocolOf(target.table()).copyQuery(target, scope.snapshot());
+    if (query.isEmpty()) {
+      return Optional.empty();
+    }
+    PlannerContext context = contexts.get();
+    Analysis analysis = planner.analyze(planner.parse(query.get()), context);
+    if (analysis.grantedAccess().hasAnyRestrictions()) {
+      // Copying with this user's privileges would store masked values, or lose the rows that the
+      // row filter hides.
+      throw new NyalaException(
+          ErrorCode.ACCESS_DENIED,
+          "The files of "
+              + target.table().name()
+              + " cannot be rewritten, because a row filter or mask applies to the current user."
+              + " Run the statement as a user who can read all rows and values of the table");
+    }
+    return Optional.of(new WriteSource(analysis.withoutCandidateViews(), context, scope));
   }
 
   /**
-   * Creates the table that receives the rows of a query, and drops the table if the write fails.
-   */
-  interface TableCreator {
-    TableName name();
-
-    /**
-     * Creates the table. Returns false if a table of this name exists and the statement says IF NOT
-     * EXISTS.
-     */
-    boolean create();
-
-    /**
-     * Drops the table that {@link #create} created. Does not remove tables or files that this
-     * statement did not create. Never throws.
-     *
-     * @return false if the table may still exist
-     */
-    boolean undoCreation();
-
-    /**
-     * Returns a record of the intent to create the table. The caller stores this record before it
-     * creates the table. If this coordinator fails, another coordinator uses the record to drop the
-     * table, as {@link #undoCreation} would.
-     */
-    ChangeStep creationIntent();
-
-    /** Called after the rows were written. */
-    default void onRowsWritten(CancellationToken cancellation) {}
-  }
-
-  /**
-   * Compiles CREATE TABLE AS.
+   * Compiles a CREATE TABLE AS whose table becomes visible only after all its rows are written.
    *
-   * @param rollback drops the new table if the write fails; accesses HDFS as the statement's user
-   * @param afterWrite runs after the rows were written
+   * @param draft the table as the catalog will describe it, which selects the format
    */
-  static CompiledStatement compileCreateTableAs(
-      InsertRunner runner,
-      Catalog catalog,
-      CatalogEditor editor,
-      TableCreationRollback rollback,
-      NewTable newTable,
+  CompiledStatement compileAtomicCreation(
+      TableSnapshot draft,
+      NewTable table,
+      List<PartitionTransform> partitioning,
       boolean ifNotExists,
-      Runnable afterWrite,
       WriteSource source) {
-    return createAndFill(
-        runner,
-        catalog,
-        new TableCreator() {
-          @Override
-          public TableName name() {
-            return newTable.name();
+    WriteTarget target = new WriteTarget(draft, source.queryId(), Mode.APPEND);
+    WriteProtocol protocol = writeRunner.protocolOf(draft);
+    return retryableStatement(
+        runner.privilegeCheck(List.of(source)),
+        (cancellation, commitPoint) -> {
+          TargetFill fill =
+              new TargetFill(
+                  target,
+                  open -> {
+                    long rows =
+                        runner.fill(open, new PlannedWrite(target, source), 0, cancellation);
+                    commitPoint.markPassed(); // a failed creation is never repeated
+                    return rows;
+                  });
+          try {
+            return writeRunner
+                .run(
+                    fill,
+                    () ->
+                        protocol.beginCreation(
+                            target, table, partitioning, source.snapshot(), cancellation),
+                    new Attempt(source.scope(), cancellation, commitPoint))
+                .rows()
+                .count();
+          } catch (NyalaException e) {
+            if (ifNotExists && e.code() == ErrorCode.TABLE_EXISTS) {
+              return 0;
+            }
+            throw e;
           }
-
-          @Override
-          public boolean create() {
-            return editor.createTable(newTable, ifNotExists);
-          }
-
-          @Override
-          public boolean undoCreation() {
-            return rollback.undo(newTable.name(), newTable.location().isPresent());
-          }
-
-          @Override
-          public ChangeStep creationIntent() {
-            return rollback.describeProvisionalTable(newTable);
-          }
-
-          @Override
-          public void onRowsWritten(CancellationToken cancellation) {
-            afterWrite.run();
-          }
-        },
-        source);
+        });
   }
 
   /**
@@ -234,32 +274,39 @@ final class TableWrites {
 
   /**
    * Returns a statement that creates a table and writes its rows. If the write fails, the statement
-   * drops the table.
+   * drops the table. The intent to create the table is recorded first, so that another coordinator
+   * can drop the table if this one fails.
+   *
+   * @param rollback drops the new table; accesses HDFS as the statement's user
+   * @param create creates the table. Returns false if a table of this name exists and the statement
+   *     says IF NOT EXISTS
+   * @param afterWrite runs after the rows were written
    */
-  static CompiledStatement createAndFill(
-      InsertRunner runner, Catalog catalog, TableCreator creator, WriteSource source) {
+  CompiledStatement createAndFill(
+      NewTable newTable,
+      TableCreationRollback rollback,
+      Supplier<Boolean> create,
+      Consumer<CancellationToken> afterWrite,
+      WriteSource source) {
     return retryableStatement(
         runner.privilegeCheck(List.of(source)),
         (cancellation, commitPoint) -> {
-          ChangeGate.current().recordAndAuthorize(creator.creationIntent());
-          if (!cancellation.runUndoableChange(creator::create)) {
+          ChangeGate.current().recordAndAuthorize(rollback.describeProvisionalTable(newTable));
+          if (!cancellation.runUndoableChange(create)) {
             return 0;
           }
           boolean succeeded = false;
           try {
-            TableSnapshot table = loadCreatedTable(catalog, creator.name());
-            boolean overwrite = hasFiles(catalog, table, source.snapshot().hdfsUser(table.name()));
+            TableSnapshot table = loadCreatedTable(newTable.name());
+            boolean overwrite = hasFiles(table, source.snapshot().hdfsUser(table.name()));
+            WriteTarget target = new WriteTarget(table, source.queryId(), Mode.ofInsert(overwrite));
             long rows =
-                runner.write(
-                    new WriteTarget(table, Mode.ofInsert(overwrite)),
-                    source,
-                    cancellation,
-                    commitPoint);
-            creator.onRowsWritten(cancellation);
+                runner.write(List.of(new PlannedWrite(target, source)), cancellation, commitPoint);
+            afterWrite.accept(cancellation);
             succeeded = true;
             return rows;
           } finally {
-            if (!succeeded && !creator.undoCreation()) {
+            if (!succeeded && !rollback.undo(newTable.name(), newTable.location().isPresent())) {
               // The table could not be dropped. Mark the commit point as passed, which prevents a
               // retry of the statement. A retry would mistake the leftover table for another user's
               // table.
@@ -273,7 +320,7 @@ final class TableWrites {
    * Returns whether the directory of a new table contains files. A dropped external table may have
    * left files there.
    */
-  private static boolean hasFiles(Catalog catalog, TableSnapshot table, String hdfsUser) {
+  private boolean hasFiles(TableSnapshot table, String hdfsUser) {
     PartitionSnapshot directory =
         new PartitionSnapshot("", List.of(), table.location(), table.storage(), Map.of());
     QuerySnapshot snapshot = catalog.openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
@@ -284,7 +331,7 @@ final class TableWrites {
     }
   }
 
-  private static TableSnapshot loadCreatedTable(Catalog catalog, TableName name) {
+  private TableSnapshot loadCreatedTable(TableName name) {
     QuerySnapshot snapshot = catalog.openSnapshot();
     try {
       return snapshot.table(name).orElseThrow(() -> droppedAfterCreationError(name));

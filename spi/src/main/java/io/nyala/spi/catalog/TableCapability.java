@@ -32,6 +32,9 @@ public enum TableCapability {
   /** Users look after the files and statistics, as with ANALYZE and the merging of small files. */
   MAINTENANCE,
 
+  /** A query can copy the rows of chosen files, and one commit then replaces these files. */
+  FILE_REWRITES,
+
   /** Earlier versions of the table can be read. */
   TIME_TRAVEL,
 

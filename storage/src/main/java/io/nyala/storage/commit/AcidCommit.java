@@ -10,7 +10,9 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.spi.source.AcidWrite;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.SinkReport;
+import io.nyala.spi.source.WriteDetails;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.acid.AcidFileNames;
 import io.nyala.storage.commit.AcidTarget.PartitionFiles;
@@ -119,8 +121,9 @@ final class AcidCommit implements StagedWrite {
   }
 
   @Override
-  public Optional<AcidWrite> acidWrite(int target) {
-    return targets.get(target).fullAcidWrite();
+  public WriteDetails details(int target) {
+    Optional<AcidWrite> keys = targets.get(target).fullAcidWrite();
+    return keys.isPresent() ? keys.get() : KindDetails.PLAIN;
   }
 
   @Override
@@ -146,12 +149,8 @@ final class AcidCommit implements StagedWrite {
   }
 
   @Override
-  public long rowCount(List<TargetOutput> outputs) {
-    long rows = 0;
-    for (int i = 0; i < outputs.size(); i++) {
-      rows += targets.get(i).countAffectedRows(outputs.get(i).report().files()).rows();
-    }
-    return rows;
+  public Result count(int target, List<WrittenFile> files) {
+    return targets.get(target).countAffectedRows(files);
   }
 
   @Override

@@ -2,8 +2,8 @@ package io.nyala.storage.commit;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.AcidWrite;
@@ -122,9 +122,7 @@ final class AcidTarget {
    * insert-only table, whose rows have no keys.
    */
   Optional<AcidWrite> fullAcidWrite() {
-    return table.transactionalType() == TransactionalType.FULL
-        ? Optional.of(acidWrite)
-        : Optional.empty();
+    return table.has(TableCapability.ROW_CHANGES) ? Optional.of(acidWrite) : Optional.empty();
   }
 
   /**

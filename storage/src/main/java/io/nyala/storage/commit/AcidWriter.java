@@ -1,8 +1,8 @@
 package io.nyala.storage.commit;
 
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.fault.FaultPoints;
@@ -105,7 +105,7 @@ public final class AcidWriter {
       long lockTimeoutMillis) {
     Map<TableName, TableSnapshot> tables = new LinkedHashMap<>();
     for (Destination destination : destinations) {
-      requireTransactional(destination.table());
+      requireWritable(destination.table());
       tables.put(destination.table().name(), destination.table());
     }
     String names =
@@ -162,14 +162,8 @@ public final class AcidWriter {
     }
   }
 
-  private static void requireTransactional(TableSnapshot table) {
-    if (table.transactionalType() == TransactionalType.NONE) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          "One statement cannot write transactional tables together with other tables or"
-              + " directories, because these writes cannot be committed in one transaction. Use"
-              + " separate statements");
-    }
+  private static void requireWritable(TableSnapshot table) {
+    table.require(TableCapability.METASTORE_TRANSACTIONS, "A write in a transaction");
     if (table.isMaterializedView()) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,

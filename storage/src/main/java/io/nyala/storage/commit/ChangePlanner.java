@@ -3,6 +3,7 @@ package io.nyala.storage.commit;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.StorageFormat.Kind;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -107,7 +108,7 @@ final class ChangePlanner {
         isDirectory
             ? target.table()
             : currentSnapshot.table(target.table().name()).orElse(target.table());
-    if (current.transactionalType() != target.table().transactionalType()) {
+    if (current.has(TableCapability.METASTORE_TRANSACTIONS)) {
       throw new NyalaException(
           ErrorCode.WRONG_FILE_FORMAT,
           "Table "

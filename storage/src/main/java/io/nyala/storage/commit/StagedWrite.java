@@ -1,11 +1,12 @@
 package io.nyala.storage.commit;
 
-import io.nyala.spi.source.AcidWrite;
+import io.nyala.spi.source.KindDetails;
+import io.nyala.spi.source.WriteDetails;
+import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.commit.WriteTransaction.Result;
 import io.nyala.storage.commit.WriteTransaction.TargetOutput;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The writes of one statement, which are committed or aborted together. A target is a table or
@@ -20,11 +21,11 @@ public interface StagedWrite {
   String stagingLocation(int targetIndex);
 
   /**
-   * Returns the write id and statement id that become part of the key of each row written to a
-   * target; empty unless the target is a full ACID table.
+   * Returns what the writers of a target need besides the directory. For a full ACID table, these
+   * are the write id and statement id that become part of the key of each row.
    */
-  default Optional<AcidWrite> acidWrite(int targetIndex) {
-    return Optional.empty();
+  default WriteDetails details(int targetIndex) {
+    return KindDetails.PLAIN;
   }
 
   /**
@@ -41,8 +42,10 @@ public interface StagedWrite {
    */
   List<Result> commit(List<TargetOutput> outputs);
 
-  /** Returns the sum of the row counts that {@link #commit} will return for these outputs. */
-  long rowCount(List<TargetOutput> outputs);
+  /** Returns the result that {@link #commit} will return for these files of a target. */
+  default Result count(int targetIndex, List<WrittenFile> files) {
+    return WriteTransaction.summarize(files);
+  }
 
   /**
    * Atomically empties partitions of the statement's only target. The write must have begun as an

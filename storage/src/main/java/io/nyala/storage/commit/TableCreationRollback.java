@@ -1,8 +1,8 @@
 package io.nyala.storage.commit;
 
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -89,7 +89,7 @@ public final class TableCreationRollback {
   }
 
   private void undo(TableSnapshot table, boolean hasLocationClause) {
-    if (table.transactionalType() != TransactionalType.NONE) {
+    if (table.has(TableCapability.METASTORE_TRANSACTIONS)) {
       undoTransactional(table, hasLocationClause);
       return;
     }

@@ -1,6 +1,7 @@
 package io.nyala.storage.commit;
 
 import io.nyala.spi.catalog.RemoteTableKind;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -10,9 +11,6 @@ import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.commit.MarkClaimResolver.Outcome;
 import io.nyala.storage.commit.log.CommitRecord;
-import io.nyala.storage.iceberg.IcebergCaller;
-import io.nyala.storage.iceberg.IcebergCatalog;
-import io.nyala.storage.iceberg.write.IcebergMarks;
 import io.nyala.storage.marks.MarkLog;
 import io.nyala.storage.marks.MarkVersion;
 import io.nyala.storage.marks.MarkVersion.Claim;
@@ -68,7 +66,6 @@ public final class TableMarks {
   private final MarkClaimResolver claimOutcomes;
   private final MetastoreCatalog catalog;
   private final TableEditor editor;
-  private final IcebergCatalog icebergCatalog;
   private final FaultPoints faults;
 
   public TableMarks(
@@ -76,14 +73,12 @@ public final class TableMarks {
       MarkClaimResolver claimOutcomes,
       MetastoreCatalog catalog,
       TableEditor editor,
-      IcebergCatalog icebergCatalog,
       FaultPoints faults) {
     this.commitSteps = commitSteps;
     this.markLog = commitSteps.markLog();
     this.claimOutcomes = claimOutcomes;
     this.catalog = catalog;
     this.editor = editor;
-    this.icebergCatalog = icebergCatalog;
     this.faults = faults;
   }
 
@@ -96,38 +91,20 @@ public final class TableMarks {
     if (TemporaryMetastore.isTemporary(table.name())
         || table.isView()
         || table.isMaterializedView()
-        || (!table.isIceberg()
+        || !table.has(TableCapability.FILES)
+        || (table.has(TableCapability.HIVE_PARTITIONS)
             && table.parameters().containsKey(RemoteTableKind.HANDLER_PARAMETER))) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          "Cannot write exactly once to "
-              + table.name().table()
-              + ": it is a view, a temporary table or a table of another server. Write to a"
-              + " permanent table that is stored in files");
+      throw WriteMarks.notSupportedError(table.name());
     }
   }
 
   /**
-   * Returns the marks of a table as a map from mark name to value. The rows of all writes that set
-   * these marks are visible. If a write is committing marks, this method waits for that write. It
-   * completes or rolls back a write that takes too long or whose coordinator is gone.
+   * Returns the marks in the {@link MarkLog}. If a write is committing marks, this method waits for
+   * that write. It completes or rolls back a write that takes too long or whose coordinator is
+   * gone.
    *
-   * @param hdfsUser the user who reads the metadata of an Iceberg table; empty for the service user
-   */
-  public Map<String, String> readMarks(
-      TableSnapshot table, String hdfsUser, CancellationToken cancellation) {
-    requireTableSupportsMarks(table);
-    Optional<Map<String, String>> ofIceberg =
-        table.isIceberg()
-            ? IcebergMarks.readMarks(icebergCatalog.load(hdfsUser, table.name()))
-            : Optional.empty();
-    return ofIceberg.orElseGet(() -> readMarksFromLog(table.name(), cancellation));
-  }
-
-  /**
-   * Returns the marks in the {@link MarkLog}. For an Iceberg table, the log holds the marks from
-   * before the table was converted to Iceberg. They stay valid until marks are stored in the
-   * Iceberg metadata.
+   * <p>For an Iceberg table, the log holds the marks from before the table was converted to
+   * Iceberg. They stay valid until marks are stored in the Iceberg metadata.
    */
   public Map<String, String> readMarksFromLog(TableName name, CancellationToken cancellation) {
     if (catalog.externalCatalogs().containsDatabase(name.database())) {
@@ -138,22 +115,12 @@ public final class TableMarks {
         .marks();
   }
 
-  /**
-   * Changes the marks of a table without writing any rows. Under impersonation, the user must be
-   * able to write the table.
-   *
-   * @throws NyalaException the errors of {@link WriteMarks#applyTo}
-   */
-  public void changeMarks(TableSnapshot table, WriteMarks marks, IcebergCaller caller) {
+  /** Changes the marks in the log without writing any rows. */
+  void changeMarks(
+      TableSnapshot table, WriteMarks marks, String hdfsUser, CancellationToken cancellation) {
     requireTableSupportsMarks(table);
     TableName name = table.name();
-    CancellationToken cancellation = caller.cancellation();
-    if (table.isIceberg()) {
-      IcebergMarks.changeMarks(
-          icebergCatalog.load(caller, name), name, marks, readMarksFromLog(name, cancellation));
-      return;
-    }
-    commitSteps.requireCanCreateFiles(table.location(), caller.hdfsUser());
+    commitSteps.requireCanCreateFiles(table.location(), hdfsUser);
     String key = tableKeyOf(loadTable(name));
     LockWait wait = LockWait.startingNow(MetastoreLocks.LOCK_TIMEOUT_MILLIS);
     MarkVersion current = awaitUnclaimedVersion(name, key, Set.of(), wait, cancellation);
@@ -256,7 +223,7 @@ public final class TableMarks {
    * Prepares a change of the marks of a plain or transactional table, for {@link
    * StagedWrite#attachMarkUpdate}. The caller holds a writer's lock on the table.
    */
-  public Update prepareUpdate(TableName name, WriteMarks marks) {
+  Update prepareUpdate(TableName name, WriteMarks marks) {
     return new Update(name, loadTable(name), marks);
   }
 

@@ -156,11 +156,6 @@ public final class WriteTransaction implements StagedWrite {
   }
 
   @Override
-  public long rowCount(List<TargetOutput> outputs) {
-    return outputs.stream().mapToLong(output -> summarize(output.report().files()).rows()).sum();
-  }
-
-  @Override
   public void truncate(Collection<String> partitions) {
     commit(List.of(new SinkReport(List.of(), List.of())), List.of(truncatedPartitions(partitions)));
   }

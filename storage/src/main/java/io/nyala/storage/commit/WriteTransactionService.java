@@ -1,8 +1,8 @@
 package io.nyala.storage.commit;
 
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.fault.FaultPoints;
@@ -466,7 +466,7 @@ public final class WriteTransactionService {
    * or see deleted rows again.
    */
   private static void requireNonTransactional(TableSnapshot table) {
-    if (table.transactionalType() != TransactionalType.NONE) {
+    if (table.has(TableCapability.METASTORE_TRANSACTIONS)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "This statement cannot write the transactional table "
@@ -476,8 +476,7 @@ public final class WriteTransactionService {
   }
 
   private static void requireWritableLocation(TableSnapshot table) {
-    table.requireNotIceberg("Writing");
-    table.requireNotRemote("Writing files");
+    table.require(TableCapability.HIVE_PARTITIONS, "Writing files");
     if (table.isView() || table.location().isEmpty()) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.partition.PartitionNames;
@@ -56,12 +55,7 @@ final class ExportMetadataWriter {
   private static Table toMetastoreTable(ExportedTable export) {
     TableSnapshot table = export.table();
     Map<String, String> parameters = new HashMap<>(table.parameters());
-    if (export.transactionalType() != TransactionalType.NONE) {
-      parameters.put("transactional", "true");
-      parameters.put(
-          "transactional_properties",
-          export.transactionalType() == TransactionalType.FULL ? "default" : "insert_only");
-    }
+    parameters.putAll(export.transactionalParameters());
     // An external table is exported as MANAGED_TABLE too. The importing user then chooses the type:
     // IMPORT creates a managed table, and IMPORT EXTERNAL an external one.
     return MetastoreObjects.toMetastoreTable(

@@ -5,6 +5,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.storage.metastore.model.NewTable;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The content of an export's metadata file.
@@ -21,5 +22,16 @@ public record ExportedTable(
     List<PartitionSnapshot> partitions) {
   public ExportedTable {
     partitions = List.copyOf(partitions);
+  }
+
+  /** Returns the table parameters that describe {@code transactionalType}. */
+  public Map<String, String> transactionalParameters() {
+    return transactionalType == TransactionalType.NONE
+        ? Map.of()
+        : Map.of(
+            "transactional",
+            "true",
+            "transactional_properties",
+            transactionalType == TransactionalType.FULL ? "default" : "insert_only");
   }
 }

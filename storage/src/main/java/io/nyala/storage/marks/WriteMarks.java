@@ -97,4 +97,14 @@ public record WriteMarks(List<Change> changes) {
     }
     return result;
   }
+
+  /** Returns the error for a table that cannot have marks. */
+  public static NyalaException notSupportedError(TableName table) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        "Cannot write exactly once to "
+            + table.table()
+            + ": it is a view, a temporary table or a table of another server. Write to a"
+            + " permanent table that is stored in files");
+  }
 }

@@ -2,9 +2,9 @@ package io.nyala.storage.merge;
 
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.SparkProperties;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.commit.DirectoryTarget;
@@ -75,8 +75,7 @@ final class SharedDirectories {
    * merge changes.
    */
   private static boolean dependsOnFileLayout(TableSnapshot other, TableSnapshot merged) {
-    return other.isIceberg()
-        || other.transactionalType() != TransactionalType.NONE
+    return !other.has(TableCapability.PLAIN_DIRECTORIES)
         || other.parameters().containsKey(SparkProperties.BUCKET_COUNT)
         || ForeignObjects.describe(other).isPresent()
         || (other.buckets().isPresent() && !other.buckets().equals(merged.buckets()))

@@ -2,9 +2,9 @@ package io.nyala.storage.merge;
 
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.SparkProperties;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.memory.MemoryContext;
@@ -278,8 +278,7 @@ public final class SmallFileMerger {
     try {
       TableSnapshot table = snapshot.table(request.table()).orElse(null);
       if (table == null
-          || table.isIceberg()
-          || table.transactionalType() != TransactionalType.NONE
+          || !table.has(TableCapability.PLAIN_DIRECTORIES)
           || whyNotMergeable(table).isPresent()) {
         return List.of();
       }

@@ -4,13 +4,16 @@ import io.nyala.spi.catalog.TableTraits;
 import io.nyala.storage.snapshot.TableReads;
 import io.nyala.storage.split.SplitPlanner;
 import io.nyala.storage.table.TableFormat;
+import io.nyala.storage.write.WriteProtocol;
 
 /** The format of Hive's tables without transactions. */
 public final class PlainFormat implements TableFormat {
   private final SplitPlanner splitPlanner;
+  private final WriteProtocol writes;
 
-  public PlainFormat(SplitPlanner splitPlanner) {
+  public PlainFormat(SplitPlanner splitPlanner, WriteProtocol writes) {
     this.splitPlanner = splitPlanner;
+    this.writes = writes;
   }
 
   @Override
@@ -21,5 +24,10 @@ public final class PlainFormat implements TableFormat {
   @Override
   public TableReads reads() {
     return query -> new PinnedPlainTables(query, splitPlanner);
+  }
+
+  @Override
+  public WriteProtocol writes() {
+    return writes;
   }
 }

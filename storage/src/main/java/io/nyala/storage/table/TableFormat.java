@@ -7,6 +7,7 @@ import io.nyala.spi.catalog.TableTraits;
 import io.nyala.storage.metastore.TableClassifier;
 import io.nyala.storage.snapshot.PinnedTables;
 import io.nyala.storage.snapshot.TableReads;
+import io.nyala.storage.write.WriteProtocol;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,5 +45,10 @@ public interface TableFormat {
   /** Returns the contract for versions, statistics and splits. */
   default TableReads reads() {
     return query -> new PinnedTables() {};
+  }
+
+  /** Returns the contract for writing rows. The result is the same object in every call. */
+  default WriteProtocol writes() {
+    return WriteProtocol.UNSUPPORTED;
   }
 }

@@ -1,5 +1,6 @@
 package io.nyala.server.ingest.rows;
 
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.storage.text.check.TextStorabilityCheck;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ final class TextTableRules {
 
   TextTableRules(TableSnapshot table) {
     this.storable =
-        table.isIceberg() || table.isRemote()
+        !table.has(TableCapability.HIVE_PARTITIONS)
             ? null
             : new TextStorabilityCheck(table.storage().withTableParameters(table.parameters()));
   }

@@ -12,6 +12,7 @@ import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.snapshot.TableReads;
 import io.nyala.storage.split.SplitPlanner;
 import io.nyala.storage.table.TableFormat;
+import io.nyala.storage.write.WriteProtocol;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,16 +31,19 @@ public final class IcebergFormat implements TableFormat {
               TableCapability.ROW_CHANGES,
               TableCapability.PUSHED_CONDITIONS,
               TableCapability.MAINTENANCE,
+              TableCapability.FILE_REWRITES,
               TableCapability.TIME_TRAVEL,
               TableCapability.PARTITION_TRANSFORMS),
           List.of(VirtualColumn.values()));
 
   private final IcebergTables tables;
   private final SplitPlanner splitPlanner;
+  private final WriteProtocol writes;
 
-  public IcebergFormat(IcebergTables tables, SplitPlanner splitPlanner) {
+  public IcebergFormat(IcebergTables tables, SplitPlanner splitPlanner, WriteProtocol writes) {
     this.tables = tables;
     this.splitPlanner = splitPlanner;
+    this.writes = writes;
   }
 
   @Override
@@ -76,5 +80,10 @@ public final class IcebergFormat implements TableFormat {
   @Override
   public TableReads reads() {
     return IcebergStates.reads(tables, splitPlanner);
+  }
+
+  @Override
+  public WriteProtocol writes() {
+    return writes;
   }
 }

@@ -23,7 +23,7 @@ import org.apache.iceberg.util.PartitionMap;
  *       other file that is small or has deleted rows
  * </ul>
  */
-public final class FileRewrite {
+final class FileRewrite {
   private final IcebergTableWrite tableWrite;
   private final List<FileScanTask> filesToRewrite = new ArrayList<>();
 
@@ -63,20 +63,20 @@ public final class FileRewrite {
     return !task.deletes().isEmpty() || task.file().specId() != tableWrite.table().spec().specId();
   }
 
-  public int fileCount() {
+  int fileCount() {
     return filesToRewrite.size();
   }
 
   /**
    * Returns whether the total size of the files to rewrite is at most the target size of one file.
    */
-  public boolean fitsIntoOneFile() {
+  boolean fitsIntoOneFile() {
     return filesToRewrite.stream().mapToLong(task -> task.file().fileSizeInBytes()).sum()
         <= tableWrite.writeSpecs().targetFileBytes();
   }
 
   /** Returns the files to rewrite, as input for the scan that copies their rows. */
-  public List<ScannedFile> filesToCopy(ScanSpec scan) {
+  List<ScannedFile> filesToCopy(ScanSpec scan) {
     return tableWrite
         .services()
         .tables()
@@ -93,7 +93,10 @@ public final class FileRewrite {
    * writers have committed in the meantime have higher sequence numbers, so they also apply to the
    * new files.
    */
-  public void commit() {
+  void commit() {
+    if (filesToRewrite.isEmpty()) {
+      return;
+    }
     Snapshot read = Objects.requireNonNull(tableWrite.readSnapshot().snapshot());
     tableWrite.commit(
         () -> {

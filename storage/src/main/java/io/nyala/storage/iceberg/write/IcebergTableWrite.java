@@ -4,12 +4,9 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
-import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.spi.source.IcebergWrite;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SinkReport;
-import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.iceberg.ClockErrorRetries;
 import io.nyala.storage.iceberg.IcebergCaller;
@@ -18,6 +15,7 @@ import io.nyala.storage.iceberg.IcebergSnapshot;
 import io.nyala.storage.iceberg.IcebergValues;
 import io.nyala.storage.iceberg.files.WriteReport;
 import io.nyala.storage.marks.WriteMarks;
+import io.nyala.storage.write.WriteProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,14 +51,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One statement's write to one Iceberg table. The caller runs queries that write data files
- * according to {@link #writeSpec}. The caller then passes each query's report of written files to
+ * according to {@link #writeSpecs}. The caller then passes each query's report of written files to
  * {@link #addFiles}, commits once, and calls {@link #close}. Only one thread at a time may use an
  * instance.
  *
  * <p>A commit that conflicts with another writer's commit throws STALE_SNAPSHOT. The table is then
  * unchanged, and the statement can be retried.
  */
-public final class IcebergTableWrite implements AutoCloseable {
+final class IcebergTableWrite {
   private static final Logger LOG = LoggerFactory.getLogger(IcebergTableWrite.class);
 
   /**
@@ -108,22 +106,8 @@ public final class IcebergTableWrite implements AutoCloseable {
     this.creationTransaction = creationTransaction;
   }
 
-  /** Returns the base directory for the data files that executors write. */
-  public String dataDirectory() {
-    return writeSpecs.dataDirectory();
-  }
-
-  /**
-   * Returns the description of the data files that one query must write.
-   *
-   * @throws NyalaException NOT_SUPPORTED if the table cannot be written
-   */
-  public WriteSpec writeSpec(IcebergWrite.RowOrigin rowOrigin, Optional<AccessDecision> decision) {
-    return writeSpecs.forDataFiles(rowOrigin, decision);
-  }
-
   /** Adds the data files of a query to the commit. Returns the number of rows in these files. */
-  public long addFiles(SinkReport report) {
+  long addFiles(SinkReport report) {
     return addAndDecodeReport(report).dataFiles().stream().mapToLong(DataFile::recordCount).sum();
   }
 
@@ -135,7 +119,7 @@ public final class IcebergTableWrite implements AutoCloseable {
   }
 
   /** Makes {@link #close} delete the files of a report, unless they have been committed by then. */
-  public void deleteUnlessCommitted(SinkReport report) {
+  void deleteUnlessCommitted(SinkReport report) {
     report.files().forEach(file -> uncommittedPaths.add(file.stagingPath()));
   }
 
@@ -146,13 +130,13 @@ public final class IcebergTableWrite implements AutoCloseable {
    *
    * @param initialMarks the marks to use if the table's metadata has no marks yet
    */
-  public void attachWriteMarks(WriteMarks marks, Map<String, String> initialMarks) {
+  void attachWriteMarks(WriteMarks marks, Map<String, String> initialMarks) {
     table = IcebergMarks.wrapWithMarkUpdate(table, name, marks, initialMarks);
     hasMarks = true;
   }
 
   /** Commits the new files as additional rows. */
-  public void commitAppend() {
+  void commitAppend() {
     if (newDataFiles.isEmpty() && creationTransaction == null && !hasMarks) {
       return;
     }
@@ -171,7 +155,7 @@ public final class IcebergTableWrite implements AutoCloseable {
    * @throws NyalaException NOT_SUPPORTED if the table is partitioned by buckets, or has files of an
    *     earlier partition spec
    */
-  public void requireOverwritable() {
+  void requireOverwritable() {
     String reason = null;
     Snapshot snapshot = readSnapshot().snapshot();
     if (partitionSpec.fields().stream()
@@ -207,7 +191,7 @@ public final class IcebergTableWrite implements AutoCloseable {
    *     partition field; otherwise empty. A static partition is replaced even if it gets no new
    *     rows
    */
-  public void commitOverwrite(List<Literal> staticPartition) {
+  void commitOverwrite(List<Literal> staticPartition) {
     if (partitionSpec.isPartitioned() && staticPartition.isEmpty()) {
       replacePartitions();
       return;
@@ -263,35 +247,30 @@ public final class IcebergTableWrite implements AutoCloseable {
    * @param scans the query's scans of this table
    * @throws NyalaException MERGE_CARDINALITY if the statement changes a row more than once
    */
-  public RowChanges collectRowChanges(SinkReport report, List<ScanSpec> scans, RowChangeKind kind) {
+  RowChanges collectRowChanges(SinkReport report, List<ScanSpec> scans, RowChangeKind kind) {
     WriteReport decoded = addAndDecodeReport(report);
     return caller
         .cancellation()
         .runInterruptibly(() -> new RowChanges(this, decoded.changedPositions(), scans, kind));
   }
 
-  /** Chooses the data files that are worth rewriting. */
-  public FileRewrite planRewrite() {
-    long smallFileBytes = maxSmallFileBytes();
-    return caller
-        .cancellation()
-        .runInterruptibly(() -> new FileRewrite(this, smallFileBytes, 2, false));
-  }
-
   /**
-   * Plans a merge of small files that have no deleted rows. Only partitions with at least {@code
-   * minFiles} such files are included.
+   * Chooses the data files to rewrite. Only files below three quarters of the target size are
+   * small.
    */
-  public FileRewrite planMerge(long smallFileBytes, int minFiles) {
-    long limit = Math.min(smallFileBytes, maxSmallFileBytes());
+  FileRewrite planRewrite(Optional<WriteProtocol.SmallFileLimits> limits) {
+    long smallFileBytes = writeSpecs.targetFileBytes() / 4 * 3;
     return caller
         .cancellation()
-        .runInterruptibly(() -> new FileRewrite(this, limit, minFiles, true));
-  }
-
-  /** Returns three quarters of the target file size. Only files below this size count as small. */
-  private long maxSmallFileBytes() {
-    return writeSpecs.targetFileBytes() / 4 * 3;
+        .runInterruptibly(
+            () ->
+                limits.isEmpty()
+                    ? new FileRewrite(this, smallFileBytes, 2, false)
+                    : new FileRewrite(
+                        this,
+                        Math.min(limits.get().maxBytes(), smallFileBytes),
+                        limits.get().minFiles(),
+                        true));
   }
 
   /**
@@ -416,7 +395,7 @@ public final class IcebergTableWrite implements AutoCloseable {
    */
   String newFilePath(String directory, String suffix) {
     String path =
-        dataDirectory()
+        writeSpecs.dataDirectory()
             + "/"
             + (directory.isEmpty() ? "" : directory + "/")
             + UUID.randomUUID()
@@ -443,7 +422,7 @@ public final class IcebergTableWrite implements AutoCloseable {
         "No snapshot of the target table is available, because CREATE TABLE AS writes a new table");
   }
 
-  public TableName name() {
+  TableName name() {
     return name;
   }
 
@@ -473,8 +452,7 @@ public final class IcebergTableWrite implements AutoCloseable {
   }
 
   /** Deletes the new files, unless they were committed. Never throws. */
-  @Override
-  public void close() {
+  void close() {
     uncommittedPaths.forEach(this::deleteUnusedFile);
     uncommittedPaths.clear();
   }

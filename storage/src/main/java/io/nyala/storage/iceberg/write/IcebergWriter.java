@@ -1,7 +1,16 @@
 package io.nyala.storage.iceberg.write;
 
+import static io.nyala.spi.catalog.Identifiers.quoteName;
+
+import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableVersion;
+import io.nyala.spi.catalog.VirtualColumn;
+import io.nyala.spi.session.CancellationToken;
+import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.ParallelCalls;
@@ -9,59 +18,169 @@ import io.nyala.storage.iceberg.IcebergCaller;
 import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergSnapshot;
 import io.nyala.storage.iceberg.IcebergTables;
+import io.nyala.storage.iceberg.table.IcebergStates;
+import io.nyala.storage.marks.WriteMarks;
 import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.write.TableWrite;
+import io.nyala.storage.write.WriteProtocol;
+import io.nyala.storage.write.WriteTarget;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.iceberg.Transaction;
 
-/** Begins writes to Iceberg tables. Thread-safe; blocks on the metastore and on HDFS. */
-public final class IcebergWriter {
+/**
+ * Begins writes to Iceberg tables. Executors write the data files; the coordinator then commits a
+ * new snapshot. A write takes no lock; instead, its commit checks for conflicts with other writers.
+ */
+public final class IcebergWriter implements WriteProtocol {
   /** The services that a write uses. */
-  record Services(
-      IcebergTables tables, HdfsAccess hdfs, StorageConfig config, ParallelCalls parallelCalls) {}
+  public record Services(
+      IcebergTables tables,
+      HdfsAccess hdfs,
+      StorageConfig config,
+      ParallelCalls parallelCalls,
+      TableMarks marks) {}
 
   private final IcebergCatalog catalog;
   private final Services services;
 
-  public IcebergWriter(
-      IcebergCatalog catalog,
-      IcebergTables tables,
-      HdfsAccess hdfs,
-      StorageConfig config,
-      ParallelCalls parallel) {
+  public IcebergWriter(IcebergCatalog catalog, Services services) {
     this.catalog = catalog;
-    this.services = new Services(tables, hdfs, config, parallel);
+    this.services = services;
+  }
+
+  /** Iceberg cannot commit several tables at once. Hive also commits them one after another. */
+  @Override
+  public SeveralTargets severalTargets() {
+    return SeveralTargets.ONE_BY_ONE;
+  }
+
+  @Override
+  public boolean isOptimistic() {
+    return true;
+  }
+
+  @Override
+  public StorageFormat fileFormat(TableSnapshot table, String hdfsUser) {
+    return services.tables().openSnapshot(hdfsUser, table, TableVersion.CURRENT).dataFileFormat();
+  }
+
+  @Override
+  public TableWrite begin(
+      List<WriteTarget> targets, QuerySnapshot snapshot, CancellationToken cancellation) {
+    WriteTarget target = targets.get(0);
+    IcebergTableWrite write = load(target, snapshot, cancellation);
+    if (target.overwrites()) {
+      write.requireOverwritable();
+    }
+    return new IcebergRowWrite(write, target, snapshot, null);
+  }
+
+  @Override
+  public TableWrite beginRewrite(
+      WriteTarget target,
+      Optional<SmallFileLimits> smallFiles,
+      QuerySnapshot snapshot,
+      CancellationToken cancellation) {
+    IcebergTableWrite write = load(target, snapshot, cancellation);
+    return new IcebergRowWrite(write, target, snapshot, write.planRewrite(smallFiles));
   }
 
   /**
-   * Begins a write to an existing table. The write takes no lock; instead, its commit checks for
-   * conflicts with other writers.
+   * Loads an existing table for a write whose commit also adds the missing tags.
    *
-   * @param readSnapshot the state of the target branch at the time when the statement read it
-   * @param addedTags the security tags that the commit adds to columns, by column name
-   * @throws NyalaException STALE_SNAPSHOT if the schema or partition spec has changed since {@code
-   *     readSnapshot} was read
+   * @throws io.nyala.spi.error.NyalaException STALE_SNAPSHOT if the schema or partition spec has
+   *     changed since the statement read the table
    */
-  public IcebergTableWrite begin(
-      IcebergCaller caller,
-      TableName name,
-      IcebergSnapshot readSnapshot,
-      Map<String, Set<String>> addedTags) {
-    IcebergTableWrite write =
-        new IcebergTableWrite(
-            services, caller, name, catalog.load(caller, name, addedTags), readSnapshot, null);
-    write.requireUnchangedDefinition();
-    return write;
+  private IcebergTableWrite load(
+      WriteTarget target, QuerySnapshot snapshot, CancellationToken cancellation) {
+    TableName name = target.table().name();
+    IcebergCaller caller =
+        new IcebergCaller(snapshot.hdfsUser(name), target.queryId(), cancellation);
+    Map<String, Set<String>> tags = target.missingTags().get();
+    return cancellation.runInterruptibly(
+        () -> {
+          IcebergSnapshot read = IcebergStates.stateOf(snapshot, target.table());
+          IcebergTableWrite write =
+              new IcebergTableWrite(
+                  services, caller, name, catalog.load(caller, name, tags), read, null);
+          write.requireUnchangedDefinition();
+          return write;
+        });
   }
 
-  /**
-   * Begins CREATE TABLE AS. The table does not exist in the catalog until the commit, which adds
-   * the table and its rows together.
-   */
-  public IcebergTableWrite beginCreation(
-      IcebergCaller caller, NewTable table, List<PartitionTransform> transforms) {
-    Transaction creation = catalog.beginCreation(caller, table, transforms);
-    return new IcebergTableWrite(services, caller, table.name(), creation.table(), null, creation);
+  @Override
+  public TableWrite beginCreation(
+      WriteTarget target,
+      NewTable table,
+      List<PartitionTransform> partitioning,
+      QuerySnapshot snapshot,
+      CancellationToken cancellation) {
+    IcebergCaller caller =
+        new IcebergCaller(snapshot.hdfsUser(table.name()), target.queryId(), cancellation);
+    Transaction creation = catalog.beginCreation(caller, table, partitioning);
+    return new IcebergRowWrite(
+        new IcebergTableWrite(services, caller, table.name(), creation.table(), null, creation),
+        target,
+        snapshot,
+        null);
+  }
+
+  /** In copy-on-write mode, the unchanged rows of each file with a changed row are copied. */
+  @Override
+  public Optional<String> copyQuery(WriteTarget target, QuerySnapshot snapshot) {
+    TableSnapshot table = target.table();
+    if (target.mode() != WriteTarget.Mode.REWRITE
+        && !(target.changesRows()
+            && RowChangeKind.of(target).isCopyOnWrite(IcebergStates.stateOf(snapshot, table)))) {
+      return Optional.empty();
+    }
+    IcebergSnapshot state = IcebergStates.stateOf(snapshot, table);
+    List<Column> lineage =
+        state.layoutForWriting().hasRowLineage()
+            ? List.of(
+                VirtualColumn.ROW__LINEAGE__ID.column(),
+                VirtualColumn.LAST__UPDATED__SEQUENCE__NUMBER.column())
+            : List.of();
+    table.requireVirtualColumnsNotHidden(lineage);
+    String columns =
+        Stream.concat(table.columns().stream(), lineage.stream())
+            .map(column -> quoteName(column.name()))
+            .collect(Collectors.joining(", "));
+    String branch =
+        table.isTimeTravelOrMetadataTable()
+            ? "." + quoteName("branch_" + state.requireWritableBranch())
+            : "";
+    return Optional.of("SELECT " + columns + " FROM " + quoteName(table.name()) + branch);
+  }
+
+  @Override
+  public boolean hasRows(WriteTarget target, QuerySnapshot snapshot) {
+    return IcebergStates.stateOf(snapshot, target.table()).statistics().rows().orElse(1) > 0;
+  }
+
+  @Override
+  public Map<String, String> readMarks(
+      TableSnapshot table, String hdfsUser, CancellationToken cancellation) {
+    TableMarks.requireTableSupportsMarks(table);
+    return IcebergMarks.readMarks(catalog.load(hdfsUser, table.name()))
+        .orElseGet(() -> services.marks().readMarksFromLog(table.name(), cancellation));
+  }
+
+  @Override
+  public void changeMarks(
+      WriteTarget target, WriteMarks marks, String hdfsUser, CancellationToken cancellation) {
+    TableMarks.requireTableSupportsMarks(target.table());
+    TableName name = target.table().name();
+    IcebergMarks.changeMarks(
+        catalog.load(new IcebergCaller(hdfsUser, target.queryId(), cancellation), name),
+        name,
+        marks,
+        services.marks().readMarksFromLog(name, cancellation));
   }
 }

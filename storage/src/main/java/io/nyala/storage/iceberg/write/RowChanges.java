@@ -39,7 +39,7 @@ import org.roaringbitmap.RoaringBitmap;
  *       query over {@link #filesToCopy}.
  * </ul>
  */
-public final class RowChanges {
+final class RowChanges {
   /** A data file with the positions of the rows that the statement removes from it. */
   record ChangedFile(FileScanTask task, RoaringBitmap removedRows) {}
 
@@ -60,6 +60,7 @@ public final class RowChanges {
 
   private final long changedRowCount;
   private @Nullable String temporaryDeletionVectorPath;
+  private List<DeleteFile> newDeletes = List.of();
 
   RowChanges(
       IcebergTableWrite tableWrite,
@@ -102,16 +103,13 @@ public final class RowChanges {
   }
 
   /** Returns the number of rows that the statement inserts, updates or deletes. */
-  public long changedRowCount() {
+  long changedRowCount() {
     return changedRowCount;
   }
 
-  /**
-   * Returns whether the caller must copy the remaining rows of {@link #filesToCopy} before the
-   * commit.
-   */
-  public boolean needsCopyOfRemainingRows() {
-    return kind.isCopyOnWrite(tableWrite.readSnapshot()) && !partlyChangedFiles.isEmpty();
+  /** Returns the number of files whose remaining rows the caller must copy before the commit. */
+  int countFilesToCopy() {
+    return kind.isCopyOnWrite(tableWrite.readSnapshot()) ? partlyChangedFiles.size() : 0;
   }
 
   /**
@@ -119,7 +117,7 @@ public final class RowChanges {
    * positions of the removed rows to a temporary file of deletion vectors, so that executors skip
    * these rows.
    */
-  public List<ScannedFile> filesToCopy(ScanSpec scan) {
+  List<ScannedFile> filesToCopy(ScanSpec scan) {
     String path = tableWrite.newFilePath("", "-temporary.puffin");
     temporaryDeletionVectorPath = path;
     Map<String, DeleteFile> vectors = new HashMap<>();
@@ -153,40 +151,35 @@ public final class RowChanges {
   }
 
   /**
-   * Writes the delete files, if any, and commits.
+   * Writes the delete files, if the table needs any.
    *
    * @param memory tracks the memory for the deletes of earlier statements, which are loaded and
    *     merged into the new deletion vectors
-   * @param beforeCommit runs after all files have been written
    */
-  public void commit(MemoryContext memory, Runnable beforeCommit) {
+  void writeDeleteFiles(MemoryContext memory) {
     if (temporaryDeletionVectorPath != null) {
       tableWrite.deleteUnusedFile(temporaryDeletionVectorPath);
     }
-    if (changedRowCount == 0) {
-      return;
-    }
-    if (kind.isCopyOnWrite(tableWrite.readSnapshot())) {
-      beforeCommit.run();
-      tableWrite.commit(this::newCopyOnWriteOverwrite);
-      return;
-    }
-    boolean usesVectors = tableWrite.readSnapshot().metadata().formatVersion() >= 3;
-    List<DeleteFile> newDeletes;
-    if (partlyChangedFiles.isEmpty()) {
-      newDeletes = List.of();
-    } else if (usesVectors) {
+    if (!kind.isCopyOnWrite(tableWrite.readSnapshot()) && !partlyChangedFiles.isEmpty()) {
       newDeletes =
-          new DeletionVectorWriter(tableWrite).writeWithEarlierDeletes(partlyChangedFiles, memory);
-    } else {
-      newDeletes = new PositionDeleteWriter(tableWrite).write(partlyChangedFiles);
+          usesDeletionVectors()
+              ? new DeletionVectorWriter(tableWrite)
+                  .writeWithEarlierDeletes(partlyChangedFiles, memory)
+              : new PositionDeleteWriter(tableWrite).write(partlyChangedFiles);
     }
-    DeleteFileSet obsoleteDeletes = fileScopedDeletes(emptiedFiles);
-    if (usesVectors) {
-      obsoleteDeletes.addAll(fileScopedDeletes(scanTasksOf(partlyChangedFiles)));
+  }
+
+  private boolean usesDeletionVectors() {
+    return tableWrite.readSnapshot().metadata().formatVersion() >= 3;
+  }
+
+  void commit() {
+    if (changedRowCount > 0) {
+      tableWrite.commit(
+          kind.isCopyOnWrite(tableWrite.readSnapshot())
+              ? this::newCopyOnWriteOverwrite
+              : this::newRowDelta);
     }
-    beforeCommit.run();
-    tableWrite.commit(() -> newRowDelta(newDeletes, obsoleteDeletes));
   }
 
   private OverwriteFiles newCopyOnWriteOverwrite() {
@@ -208,7 +201,11 @@ public final class RowChanges {
         : overwrite;
   }
 
-  private RowDelta newRowDelta(List<DeleteFile> newDeletes, DeleteFileSet obsoleteDeletes) {
+  private RowDelta newRowDelta() {
+    DeleteFileSet obsoleteDeletes = fileScopedDeletes(emptiedFiles);
+    if (usesDeletionVectors()) {
+      obsoleteDeletes.addAll(fileScopedDeletes(scanTasksOf(partlyChangedFiles)));
+    }
     RowDelta delta =
         tableWrite
             .table()

@@ -10,6 +10,7 @@ import io.nyala.storage.metastore.model.KafkaColumns;
 import io.nyala.storage.remote.RemoteTables;
 import io.nyala.storage.snapshot.TableReads;
 import io.nyala.storage.table.TableFormat;
+import io.nyala.storage.write.WriteProtocol;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,9 +20,11 @@ public final class RemoteFormat implements TableFormat {
   public static final String NAME = "remote";
 
   private final RemoteTables tables;
+  private final WriteProtocol writes;
 
-  public RemoteFormat(RemoteTables tables) {
+  public RemoteFormat(RemoteTables tables, WriteProtocol writes) {
     this.tables = tables;
+    this.writes = writes;
   }
 
   @Override
@@ -55,5 +58,10 @@ public final class RemoteFormat implements TableFormat {
   @Override
   public TableReads reads() {
     return query -> new PinnedRemoteTables(query, tables);
+  }
+
+  @Override
+  public WriteProtocol writes() {
+    return writes;
   }
 }

@@ -1,17 +1,17 @@
-package io.nyala.server.query;
+package io.nyala.server.write;
 
 /**
  * Records whether a statement has begun to make changes that other sessions can see. That moment is
  * the commit point. A statement that fails before its commit point may be retried. Thread-safe.
  */
-final class CommitPoint {
+public final class CommitPoint {
   private volatile boolean passed;
 
-  void markPassed() {
+  public void markPassed() {
     passed = true;
   }
 
-  boolean isPassed() {
+  public boolean isPassed() {
     return passed;
   }
 }

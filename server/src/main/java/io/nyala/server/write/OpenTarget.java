@@ -1,0 +1,80 @@
+package io.nyala.server.write;
+
+import io.nyala.spi.source.ScanSpec;
+import io.nyala.spi.source.SinkReport;
+import io.nyala.spi.source.WriteSpec;
+import io.nyala.storage.write.TableWrite;
+import io.nyala.storage.write.WriteTarget;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One target of a write that has begun. A statement fills it with the rows of a query or with
+ * files.
+ */
+public final class OpenTarget {
+  private final WriteTarget target;
+  private final TableWrite write;
+  private final int index;
+  private final Runnable beforePublishing;
+  private Runnable privilegeCheck = () -> {};
+  private TableWrite.Rows rows = new TableWrite.Rows(0, Map.of(), List.of());
+
+  /**
+   * Opens the target with the given position in {@code write}.
+   *
+   * @param beforePublishing runs before the tasks start, if they may make rows visible
+   */
+  public OpenTarget(WriteTarget target, TableWrite write, int index, Runnable beforePublishing) {
+    this.target = target;
+    this.write = write;
+    this.index = index;
+    this.beforePublishing = beforePublishing;
+  }
+
+  public WriteTarget target() {
+    return target;
+  }
+
+  public TableWrite write() {
+    return write;
+  }
+
+  public String location() {
+    return write.location(index);
+  }
+
+  public WriteSpec spec(TableWrite.Options options) {
+    return write.spec(index, options);
+  }
+
+  /**
+   * Must be called just before the tasks of a query start.
+   *
+   * @param check throws if the user has lost a privilege that the query needs. It runs after the
+   *     query, and whenever rows are about to become visible
+   */
+  public void beforeQuery(Runnable check) {
+    privilegeCheck = check;
+    if (write.publishesBeforeCommit()) {
+      check.run();
+      beforePublishing.run();
+    }
+  }
+
+  /** Adds the written rows to the commit, see {@link TableWrite#add}, and returns their number. */
+  public long add(SinkReport report, List<ScanSpec> scans) {
+    write.deleteUnlessCommitted(report);
+    recheckPrivileges();
+    rows = write.add(index, report, scans);
+    return rows.count();
+  }
+
+  public TableWrite.Rows rows() {
+    return rows;
+  }
+
+  void recheckPrivileges() {
+    privilegeCheck.run();
+  }
+}

@@ -1,0 +1,57 @@
+package io.nyala.storage.acid.table;
+
+import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.session.CancellationToken;
+import io.nyala.storage.commit.AcidWriter;
+import io.nyala.storage.commit.StagedProtocol;
+import io.nyala.storage.commit.TableMarks;
+import io.nyala.storage.metastore.MetastoreLocks;
+import io.nyala.storage.metastore.WriterTransactions.WriteOperation;
+import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.write.TableWrite;
+import io.nyala.storage.write.WriteTarget;
+import java.util.List;
+
+/** Writes transactional tables, in one transaction of the metastore for each statement. */
+public final class AcidWrites extends StagedProtocol {
+  private final AcidWriter writer;
+
+  public AcidWrites(AcidWriter writer, Catalog catalog, TableMarks marks) {
+    super(catalog, marks);
+    this.writer = writer;
+  }
+
+  @Override
+  public StorageFormat fileFormat(TableSnapshot table, String hdfsUser) {
+    return StorageFormats.withRealFileKind(table.storage());
+  }
+
+  @Override
+  public TableWrite begin(
+      List<WriteTarget> targets, QuerySnapshot snapshot, CancellationToken cancellation) {
+    return new StagedTableWrite(
+        writer.begin(
+            targets.stream().map(AcidWrites::toDestination).toList(),
+            snapshot,
+            cancellation,
+            MetastoreLocks.LOCK_TIMEOUT_MILLIS),
+        targets);
+  }
+
+  private static AcidWriter.Destination toDestination(WriteTarget target) {
+    WriteOperation operation =
+        switch (target.mode()) {
+          case APPEND -> WriteOperation.INSERT;
+          case FILL, OVERWRITE, OVERWRITE_ALL, REWRITE -> WriteOperation.OVERWRITE;
+          case UPDATE, DELETE, MERGE, MERGE_AND_APPEND -> WriteOperation.CHANGE;
+        };
+    return new AcidWriter.Destination(
+        target.table(),
+        target.queryId(),
+        operation,
+        target.dynamicPartitionColumns().isEmpty() ? target.staticPartitionName() : "");
+  }
+}

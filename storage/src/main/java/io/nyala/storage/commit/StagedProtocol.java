@@ -1,0 +1,131 @@
+package io.nyala.storage.commit;
+
+import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.source.ScanSpec;
+import io.nyala.spi.source.SinkReport;
+import io.nyala.spi.source.WriteSpec;
+import io.nyala.storage.commit.WriteTransaction.TargetOutput;
+import io.nyala.storage.marks.WriteMarks;
+import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.write.TableWrite;
+import io.nyala.storage.write.WriteProtocol;
+import io.nyala.storage.write.WriteTarget;
+import io.nyala.storage.write.WriteTarget.Mode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The part of the write contract that plain and transactional tables share. Both kinds stage files
+ * for Hive partitions, and keep their marks in the log of {@link TableMarks}.
+ */
+public abstract class StagedProtocol implements WriteProtocol {
+  private final Catalog catalog;
+  private final TableMarks tableMarks;
+
+  protected StagedProtocol(Catalog catalog, TableMarks tableMarks) {
+    this.catalog = catalog;
+    this.tableMarks = tableMarks;
+  }
+
+  @Override
+  public SeveralTargets severalTargets() {
+    return SeveralTargets.ATOMIC;
+  }
+
+  @Override
+  public boolean hasRows(WriteTarget target, QuerySnapshot snapshot) {
+    List<Literal> values = target.staticPartition();
+    List<PartitionSnapshot> partitions =
+        snapshot.partitions(target.table()).stream()
+            .filter(partition -> partition.values().subList(0, values.size()).equals(values))
+            .toList();
+    return snapshot.files(target.table(), partitions).stream().anyMatch(files -> !files.isEmpty());
+  }
+
+  @Override
+  public Map<String, String> readMarks(
+      TableSnapshot table, String hdfsUser, CancellationToken cancellation) {
+    TableMarks.requireTableSupportsMarks(table);
+    return tableMarks.readMarksFromLog(table.name(), cancellation);
+  }
+
+  @Override
+  public void changeMarks(
+      WriteTarget target, WriteMarks marks, String hdfsUser, CancellationToken cancellation) {
+    tableMarks.changeMarks(target.table(), marks, hdfsUser, cancellation);
+  }
+
+  /** Fills and commits a {@link StagedWrite}. */
+  protected class StagedTableWrite implements TableWrite {
+    private final StagedWrite staged;
+    private final List<WriteTarget> targets;
+    private final List<TargetOutput> outputs = new ArrayList<>();
+
+    public StagedTableWrite(StagedWrite staged, List<WriteTarget> targets) {
+      this.staged = staged;
+      this.targets = targets;
+    }
+
+    protected String staticPartitionName(int index) {
+      return targets.get(index).staticPartitionName();
+    }
+
+    @Override
+    public void attachMarks(WriteMarks marks) {
+      staged.attachMarkUpdate(tableMarks.prepareUpdate(targets.get(0).table().name(), marks));
+    }
+
+    @Override
+    public String location(int index) {
+      return staged.stagingLocation(index);
+    }
+
+    @Override
+    public WriteSpec spec(int index, Options options) {
+      WriteTarget target = targets.get(index);
+      TableSnapshot table = target.table();
+      boolean onlyChangesRows = target.changesRows() && target.mode() != Mode.MERGE_AND_APPEND;
+      return new WriteSpec(
+          table.name(),
+          table.location(),
+          location(index),
+          fileFormat(table, ""),
+          table.columns(),
+          staticPartitionName(index),
+          target.dynamicPartitionColumns(),
+          onlyChangesRows ? Optional.empty() : table.buckets(), // changed rows keep their bucket
+          options.parameters().get(),
+          options.maxPartitionsPerTask(),
+          target.overwrites(),
+          options.statistics(),
+          options.decision(),
+          staged.details(index));
+    }
+
+    @Override
+    public Rows add(int index, SinkReport report, List<ScanSpec> scans) {
+      outputs.add(
+          new TargetOutput(
+              report, staticPartitionName(index), targets.get(index).mode() == Mode.OVERWRITE_ALL));
+      WriteTransaction.Result result = staged.count(index, report.files());
+      return new Rows(result.rows(), result.rowsByPartition(), report.files());
+    }
+
+    @Override
+    public void commit() {
+      staged.commit(outputs);
+    }
+
+    @Override
+    public void close() {
+      staged.abort();
+      targets.forEach(target -> catalog.invalidate(target.table()));
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.nyala.storage.iceberg.write;
+
+import io.nyala.spi.memory.MemoryContext;
+import io.nyala.spi.source.IcebergWrite.RowOrigin;
+import io.nyala.spi.source.ScanSpec;
+import io.nyala.spi.source.SinkReport;
+import io.nyala.spi.source.WriteSpec;
+import io.nyala.storage.iceberg.ScannedFile;
+import io.nyala.storage.iceberg.table.IcebergStates;
+import io.nyala.storage.marks.WriteMarks;
+import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.write.TableWrite;
+import io.nyala.storage.write.WriteTarget;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps the steps of the write contract to the operations of an {@link IcebergTableWrite}: an
+ * append, an overwrite, {@link RowChanges} or a {@link FileRewrite}.
+ */
+final class IcebergRowWrite implements TableWrite {
+  private final IcebergTableWrite write;
+  private final WriteTarget target;
+  private final QuerySnapshot snapshot;
+
+  /** The chosen files of a rewrite; null for other writes. */
+  private final @Nullable FileRewrite rewrite;
+
+  /** The changes of an UPDATE, DELETE or MERGE whose query has run; otherwise null. */
+  private @Nullable RowChanges changes;
+
+  IcebergRowWrite(
+      IcebergTableWrite write,
+      WriteTarget target,
+      QuerySnapshot snapshot,
+      @Nullable FileRewrite rewrite) {
+    this.write = write;
+    this.target = target;
+    this.snapshot = snapshot;
+    this.rewrite = rewrite;
+  }
+
+  @Override
+  public boolean commitsTags() {
+    return true;
+  }
+
+  @Override
+  public void attachMarks(WriteMarks marks) {
+    write.attachWriteMarks(
+        marks,
+        write.services().marks().readMarksFromLog(write.name(), write.caller().cancellation()));
+  }
+
+  @Override
+  public String location(int index) {
+    return write.writeSpecs().dataDirectory();
+  }
+
+  @Override
+  public WriteSpec spec(int index, Options options) {
+    RowOrigin changed =
+        target.mode() == WriteTarget.Mode.DELETE ? RowOrigin.DELETED : RowOrigin.CHANGED;
+    return write
+        .writeSpecs()
+        .forDataFiles(target.changesRows() ? changed : RowOrigin.NEW, options.decision());
+  }
+
+  @Override
+  public void deleteUnlessCommitted(SinkReport report) {
+    write.deleteUnlessCommitted(report);
+  }
+
+  @Override
+  public Rows add(int index, SinkReport report, List<ScanSpec> scans) {
+    if (!target.changesRows()) {
+      return new Rows(write.addFiles(report), Map.of(), List.of());
+    }
+    changes = write.collectRowChanges(report, scans, RowChangeKind.of(target));
+    return new Rows(changes.changedRowCount(), Map.of(), List.of());
+  }
+
+  @Override
+  public Optional<RowCopy> rowCopy() {
+    if (rewrite != null && rewrite.fileCount() > 0) {
+      RowOrigin origin =
+          rewrite.fitsIntoOneFile() ? RowOrigin.COPIED_BY_ONE_TASK : RowOrigin.COPIED;
+      return Optional.of(copyOf(rewrite.fileCount(), origin, rewrite::filesToCopy));
+    }
+    return changes != null && changes.countFilesToCopy() > 0
+        ? Optional.of(copyOf(changes.countFilesToCopy(), RowOrigin.COPIED, changes::filesToCopy))
+        : Optional.empty();
+  }
+
+  private RowCopy copyOf(
+      int fileCount, RowOrigin origin, Function<ScanSpec, List<ScannedFile>> files) {
+    return new RowCopy(
+        fileCount,
+        decision -> write.writeSpecs().forDataFiles(origin, decision),
+        scan ->
+            IcebergStates.of(snapshot, target.table())
+                .planSplits(target.table(), scan, files.apply(scan)),
+        write::addFiles);
+  }
+
+  @Override
+  public void prepare(MemoryContext memory) {
+    if (changes != null) {
+      changes.writeDeleteFiles(memory);
+    }
+  }
+
+  @Override
+  public void commit() {
+    if (rewrite != null) {
+      rewrite.commit();
+    } else if (changes != null) {
+      changes.commit();
+    } else if (target.overwrites()) {
+      write.commitOverwrite(target.staticPartition());
+    } else {
+      write.commitAppend();
+    }
+  }
+
+  @Override
+  public void close() {
+    write.close();
+  }
+}
