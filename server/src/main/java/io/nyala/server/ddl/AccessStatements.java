@@ -47,7 +47,6 @@ import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.TagPolicies;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.remote.RemoteTables;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,6 +55,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Compiles GRANT, REVOKE and the statements about roles. The policy admin (the service that stores
@@ -85,6 +85,10 @@ public final class AccessStatements {
           "grant_time:bigint");
   private static final ResultSchema ROLE_GRANTS_SCHEMA =
       resultSchema("role", "grant_option:boolean", "grant_time:bigint", "grantor");
+
+  /** The URLs in policies that name data on a remote server, such as a Kafka topic, and no file. */
+  private static final List<String> REMOTE_URL_PREFIXES =
+      List.of("kafka://", "connector://", "jdbc:", "http://", "https://");
 
   private final PrivilegeStore privilegeStore;
 
@@ -196,18 +200,11 @@ public final class AccessStatements {
   }
 
   /** Returns a statement whose result has one column, with one row for each name. */
-  private static CompiledStatement compileNameListing(String columnName, NameSource source) {
+  private static CompiledStatement compileNameListing(
+      String columnName, Supplier<List<String>> source) {
     return CatalogStatementFactory.rows(
         TextRows.stringSchema(columnName),
-        rows -> callWithHiveErrors("", source::read).forEach(rows::add));
-  }
-
-  private interface NameSource {
-    List<String> read();
-  }
-
-  private interface PrivilegeStoreCall<T> {
-    T run();
+        rows -> callWithHiveErrors("", source).forEach(rows::add));
   }
 
   /**
@@ -230,9 +227,9 @@ public final class AccessStatements {
    * error for a failed DDL task. The errors POLICY_UNAVAILABLE, OUTCOME_UNKNOWN and NOT_SUPPORTED
    * are passed on unchanged.
    */
-  private static <T> T callWithHiveErrors(String errorPrefix, PrivilegeStoreCall<T> call) {
+  private static <T> T callWithHiveErrors(String errorPrefix, Supplier<T> call) {
     try {
-      return call.run();
+      return call.get();
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.POLICY_UNAVAILABLE
           || e.code() == ErrorCode.OUTCOME_UNKNOWN
@@ -383,7 +380,7 @@ public final class AccessStatements {
   private static SecurableObject securableObject(StatementContext context, Target target) {
     if (target instanceof Target.OnUrl url) {
       return new UrlObject(
-          RemoteTables.isRemoteDataUrl(url.url())
+          REMOTE_URL_PREFIXES.stream().anyMatch(url.url()::startsWith)
               ? url.url()
               : context.locations().normalizeStoredLocation(url.url()));
     }

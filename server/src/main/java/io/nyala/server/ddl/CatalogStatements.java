@@ -5,7 +5,6 @@ import io.nyala.server.ddl.alter.AlterStatements;
 import io.nyala.server.ddl.function.FunctionStatements;
 import io.nyala.server.ddl.function.JarAccessCheck;
 import io.nyala.server.ddl.inspect.InspectionStatements;
-import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.partition.PartitionStatements;
 import io.nyala.server.ddl.table.TableCreation;
 import io.nyala.server.ddl.table.TableStatements;
@@ -60,21 +59,19 @@ public final class CatalogStatements {
       Supplier<RunningQueries> runningQueries) {
     this.accessStatements = accessStatements;
     CatalogEditor editor = storage.catalogEditor();
-    PartitionSpecs partitionSpecs = new PartitionSpecs();
     JarAccessCheck jars = new JarAccessCheck(storage.hdfs());
     SiteDefaults defaults = new SiteDefaults(storage.hdfs().configuration()::get);
     this.sessionStatements =
         new SessionStatements(jars, new KillStatement(runningQueries), defaults);
     this.functionStatements = new FunctionStatements(builtInFunctions, userFunctions, jars);
-    this.inspectionStatements =
-        new InspectionStatements(storage, functionStatements, partitionSpecs);
+    this.inspectionStatements = new InspectionStatements(storage, functionStatements);
     this.databaseStatements = new DatabaseStatements(storage);
 
     this.tableStatements = new TableStatements(storage, defaults);
     this.viewStatements = new ViewStatements(editor);
     this.materializedViewStatements = new MaterializedViewStatements(storage, tableStatements);
-    this.alterStatements = new AlterStatements(storage, partitionSpecs);
-    this.partitionStatements = new PartitionStatements(storage, partitionSpecs);
+    this.alterStatements = new AlterStatements(storage);
+    this.partitionStatements = new PartitionStatements(storage);
   }
 
   /**

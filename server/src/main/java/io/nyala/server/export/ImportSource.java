@@ -76,7 +76,7 @@ final class ImportSource {
   private List<PartitionSnapshot> selectPartitions(ImportTable statement) {
     List<PartitionSnapshot> selected =
         export.partitions().stream()
-            .filter(new PartitionSpecs().specFilter(export.table(), statement.partition()))
+            .filter(PartitionSpecs.specFilter(export.table(), statement.partition()))
             .toList();
     if (selected.isEmpty() && !statement.partition().isEmpty()) {
       throw HiveErrors.semanticError(

@@ -109,7 +109,7 @@ final class TableExport implements CompiledStatement {
     this.partitions =
         statement.partition().isEmpty()
             ? context.snapshot().partitions(table)
-            : new PartitionSpecs().requireMatchingPartitions(context, table, statement.partition());
+            : PartitionSpecs.requireMatchingPartitions(context, table, statement.partition());
     boolean rewritesRows =
         table.has(TableCapability.ROW_CHANGES)
             || !partitionsHaveFormatOfTable()

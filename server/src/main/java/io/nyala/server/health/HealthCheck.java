@@ -29,7 +29,6 @@ import io.nyala.storage.iceberg.table.IcebergStates;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,13 +68,10 @@ public final class HealthCheck {
    * Returns the databases that the user may see, without the system databases, which have no files.
    */
   public List<String> visibleDatabases() {
-    List<DatabaseObject> databases =
-        storage.catalog().metastore().databases().stream()
-            .filter(name -> !SystemDatabase.isSystemDatabase(name))
-            .map(DatabaseObject::new)
-            .toList();
-    return context.accessControl().filterVisible(context.access(), databases).stream()
-        .map(DatabaseObject::database)
+    return context
+        .visibleOf(storage.catalog().metastore().databases(), DatabaseObject::new)
+        .stream()
+        .filter(name -> !SystemDatabase.isSystemDatabase(name))
         .sorted()
         .toList();
   }
@@ -85,13 +81,10 @@ public final class HealthCheck {
     if (storage.catalog().metastore().router().sourceOf(database).isMirror()) {
       return List.of();
     }
-    List<TableObject> tables =
-        storage.catalog().metastore().tableNames(database).stream()
-            .map(table -> new TableObject(database, table))
-            .toList();
-    return context.accessControl().filterVisible(context.access(), tables).stream()
-        .sorted(Comparator.comparing(TableObject::table))
-        .flatMap(table -> checkTable(new TableName(database, table.table())).stream())
+    List<String> tables = storage.catalog().metastore().tableNames(database);
+    return context.visibleOf(tables, table -> new TableObject(database, table)).stream()
+        .sorted()
+        .flatMap(table -> checkTable(new TableName(database, table)).stream())
         .toList();
   }
 

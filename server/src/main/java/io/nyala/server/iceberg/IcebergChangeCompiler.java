@@ -43,11 +43,18 @@ public final class IcebergChangeCompiler {
    */
   public CompiledStatement compile(
       StatementContext context, TableSnapshot table, Consumer<IcebergEdit> change) {
+    return compileWithCaller(
+        context,
+        table,
+        caller -> change.accept(new IcebergEdit(storage.icebergCatalog(), caller, table.name())));
+  }
+
+  CompiledStatement compileWithCaller(
+      StatementContext context, TableSnapshot table, Consumer<IcebergCaller> change) {
     return CatalogStatementFactory.cancellableAction(
         cancellation -> {
-          IcebergCaller caller = createIcebergCaller(context, table.name(), cancellation);
           try {
-            change.accept(new IcebergEdit(storage.icebergCatalog(), caller, table.name()));
+            change.accept(createIcebergCaller(context, table.name(), cancellation));
           } finally {
             storage.catalog().invalidate(table);
           }

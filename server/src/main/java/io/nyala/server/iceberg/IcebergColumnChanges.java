@@ -1,5 +1,7 @@
 package io.nyala.server.iceberg;
 
+import static io.nyala.server.ddl.table.TableClauses.findColumn;
+
 import io.nyala.planner.parser.AlterStatement.AddColumns;
 import io.nyala.planner.parser.AlterStatement.ChangeColumn;
 import io.nyala.planner.parser.AlterStatement.ReplaceColumns;
@@ -18,7 +20,6 @@ import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.TagPolicies;
 import io.nyala.storage.iceberg.DefinitionEdits.ColumnChange;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,14 +38,8 @@ final class IcebergColumnChanges {
 
   CompiledStatement compileAddColumns(
       StatementContext context, TableSnapshot table, AddColumns add) {
-    Set<String> names = new HashSet<>(table.columns().stream().map(Column::name).toList());
-    List<Column> addedColumns = new ArrayList<>();
-    for (ColumnDefinition definition : add.columns()) {
-      if (!names.add(definition.name().name())) {
-        throw ColumnChanges.duplicateColumnError(definition.name().name());
-      }
-      addedColumns.add(TableClauses.toColumn(definition));
-    }
+    List<Column> columns = ColumnChanges.appendColumns(table, table.columns(), add.columns());
+    List<Column> addedColumns = columns.subList(table.columns().size(), columns.size());
     return changeCompiler.compile(
         context, table, edit -> edit.definitionEdits().addColumns(table.columns(), addedColumns));
   }
@@ -93,12 +88,9 @@ final class IcebergColumnChanges {
     String oldName = change.column().name();
     String newName = change.definition().name().name();
     Column oldColumn =
-        table.columns().stream()
-            .filter(column -> column.name().equals(oldName))
-            .findFirst()
+        findColumn(table.columns(), oldName)
             .orElseThrow(() -> ColumnChanges.unknownColumnError(oldName));
-    if (!newName.equals(oldName)
-        && table.columns().stream().anyMatch(column -> column.name().equals(newName))) {
+    if (!newName.equals(oldName) && findColumn(table.columns(), newName).isPresent()) {
       throw ColumnChanges.duplicateColumnError(newName);
     }
     TagPolicies policies = context.accessControl().tagPolicies();

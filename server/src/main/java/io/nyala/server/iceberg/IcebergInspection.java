@@ -7,14 +7,12 @@ import io.nyala.planner.parser.InspectionStatement.ShowCreateTable;
 import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
 import io.nyala.server.ddl.inspect.CreateTableText;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
+import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.StatementContext;
-import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.error.ErrorCode;
-import io.nyala.spi.error.HiveErrors;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.config.PropertySecrets;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -56,20 +54,18 @@ final class IcebergInspection {
         TextRows.stringSchema("createtab_stmt"),
         rows -> {
           IcebergDefinition definition = icebergChangeCompiler.readDefinition(context, table);
-          addParenthesizedList(
-              "CREATE EXTERNAL TABLE " + name + "(",
-              table.columns().stream().map(IcebergInspection::formatColumn).toList(),
-              rows);
+          rows.add("CREATE EXTERNAL TABLE " + name + "(");
+          CreateTableText.columnLines(table.columns()).forEach(rows::add);
           if (table.parameters().containsKey("comment")) {
             rows.add("COMMENT " + quoteLiteral(table.parameters().get("comment")));
           }
           if (!definition.partitioning().isEmpty()) {
-            addParenthesizedList(
-                "PARTITIONED BY SPEC ( ",
+            rows.add("PARTITIONED BY SPEC ( ");
+            List<String> transforms =
                 definition.partitioning().stream()
                     .map(transform -> transform.toSql(quoteName(transform.column())))
-                    .toList(),
-                rows);
+                    .toList();
+            CreateTableText.itemLines(transforms, ")").forEach(rows::add);
           }
           rows.add("STORED BY ");
           rows.add("  " + quoteLiteral(IcebergDefinition.STORAGE_HANDLER) + " ");
@@ -77,37 +73,23 @@ final class IcebergInspection {
             rows.add("LOCATION");
             rows.add("  " + quoteLiteral(table.location()));
           }
-          addParenthesizedList("TBLPROPERTIES (", formatProperties(table, definition), rows);
+          rows.add("TBLPROPERTIES (");
+          CreateTableText.propertyLines(shownProperties(table, definition), ")").forEach(rows::add);
         });
   }
 
-  /**
-   * Adds the line {@code opening} and then one line for each item. The last item's line closes the
-   * parenthesis.
-   */
-  private static void addParenthesizedList(String opening, List<String> items, TextRows rows) {
-    rows.add(opening);
-    for (int i = 0; i < items.size(); i++) {
-      rows.add("  " + items.get(i) + (i + 1 < items.size() ? ", " : ")"));
-    }
-  }
-
-  private static String formatColumn(Column column) {
-    String comment = column.comment().isEmpty() ? "" : " COMMENT " + quoteLiteral(column.comment());
-    return quoteName(column.name()) + " " + CreateTableText.formatType(column.type()) + comment;
-  }
-
-  private static List<String> formatProperties(TableSnapshot table, IcebergDefinition definition) {
+  private static Map<String, String> shownProperties(
+      TableSnapshot table, IcebergDefinition definition) {
     Map<String, String> properties = PropertySecrets.ofSite().hideIn(table.parameters());
     properties.remove("comment");
     properties.put(
         IcebergProperties.FORMAT_VERSION_PROPERTY, Integer.toString(definition.formatVersion()));
-    return properties.keySet().stream()
-        .filter(
+    properties
+        .keySet()
+        .removeIf(
             name ->
-                IcebergProperties.isSettable(name) && !StatisticsParameters.revealsTableData(name))
-        .map(name -> quoteLiteral(name) + "=" + quoteLiteral(properties.get(name)))
-        .toList();
+                !IcebergProperties.isSettable(name) || StatisticsParameters.revealsTableData(name));
+    return properties;
   }
 
   /**
@@ -132,9 +114,7 @@ final class IcebergInspection {
         rows -> {
           SortedSet<String> names = IcebergPartitions.listPartitionNames(icebergSnapshot, hdfs);
           if (names.isEmpty() && IcebergDefinition.of(icebergSnapshot).partitioning().isEmpty()) {
-            throw HiveErrors.ddlTaskError(
-                ErrorCode.NOT_PARTITIONED,
-                "Table " + table.name().table() + " is not a partitioned table");
+            throw DdlErrors.notPartitioned(table);
           }
           names.stream()
               .limit(limit)

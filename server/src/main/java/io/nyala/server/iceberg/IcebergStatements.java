@@ -33,7 +33,6 @@ import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
 import io.nyala.semantics.text.InstantText;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.ddl.alter.CompactionRequests;
-import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.FileRewrites;
 import io.nyala.server.ddl.task.TableChangeCompiler;
@@ -175,26 +174,26 @@ public final class IcebergStatements {
   }
 
   private void registerSnapshotChanges(Section tables) {
-    registerHandlerRequiringUpdate(
+    registerUpdate(
         tables.change(
             Rollback.class,
             "ALTER TABLE … EXECUTE ROLLBACK",
             "alter table ice execute rollback(1)"),
         IcebergStatements::prepareRollback);
-    registerHandlerRequiringUpdate(
+    registerUpdate(
         tables.change(
             SetCurrentSnapshot.class,
             "ALTER TABLE … EXECUTE SET_CURRENT_SNAPSHOT",
             "alter table ice execute set_current_snapshot(1)"),
         (context, set) ->
             edit -> edit.snapshotEdits().setCurrentSnapshot(toVersion(context, set.snapshot())));
-    registerHandlerRequiringUpdate(
+    registerUpdate(
         tables.change(
             FastForward.class,
             "ALTER TABLE … EXECUTE FAST-FORWARD",
             "alter table ice execute fast-forward 'b'"),
         (context, move) -> edit -> edit.snapshotEdits().fastForward(move.branch(), move.target()));
-    registerHandlerRequiringUpdate(
+    registerUpdate(
         tables.change(
             CherryPick.class,
             "ALTER TABLE … EXECUTE CHERRY-PICK",
@@ -203,19 +202,19 @@ public final class IcebergStatements {
   }
 
   private void registerMaintenanceStatements(Section tables) {
-    registerHandlerRequiringUpdate(
+    registerUpdate(
         tables.change(
             ExpireSnapshots.class,
             "ALTER TABLE … EXECUTE EXPIRE_SNAPSHOTS",
             "alter table ice execute expire_snapshots retain last 5"),
         (context, expire) -> edit -> expireSnapshots(context, expire.expiry(), edit.fileCleanup()));
-    registerHandlerRequiringUpdate(
+    registerUpdate(
         tables.change(
             DeleteOrphanFiles.class,
             "ALTER TABLE … EXECUTE DELETE ORPHAN-FILES",
             "alter table ice execute delete orphan-files"),
         IcebergStatements::prepareOrphanFileDeletion);
-    registerHandlerRequiringUpdate(
+    registerUpdate(
         tables.change(
             RewriteManifests.class,
             "ALTER TABLE … EXECUTE REWRITE_MANIFESTS",
@@ -254,11 +253,8 @@ public final class IcebergStatements {
         });
   }
 
-  /**
-   * Registers a handler like {@link #registerHandler}, and also requires the UPDATE privilege on
-   * the table.
-   */
-  private <C extends TableChange> void registerHandlerRequiringUpdate(
+  /** Like {@link #registerHandler}, for a form that also requires UPDATE on the table. */
+  private <C extends TableChange> void registerUpdate(
       TableChangeEntry<C> entry, BiFunction<StatementContext, C, Consumer<IcebergEdit>> compiler) {
     registerHandler(entry.handlerRequires(UPDATE, TableObject.class), compiler);
   }
@@ -362,17 +358,12 @@ public final class IcebergStatements {
     }
     context.snapshot().requireWritable(table);
     IcebergProperties.requireValid(table.name(), convert.properties());
-    return CatalogStatementFactory.cancellableAction(
-        cancellation -> {
-          IcebergCaller caller =
-              IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation);
-          try {
+    return changeCompiler.compileWithCaller(
+        context,
+        table,
+        caller ->
             new IcebergConversion(storage.icebergCatalog(), caller, table.name())
-                .convert(() -> readConversionSource(table, caller), convert.properties());
-          } finally {
-            storage.catalog().invalidate(table);
-          }
-        });
+                .convert(() -> readConversionSource(table, caller), convert.properties()));
   }
 
   /**

@@ -263,7 +263,7 @@ final class LoadStatement {
   private String partitionText() {
     return statement.partition().isEmpty()
         ? ""
-        : ", partition: " + new PartitionSpecs().partitionName(table, statement.partition());
+        : ", partition: " + PartitionSpecs.partitionName(table, statement.partition());
   }
 
   /** Returns the compiled statement that moves the files into the table's directory. */
@@ -272,7 +272,7 @@ final class LoadStatement {
     String partition =
         statement.partition().isEmpty()
             ? ""
-            : new PartitionSpecs().partitionName(table, statement.partition());
+            : PartitionSpecs.partitionName(table, statement.partition());
     return new CompiledStatement() {
       @Override
       public Optional<ResultSchema> schema() {

@@ -1,5 +1,6 @@
 package io.nyala.server.query;
 
+import static io.nyala.server.ddl.table.TableClauses.findColumn;
 import static io.nyala.spi.catalog.Identifiers.quoteName;
 import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
 import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
@@ -119,7 +120,7 @@ public final class StatisticsStatements {
       table.require(HIVE_PARTITIONS, "ANALYZE with PARTITION");
     }
     Predicate<PartitionSnapshot> wantedPartitions =
-        new PartitionSpecs().specFilter(table, statement.partition());
+        PartitionSpecs.specFilter(table, statement.partition());
     List<Column> columns = statement.forColumns() ? requestedColumns(table, statement) : List.of();
     AnalyzeTask task =
         new AnalyzeTask(
@@ -160,9 +161,7 @@ public final class StatisticsStatements {
     List<Column> selectedColumns = new ArrayList<>();
     for (var name : statement.columns()) {
       Column column =
-          table.columns().stream()
-              .filter(candidate -> candidate.name().equals(name.name()))
-              .findFirst()
+          findColumn(table.columns(), name.name())
               .orElseThrow(
                   () ->
                       HiveErrors.semanticError(

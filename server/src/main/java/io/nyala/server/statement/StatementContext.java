@@ -26,8 +26,10 @@ import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.metastore.TablesByLocation;
 import io.nyala.storage.partition.DataFile;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -153,7 +155,7 @@ public record StatementContext(
   }
 
   public void require(AccessAction action, TableName table) {
-    require(action, new TableObject(table.database(), table.table()));
+    require(action, tableObject(table));
   }
 
   /**
@@ -377,16 +379,29 @@ public record StatementContext(
   }
 
   public void requireOnAllColumns(AccessAction action, TableSnapshot table) {
+    requireOnColumns(action, table, table.allColumns());
+  }
+
+  private void requireOnColumns(AccessAction action, TableSnapshot table, List<Column> columns) {
     accessControl.require(
-        access,
-        table.allColumns().stream()
-            .map(
-                column ->
-                    new AccessRequest(
-                        action,
-                        new ColumnObject(
-                            table.name().database(), table.name().table(), column.name())))
-            .toList());
+        access, columns.stream().map(column -> request(action, table, column.name())).toList());
+  }
+
+  private static AccessRequest request(AccessAction action, TableSnapshot table, String column) {
+    return new AccessRequest(
+        action, new ColumnObject(table.name().database(), table.name().table(), column));
+  }
+
+  /** Returns the items whose objects the user may see, in their order. */
+  public <T> List<T> visibleOf(Collection<T> items, Function<T, SecurableObject> objectOf) {
+    Set<SecurableObject> visible =
+        Set.copyOf(
+            accessControl.filterVisible(access, items.stream().map(objectOf).distinct().toList()));
+    return items.stream().filter(item -> visible.contains(objectOf.apply(item))).toList();
+  }
+
+  public static TableObject tableObject(TableName table) {
+    return new TableObject(table.database(), table.table());
   }
 
   /** Returns whether the user may see that a column exists. */
@@ -404,11 +419,7 @@ public record StatementContext(
    * statistics, unless a row filter or mask applies to the table.
    */
   public boolean maySelect(TableSnapshot table, String column) {
-    return accessControl.isAllowed(
-        access,
-        new AccessRequest(
-            AccessAction.SELECT,
-            new ColumnObject(table.name().database(), table.name().table(), column)));
+    return accessControl.isAllowed(access, request(AccessAction.SELECT, table, column));
   }
 
   /**
@@ -426,8 +437,7 @@ public record StatementContext(
     requireOnAllColumns(AccessAction.SELECT, table);
     if (hasRowFilterOrMask(table)) {
       throw HiveErrors.accessDenied(
-          access.identity().user(),
-          "may not compute statistics of [" + name + "]: a row filter or mask applies");
+          user(), "may not compute statistics of [" + name + "]: a row filter or mask applies");
     }
     return table;
   }
@@ -467,7 +477,7 @@ public record StatementContext(
   public void requireNoRowFilterOrMask(AccessAction action, TableSnapshot table) {
     if (hasRowFilterOrMask(table)) {
       throw HiveErrors.accessDenied(
-          access.identity().user(),
+          user(),
           HiveErrors.missingPrivilegeText(
               action, table.name().database() + "/" + table.name().table()));
     }
@@ -481,20 +491,10 @@ public record StatementContext(
    *     filter on the table, or has a mask on a partition column
    */
   public void requirePartitionNameAccess(TableSnapshot table) {
-    List<String> partitionColumnNames =
-        table.partitionColumns().stream().map(Column::name).toList();
-    accessControl.require(
-        access,
-        partitionColumnNames.stream()
-            .map(
-                key ->
-                    new AccessRequest(
-                        AccessAction.SELECT,
-                        new ColumnObject(table.name().database(), table.name().table(), key)))
-            .toList());
-    if (policyHidesValuesOf(table, partitionColumnNames)) {
+    requireOnColumns(AccessAction.SELECT, table, table.partitionColumns());
+    if (policyHidesPartitionValues(table)) {
       throw HiveErrors.accessDenied(
-          access.identity().user(),
+          user(),
           "may not list the partitions of ["
               + table.name()
               + "]: a row filter or mask applies; query the partition columns instead");
@@ -505,19 +505,14 @@ public record StatementContext(
    * Returns whether {@link #requirePartitionNameAccess} would succeed. This check is not audited.
    */
   public boolean maySeePartitionNames(TableSnapshot table) {
-    List<String> partitionColumnNames =
-        table.partitionColumns().stream().map(Column::name).toList();
-    return partitionColumnNames.stream()
-            .map(key -> new ColumnObject(table.name().database(), table.name().table(), key))
-            .allMatch(
-                key -> accessControl.isAllowed(access, new AccessRequest(AccessAction.SELECT, key)))
-        && !policyHidesValuesOf(table, partitionColumnNames);
+    return table.partitionColumns().stream().allMatch(key -> maySelect(table, key.name()))
+        && !policyHidesPartitionValues(table);
   }
 
-  private boolean policyHidesValuesOf(TableSnapshot table, List<String> columns) {
+  private boolean policyHidesPartitionValues(TableSnapshot table) {
     TablePolicy policy = policy(table);
     return policy.rowFilter().isPresent()
-        || columns.stream().anyMatch(policy.masks()::containsKey)
+        || table.partitionColumns().stream().map(Column::name).anyMatch(policy.masks()::containsKey)
         // The partitions of a view repeat values of its tables.
         || ViewSources.mayInclude(table, snapshot(), this::hasRowFilterOrMask);
   }

@@ -99,11 +99,10 @@ public final class AlterStatements {
   private final StorageChanges storageChanges;
   private final PartitionMoves partitionMoves;
   private final ConstraintStatements constraintStatements;
-  private final PartitionSpecs partitionSpecs;
   private final TruncateStatement truncateStatement;
   private final CompactionRequests compactionRequests;
 
-  public AlterStatements(CoordinatorStorage storage, PartitionSpecs partitionSpecs) {
+  public AlterStatements(CoordinatorStorage storage) {
     this.editor = storage.tableEditor();
     this.externalCatalogs = storage.catalog().metastore().externalCatalogs();
     this.changeCompiler = new TableChangeCompiler(storage);
@@ -112,15 +111,13 @@ public final class AlterStatements {
         new PropertyChanges(
             editor, changeCompiler, new TransactionalConversion(storage, changeCompiler));
     this.constraintStatements = new ConstraintStatements(storage.constraints(), changeCompiler);
-    this.columnChanges =
-        new ColumnChanges(editor, changeCompiler, partitionSpecs, constraintStatements);
+    this.columnChanges = new ColumnChanges(editor, changeCompiler, constraintStatements);
     this.partitionColumnChange = new PartitionColumnChange(storage, changeCompiler);
-    this.statisticsChanges = new StatisticsChanges(storage, changeCompiler, partitionSpecs);
-    this.storageChanges = new StorageChanges(storage, changeCompiler, partitionSpecs);
-    this.partitionMoves = new PartitionMoves(storage, partitionSpecs);
-    this.partitionSpecs = partitionSpecs;
-    this.compactionRequests = new CompactionRequests(storage, partitionSpecs);
-    this.truncateStatement = new TruncateStatement(storage, partitionSpecs);
+    this.statisticsChanges = new StatisticsChanges(storage, changeCompiler);
+    this.storageChanges = new StorageChanges(storage.catalog(), editor, changeCompiler);
+    this.partitionMoves = new PartitionMoves(storage);
+    this.compactionRequests = new CompactionRequests(storage);
+    this.truncateStatement = new TruncateStatement(storage);
   }
 
   public void addTo(StatementRegistry table, ExpressionChecks expressions) {
@@ -299,7 +296,7 @@ public final class AlterStatements {
             "alter table docs set serde 'org.apache.hadoop.hive.serde2.lazy.LazySimpleSerDe'")
         .allowUnderImpersonation()
         .handlerRequires(READ, UrlObject.class)
-        .handle(storageChanges::setSerde);
+        .handle(storageChanges.handlerFor(StorageChanges::setSerde));
     tables
         .change(
             SetSerdeProperties.class,
@@ -307,20 +304,20 @@ public final class AlterStatements {
             "alter table u set serdeproperties ('k' = 'v')")
         .allowUnderImpersonation()
         .handlerRequires(READ, UrlObject.class)
-        .handle(storageChanges::setSerdeProperties);
+        .handle(storageChanges.handlerFor(StorageChanges::setSerdeProperties));
     tables
         .change(
             UnsetSerdeProperties.class,
             "ALTER TABLE … UNSET SERDEPROPERTIES",
             "alter table u unset serdeproperties ('k')")
         .allowUnderImpersonation()
-        .handle(storageChanges::unsetSerdeProperties);
+        .handle(storageChanges.handlerFor(StorageChanges::unsetSerdeProperties));
     tables
         .change(
             SetFileFormat.class, "ALTER TABLE … SET FILEFORMAT", "alter table u set fileformat orc")
         .allowUnderImpersonation()
         .handlerRequires(READ, UrlObject.class)
-        .handle(storageChanges::setFileFormat);
+        .handle(storageChanges.handlerFor(StorageChanges::setFileFormat));
   }
 
   private void registerCompactions(Section tables) {
@@ -349,7 +346,7 @@ public final class AlterStatements {
     tables
         .change(NotSorted.class, "ALTER TABLE … NOT SORTED", "alter table u not sorted")
         .allowUnderImpersonation()
-        .handle(storageChanges.handlerFor(StorageDescriptorEditor::clearSortColumns));
+        .handle(storageChanges.applying(StorageDescriptorEditor::clearSortColumns));
     tables
         .change(
             SetBucketCount.class,
@@ -361,18 +358,18 @@ public final class AlterStatements {
     tables
         .change(SetSkew.class, "ALTER TABLE … SKEWED BY", "alter table u skewed by (a) on (1)")
         .allowUnderImpersonation()
-        .handle(storageChanges::setSkew);
+        .handle(storageChanges.handlerFor(StorageChanges::setSkew));
     tables
         .change(NotSkewed.class, "ALTER TABLE … NOT SKEWED", "alter table u not skewed")
         .allowUnderImpersonation()
-        .handle(storageChanges.handlerFor(StorageDescriptorEditor::clearSkew));
+        .handle(storageChanges.applying(StorageDescriptorEditor::clearSkew));
     tables
         .change(
             NotStoredAsDirectories.class,
             "ALTER TABLE … NOT STORED AS DIRECTORIES",
             "alter table u not stored as directories")
         .allowUnderImpersonation()
-        .handle(storageChanges.handlerFor(StorageDescriptorEditor::clearStoredAsDirectories));
+        .handle(storageChanges.applying(StorageDescriptorEditor::clearStoredAsDirectories));
     tables
         .change(
             SetSkewedLocations.class,
@@ -382,7 +379,7 @@ public final class AlterStatements {
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
         .needs(PLAIN_DIRECTORIES, LOCATION_REFUSAL_REASON)
-        .handle(storageChanges::setSkewedLocations);
+        .handle(storageChanges.handlerFor(StorageChanges::setSkewedLocations));
   }
 
   private void registerPartitionChanges(Section partitions) {
@@ -415,7 +412,7 @@ public final class AlterStatements {
 
   private CompiledStatement setOwner(
       StatementContext context, TableSnapshot table, List<PartitionKey> partition, SetOwner set) {
-    context.authorizeOwnerChange(new TableObject(table.name().database(), table.name().table()));
+    context.authorizeOwnerChange(StatementContext.tableObject(table.name()));
     externalCatalogs.requireInMetastore(table.name().database(), "ALTER TABLE … SET OWNER");
     return changeCompiler.compileMetadataChange(
         context,
@@ -431,8 +428,7 @@ public final class AlterStatements {
     List<String> partitions = new ArrayList<>();
     for (var keys : touch.partitions()) {
       partitions.add(
-          partitionSpecs
-              .findPartition(context, table, keys)
+          PartitionSpecs.findPartition(context, table, keys)
               .orElseThrow(() -> DdlErrors.failed("Specified partition does not exist"))
               .name());
     }

@@ -50,17 +50,14 @@ import java.util.function.UnaryOperator;
 public final class ColumnChanges {
   private final TableEditor editor;
   private final TableChangeCompiler changeCompiler;
-  private final PartitionSpecs partitionSpecs;
   private final ConstraintStatements constraintStatements;
 
   ColumnChanges(
       TableEditor editor,
       TableChangeCompiler changeCompiler,
-      PartitionSpecs partitionSpecs,
       ConstraintStatements constraintStatements) {
     this.editor = editor;
     this.changeCompiler = changeCompiler;
-    this.partitionSpecs = partitionSpecs;
     this.constraintStatements = constraintStatements;
   }
 
@@ -148,7 +145,7 @@ public final class ColumnChanges {
       List<PartitionKey> partition,
       UnaryOperator<List<Column>> edit) {
     List<String> names =
-        partitionSpecs.requireMatchingPartitions(context, table, partition).stream()
+        PartitionSpecs.requireMatchingPartitions(context, table, partition).stream()
             .map(PartitionSnapshot::name)
             .toList();
     return changeCompiler.compileMetadataChange(
@@ -202,7 +199,7 @@ public final class ColumnChanges {
     List<String> names =
         partition.isEmpty()
             ? List.of()
-            : List.of(partitionSpecs.requirePartition(context, table, partition).name());
+            : List.of(PartitionSpecs.requirePartition(context, table, partition).name());
     StorageFormat storage = table.storage();
     List<Column> columns =
         switch (storage.kind()) {
@@ -301,7 +298,8 @@ public final class ColumnChanges {
     return tagsByColumn;
   }
 
-  private static List<Column> appendColumns(
+  /** Returns the columns after ADD COLUMNS. Throws if a new column's name is taken. */
+  public static List<Column> appendColumns(
       TableSnapshot table, List<Column> currentColumns, List<ColumnDefinition> definitions) {
     List<Column> columns = new ArrayList<>(currentColumns);
     for (ColumnDefinition definition : definitions) {
@@ -326,7 +324,7 @@ public final class ColumnChanges {
               + ". The columns of ORC files are matched by position, so list at least as many"
               + " columns as the table has");
     }
-    List<Column> columns = definitions.stream().map(TableClauses::toColumn).toList();
+    List<Column> columns = TableClauses.toColumns(definitions);
     Set<String> names = new HashSet<>();
     for (Column column : columns) {
       if (!names.add(column.name())) {

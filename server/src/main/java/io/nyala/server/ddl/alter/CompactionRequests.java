@@ -48,13 +48,11 @@ public final class CompactionRequests {
   private final CompactionWorkers compactionWorkers;
   private final HdfsAccess hdfs;
   private final FileMerges fileMerges;
-  private final PartitionSpecs partitionSpecs;
 
-  CompactionRequests(CoordinatorStorage storage, PartitionSpecs partitionSpecs) {
+  CompactionRequests(CoordinatorStorage storage) {
     this.compactionWorkers = storage.compactionWorkers();
     this.fileMerges = new FileMerges(storage);
     this.hdfs = storage.hdfs();
-    this.partitionSpecs = partitionSpecs;
   }
 
   CompiledStatement compileCompact(
@@ -153,12 +151,12 @@ public final class CompactionRequests {
     return pool;
   }
 
-  private List<PartitionSnapshot> selectPartitions(
+  private static List<PartitionSnapshot> selectPartitions(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
     List<PartitionSnapshot> partitions =
         keys.isEmpty()
             ? context.snapshot().partitions(table)
-            : partitionSpecs.requireMatchingPartitions(context, table, keys);
+            : PartitionSpecs.requireMatchingPartitions(context, table, keys);
     if (partitions.size() > MAX_PARTITIONS_PER_STATEMENT) {
       throw new NyalaException(
           ErrorCode.TOO_MANY_PARTITIONS,

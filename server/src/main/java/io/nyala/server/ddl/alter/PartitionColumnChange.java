@@ -11,14 +11,11 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.error.ErrorCode;
-import io.nyala.spi.error.HiveErrors;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
 import io.nyala.storage.snapshot.Catalog;
-import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +45,7 @@ final class PartitionColumnChange {
     List<Column> columns = new ArrayList<>(table.partitionColumns());
     int index = columns.stream().map(Column::name).toList().indexOf(name);
     if (index < 0) {
-      throw HiveErrors.semanticError(
-          ErrorCode.INVALID_COLUMN_REFERENCE, "Invalid column reference " + name);
+      throw TableClauses.invalidColumnError(name);
     }
     Column oldColumn = columns.get(index);
     String comment = change.definition().comment().orElse(oldColumn.comment());
@@ -71,14 +67,8 @@ final class PartitionColumnChange {
    * partitions again, to include those that were added since the statement was compiled.
    */
   private void requireConvertibleValues(TableSnapshot table, int index, Column column) {
-    catalog.invalidate(table);
-    QuerySnapshot snapshot = catalog.openSnapshot();
-    List<PartitionSnapshot> partitions;
-    try {
-      partitions = snapshot.partitions(table);
-    } finally {
-      snapshot.endReadTransaction();
-    }
+    List<PartitionSnapshot> partitions =
+        TableChangeCompiler.readCurrent(catalog, table, "", snapshot -> snapshot.partitions(table));
     for (PartitionSnapshot partition : partitions) {
       String value = PartitionNames.parseValues(partition.name()).get(index);
       if (!value.equals(PartitionNames.DEFAULT_PARTITION)

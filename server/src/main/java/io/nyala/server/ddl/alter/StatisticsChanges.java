@@ -1,5 +1,6 @@
 package io.nyala.server.ddl.alter;
 
+import static io.nyala.server.ddl.table.TableClauses.findColumn;
 import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 
 import io.nyala.planner.parser.AlterStatement.SetStatistics;
@@ -52,16 +53,11 @@ final class StatisticsChanges {
   private final TableEditor editor;
   private final TableChangeCompiler changeCompiler;
   private final StatisticsWriter statisticsWriter;
-  private final PartitionSpecs partitionSpecs;
 
-  StatisticsChanges(
-      CoordinatorStorage storage,
-      TableChangeCompiler changeCompiler,
-      PartitionSpecs partitionSpecs) {
+  StatisticsChanges(CoordinatorStorage storage, TableChangeCompiler changeCompiler) {
     this.editor = storage.tableEditor();
     this.changeCompiler = changeCompiler;
     this.statisticsWriter = storage.statisticsWriter();
-    this.partitionSpecs = partitionSpecs;
   }
 
   CompiledStatement compile(
@@ -115,7 +111,7 @@ final class StatisticsChanges {
    * Returns the name of the partition in the PARTITION clause, or an empty string if there is no
    * such clause.
    */
-  private String partitionName(
+  private static String partitionName(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
     if (keys.isEmpty()) {
       return "";
@@ -127,7 +123,7 @@ final class StatisticsChanges {
               + ". Give a value for every partition column of "
               + table.name());
     }
-    return partitionSpecs.requirePartition(context, table, keys).name();
+    return PartitionSpecs.requirePartition(context, table, keys).name();
   }
 
   private void alterParameters(
@@ -166,9 +162,7 @@ final class StatisticsChanges {
   }
 
   private static Column requireColumn(TableSnapshot table, String name) {
-    return table.columns().stream()
-        .filter(column -> column.name().equals(name))
-        .findFirst()
+    return findColumn(table.columns(), name)
         .orElseThrow(
             () ->
                 HiveErrors.semanticError(

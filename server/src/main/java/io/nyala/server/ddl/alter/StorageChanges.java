@@ -24,7 +24,6 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.metastore.edit.TableEditor;
@@ -33,16 +32,13 @@ import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageDescriptorEditor;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.BucketFileNames;
-import io.nyala.storage.snapshot.QuerySnapshot;
-import io.nyala.storage.snapshot.TemporaryNames;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.text.TextFiles;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compiles SET FILEFORMAT, SET SERDE, SERDEPROPERTIES, CLUSTERED BY and SKEWED BY. These statements
@@ -50,19 +46,14 @@ import org.jspecify.annotations.Nullable;
  * are not rewritten. When a table's format changes, its existing partitions keep their own format.
  */
 final class StorageChanges {
-  private final CoordinatorStorage coordinatorStorage;
+  private final Catalog catalog;
   private final TableEditor editor;
   private final TableChangeCompiler changeCompiler;
-  private final PartitionSpecs partitionSpecs;
 
-  StorageChanges(
-      CoordinatorStorage coordinatorStorage,
-      TableChangeCompiler changeCompiler,
-      PartitionSpecs partitionSpecs) {
-    this.coordinatorStorage = coordinatorStorage;
-    this.editor = coordinatorStorage.tableEditor();
+  StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler changeCompiler) {
+    this.catalog = catalog;
+    this.editor = editor;
     this.changeCompiler = changeCompiler;
-    this.partitionSpecs = partitionSpecs;
   }
 
   CompiledStatement setBuckets(
@@ -79,16 +70,11 @@ final class StorageChanges {
       List<PartitionKey> partition,
       SetBucketCount set) {
     if (!partition.isEmpty()) {
-      return compileStorageEdit(
-          context,
-          table,
-          partition,
-          current -> {
-            throw new NyalaException(
-                ErrorCode.NOT_SUPPORTED,
-                "ALTER TABLE … PARTITION … INTO n BUCKETS is not supported. To change the bucket"
-                    + " count of the table, remove the PARTITION clause");
-          });
+      PartitionSpecs.requirePartition(context, table, partition);
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "ALTER TABLE … PARTITION … INTO n BUCKETS is not supported. To change the bucket"
+              + " count of the table, remove the PARTITION clause");
     }
     BucketSpec current =
         table
@@ -103,143 +89,105 @@ final class StorageChanges {
     return compileBucketChange(context, table, Optional.of(current.withCount(set.count())));
   }
 
-  CompiledStatement setSerdeProperties(
+  static Consumer<StorageDescriptorEditor> setSerdeProperties(
       StatementContext context,
       TableSnapshot table,
-      List<PartitionKey> partition,
+      StorageFormat current,
       SetSerdeProperties set) {
-    return compileStorageEdit(
-        context,
-        table,
-        partition,
-        current -> {
-          Map<String, String> properties =
-              AvroSchemaColumns.authorizeSchemaUrl(context, set.properties());
-          requireSupportedProperties(table, current, properties);
-          return edits -> edits.addSerdeProperties(properties);
-        });
+    Map<String, String> properties =
+        AvroSchemaColumns.authorizeSchemaUrl(context, set.properties());
+    requireSupportedProperties(table, current, properties);
+    return edits -> edits.addSerdeProperties(properties);
   }
 
-  CompiledStatement unsetSerdeProperties(
+  static Consumer<StorageDescriptorEditor> unsetSerdeProperties(
       StatementContext context,
       TableSnapshot table,
-      List<PartitionKey> partition,
+      StorageFormat current,
       UnsetSerdeProperties unset) {
-    return compileStorageEdit(
-        context, table, partition, current -> edits -> edits.removeSerdeProperties(unset.keys()));
+    return edits -> edits.removeSerdeProperties(unset.keys());
   }
 
-  CompiledStatement setSerde(
-      StatementContext context, TableSnapshot table, List<PartitionKey> partition, SetSerde set) {
-    return compileStorageEdit(
-        context,
-        table,
-        partition,
-        current -> {
-          requireNotOrc(
-              current,
-              "Changing SerDe (from OrcSerde) is not supported for table "
-                  + table.name()
-                  + ". File format may be incompatible"
-                  + ". To use another SerDe, copy the rows into a new table");
-          StorageFormat format = formatWithSerde(current, set);
-          Map<String, String> properties =
-              AvroSchemaColumns.authorizeSchemaUrl(context, set.properties());
-          requireSupportedProperties(table, format, properties);
-          return edits -> edits.setSerde(format.serdeLibrary(), properties);
-        });
+  static Consumer<StorageDescriptorEditor> setSerde(
+      StatementContext context, TableSnapshot table, StorageFormat current, SetSerde set) {
+    requireNotOrc(
+        current,
+        "Changing SerDe (from OrcSerde) is not supported for table "
+            + table.name()
+            + ". File format may be incompatible"
+            + ". To use another SerDe, copy the rows into a new table");
+    StorageFormat format = formatWithSerde(current, set);
+    Map<String, String> properties =
+        AvroSchemaColumns.authorizeSchemaUrl(context, set.properties());
+    requireSupportedProperties(table, format, properties);
+    return edits -> edits.setSerde(format.serdeLibrary(), properties);
   }
 
-  CompiledStatement setFileFormat(
+  static Consumer<StorageDescriptorEditor> setFileFormat(
+      StatementContext context, TableSnapshot table, StorageFormat current, SetFileFormat set) {
+    StorageFormat requestedFormat = requestedFormat(set.storage());
+    StorageFormat format =
+        requestedFormat.withTableParameters(
+            AvroSchemaColumns.authorizeSchemaUrl(context, requestedFormat.serdeProperties()));
+    if (format.kind() != StorageFormat.Kind.ORC) {
+      requireNotOrc(
+          current,
+          "Changing file format (from ORC) is not supported for table "
+              + table.name()
+              + ". To use another format, copy the rows into a new table");
+    }
+    return edits -> edits.setFormat(format);
+  }
+
+  static Consumer<StorageDescriptorEditor> setSkew(
+      StatementContext context, TableSnapshot table, StorageFormat current, SetSkew set) {
+    NewTable.Skew skew = TableClauses.toSkew(set, table.columns());
+    return edits -> edits.setSkew(skew.columns(), skew.values(), false);
+  }
+
+  static Consumer<StorageDescriptorEditor> setSkewedLocations(
       StatementContext context,
       TableSnapshot table,
-      List<PartitionKey> partition,
-      SetFileFormat set) {
-    return compileStorageEdit(
-        context,
-        table,
-        partition,
-        current -> {
-          StorageFormat requestedFormat = requestedFormat(set.storage());
-          StorageFormat format =
-              requestedFormat.withTableParameters(
-                  AvroSchemaColumns.authorizeSchemaUrl(context, requestedFormat.serdeProperties()));
-          if (format.kind() != StorageFormat.Kind.ORC) {
-            requireNotOrc(
-                current,
-                "Changing file format (from ORC) is not supported for table "
-                    + table.name()
-                    + ". To use another format, copy the rows into a new table");
-          }
-          return edits -> edits.setFormat(format);
-        });
-  }
-
-  CompiledStatement setSkew(
-      StatementContext context, TableSnapshot table, List<PartitionKey> partition, SetSkew set) {
-    return compileStorageEdit(
-        context,
-        table,
-        partition,
-        current -> {
-          NewTable.Skew skew = TableClauses.toSkew(set, table.columns());
-          return edits -> edits.setSkew(skew.columns(), skew.values(), false);
-        });
-  }
-
-  CompiledStatement setSkewedLocations(
-      StatementContext context,
-      TableSnapshot table,
-      List<PartitionKey> partition,
+      StorageFormat current,
       SetSkewedLocations set) {
-    return compileStorageEdit(
-        context,
-        table,
-        partition,
-        current -> {
-          Map<List<String>, String> locations = authorizeSkewedLocations(context, set);
-          return edits -> edits.addSkewedLocations(locations);
-        });
+    Map<List<String>, String> locations = authorizeSkewedLocations(context, set);
+    return edits -> edits.addSkewedLocations(locations);
   }
 
-  /**
-   * Returns a handler that changes how a table or a partition is stored. Use this method only for
-   * edits that need no validation.
-   */
-  <C> TableChangeHandler<C> handlerFor(Consumer<StorageDescriptorEditor> edit) {
-    return (context, table, partition, change) ->
-        compileStorageEdit(context, table, partition, current -> edit);
+  /** Validates a change against the current storage format, and returns the edit to apply. */
+  @FunctionalInterface
+  interface StorageEdit<C> {
+    Consumer<StorageDescriptorEditor> prepare(
+        StatementContext context, TableSnapshot table, StorageFormat current, C change);
   }
 
-  /**
-   * Compiles a change of the storage descriptor of a table or partition.
-   *
-   * @param change receives the current storage format, validates the statement against that format,
-   *     and returns the edit to apply
-   */
-  private CompiledStatement compileStorageEdit(
-      StatementContext context,
-      TableSnapshot table,
-      List<PartitionKey> keys,
-      Function<StorageFormat, Consumer<StorageDescriptorEditor>> change) {
-    Optional<PartitionSnapshot> partition =
-        keys.isEmpty()
-            ? Optional.empty()
-            : Optional.of(partitionSpecs.requirePartition(context, table, keys));
-    Consumer<StorageDescriptorEditor> edit =
-        change.apply(partition.map(PartitionSnapshot::storage).orElse(table.storage()));
-    List<String> names = partition.map(PartitionSnapshot::name).map(List::of).orElse(List.of());
-    return changeCompiler.withExclusiveLock(
-        context,
-        table,
-        () ->
-            editor
-                .withAuthorizedSnapshot(table)
-                .alterStorage(
-                    table.name(),
-                    context.user(),
-                    names,
-                    descriptor -> edit.accept(new StorageDescriptorEditor(descriptor))));
+  /** Returns the handler of an edit that needs no validation. */
+  <C> TableChangeHandler<C> applying(Consumer<StorageDescriptorEditor> edit) {
+    return handlerFor((context, table, current, change) -> edit);
+  }
+
+  /** Returns a handler that changes the storage descriptor of a table or partition. */
+  <C> TableChangeHandler<C> handlerFor(StorageEdit<C> storageEdit) {
+    return (context, table, keys, change) -> {
+      Optional<PartitionSnapshot> partition =
+          keys.isEmpty()
+              ? Optional.empty()
+              : Optional.of(PartitionSpecs.requirePartition(context, table, keys));
+      StorageFormat current = partition.map(PartitionSnapshot::storage).orElse(table.storage());
+      Consumer<StorageDescriptorEditor> edit = storageEdit.prepare(context, table, current, change);
+      List<String> names = partition.map(PartitionSnapshot::name).stream().toList();
+      return changeCompiler.withExclusiveLock(
+          context,
+          table,
+          () ->
+              editor
+                  .withAuthorizedSnapshot(table)
+                  .alterStorage(
+                      table.name(),
+                      context.user(),
+                      names,
+                      descriptor -> edit.accept(new StorageDescriptorEditor(descriptor))));
+    };
   }
 
   private static void requireSupportedProperties(
@@ -323,9 +271,10 @@ final class StorageChanges {
         table,
         () -> {
           if (!hasNoFiles(table, context.hdfsUser(table.name()))) {
-            Map<String, @Nullable String> bucketsAlteredParameter = new HashMap<>();
-            bucketsAlteredParameter.put(BucketFileNames.BUCKETS_ALTERED_PARAMETER, "true");
-            editor.alterParameters(table.name(), context.user(), bucketsAlteredParameter);
+            editor.alterParameters(
+                table.name(),
+                context.user(),
+                Map.of(BucketFileNames.BUCKETS_ALTERED_PARAMETER, "true"));
           }
           editor.alterStorage(
               table.name(),
@@ -336,13 +285,9 @@ final class StorageChanges {
   }
 
   private boolean hasNoFiles(TableSnapshot table, String hdfsUser) {
-    coordinatorStorage.catalog().invalidate(table);
-    QuerySnapshot snapshot =
-        coordinatorStorage.catalog().openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
-    try {
-      return snapshot.files(table, snapshot.partitions(table)).stream().allMatch(List::isEmpty);
-    } finally {
-      snapshot.endReadTransaction();
-    }
+    return TableChangeCompiler.readCurrent(
+            catalog, table, hdfsUser, snapshot -> snapshot.files(table, snapshot.partitions(table)))
+        .stream()
+        .allMatch(List::isEmpty);
   }
 }

@@ -37,13 +37,11 @@ final class TruncateStatement {
   private final Catalog catalog;
   private final WriteTransactionService writeTransactions;
   private final AcidWriter acidWriter;
-  private final PartitionSpecs partitionSpecs;
 
-  TruncateStatement(CoordinatorStorage storage, PartitionSpecs partitionSpecs) {
+  TruncateStatement(CoordinatorStorage storage) {
     this.catalog = storage.catalog();
     this.writeTransactions = storage.writeTransactions();
     this.acidWriter = storage.acidWriter();
-    this.partitionSpecs = partitionSpecs;
   }
 
   /** Checks what TRUNCATE requires of tables of all kinds. */
@@ -72,10 +70,10 @@ final class TruncateStatement {
               + ". The table has no partitions, so remove the PARTITION clause.");
     }
     Predicate<PartitionSnapshot> isSelected =
-        partitionSpecs.specFilter(table, statement.partition());
+        PartitionSpecs.specFilter(table, statement.partition());
     if (!statement.partition().isEmpty()
         && context.snapshot().partitions(table).stream().noneMatch(isSelected)) {
-      throw partitionSpecs.partitionNotFoundError(statement.partition());
+      throw PartitionSpecs.partitionNotFoundError(statement.partition());
     }
     return CatalogStatementFactory.cancellableAction(
         cancellation -> {

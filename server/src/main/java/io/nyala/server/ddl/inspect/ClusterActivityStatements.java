@@ -25,11 +25,9 @@ import io.nyala.spi.type.DataType;
 import io.nyala.storage.metastore.LockDetail;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Compiles SHOW LOCKS, SHOW CONF and SHOW RESOURCE PLANS, with Hive's result columns. Nyala has no
@@ -83,31 +81,11 @@ final class ClusterActivityStatements {
               lockSource.list(database, table.map(TableName::table)).stream()
                   .filter(lock -> partition.isEmpty() || lock.partition().equals(partition))
                   .toList();
-          Set<SecurableObject> visibleObjects = new HashSet<>();
-          visibleObjects.addAll(
-              context
-                  .accessControl()
-                  .filterVisible(
-                      context.access(),
-                      matchingLocks.stream()
-                          .filter(lock -> lock.table().isPresent())
-                          .map(lock -> new TableObject(lock.database(), lock.table().get()))
-                          .distinct()
-                          .toList()));
-          visibleObjects.addAll(
-              context
-                  .accessControl()
-                  .filterVisible(
-                      context.access(),
-                      matchingLocks.stream()
-                          .filter(lock -> lock.table().isEmpty())
-                          .map(lock -> new DatabaseObject(lock.database()))
-                          .distinct()
-                          .toList()));
+          List<LockDetail> visibleLocks =
+              context.visibleOf(matchingLocks, ClusterActivityStatements::lockedObject);
           boolean maySeeOtherUsers = TransactionStatements.maySeeOtherUsers(context);
           Map<TableName, Boolean> partitionVisibilityByTable = new HashMap<>();
-          matchingLocks.stream()
-              .filter(lock -> visibleObjects.contains(lockedObject(lock)))
+          visibleLocks.stream()
               .filter(
                   lock ->
                       lock.partition().isEmpty()
@@ -144,7 +122,7 @@ final class ClusterActivityStatements {
       StatementContext context, TableName name, ShowLocks statement) {
     TableSnapshot table = context.authorizedTable(AccessAction.SELECT, name);
     context.requirePartitionNameAccess(table);
-    return new PartitionSpecs().partitionName(table, statement.partition());
+    return PartitionSpecs.partitionName(table, statement.partition());
   }
 
   /**

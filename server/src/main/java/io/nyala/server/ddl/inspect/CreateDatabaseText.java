@@ -4,7 +4,6 @@ import io.nyala.storage.config.PropertySecrets;
 import io.nyala.storage.metastore.model.DatabaseInfo;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Formats the lines of {@code SHOW CREATE DATABASE} as Hive prints them. */
 final class CreateDatabaseText {
@@ -31,17 +30,9 @@ final class CreateDatabaseText {
     }
     if (!database.parameters().isEmpty()) {
       lines.add("WITH DBPROPERTIES (");
-      int remaining = database.parameters().size();
-      for (Map.Entry<String, String> pair :
-          PropertySecrets.ofSite().hideIn(database.parameters()).entrySet()) {
-        remaining--;
-        lines.add(
-            "  "
-                + CreateTableText.quoteLiteral(pair.getKey())
-                + "="
-                + CreateTableText.quoteLiteral(pair.getValue())
-                + (remaining > 0 ? ", " : ")"));
-      }
+      lines.addAll(
+          CreateTableText.propertyLines(
+              PropertySecrets.ofSite().hideIn(database.parameters()), ")"));
     }
     return lines;
   }

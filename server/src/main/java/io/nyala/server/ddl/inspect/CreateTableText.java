@@ -80,38 +80,32 @@ public final class CreateTableText {
     String external = table.kind() == TableKind.EXTERNAL_TABLE ? "EXTERNAL " : "";
     String temporary = TemporaryMetastore.isTemporary(table.name()) ? "TEMPORARY " : "";
     lines.add("CREATE " + temporary + external + "TABLE " + name + "(");
-    appendColumns(table.columns(), ")");
+    lines.addAll(columnLines(table.columns()));
     String comment = table.parameters().get("comment");
     if (comment != null) {
       lines.add("COMMENT " + quoteLiteral(comment));
     }
     if (table.isPartitioned()) {
       lines.add("PARTITIONED BY ( ");
-      appendColumns(table.partitionColumns(), ")");
+      lines.addAll(columnLines(table.partitionColumns()));
     }
     table.buckets().ifPresent(this::appendBuckets);
     if (!skew.columns().isEmpty()) {
       appendSkew(skew);
     }
     lines.add("ROW FORMAT SERDE ");
-    boolean hasSerdeProperties =
-        table.storage().serdeProperties().size() > 1
-            || !"1"
-                .equals(
-                    table.storage().serdeProperties().getOrDefault("serialization.format", "1"));
     lines.add("  " + quoteLiteral(table.storage().serdeLibrary()) + " ");
     String handler = table.parameters().get(RemoteTableKind.HANDLER_PARAMETER);
     if (handler != null) {
       lines.add("STORED BY ");
       lines.add("  " + quoteLiteral(handler) + " ");
     }
-    if (hasSerdeProperties) {
+    Map<String, String> serdeProperties = new TreeMap<>(table.storage().serdeProperties());
+    serdeProperties.remove("serialization.format", "1");
+    if (table.storage().serdeProperties().size() > 1
+        || serdeProperties.containsKey("serialization.format")) {
       lines.add("WITH SERDEPROPERTIES ( ");
-      Map<String, String> serdeProperties = new TreeMap<>(table.storage().serdeProperties());
-      if ("1".equals(serdeProperties.get("serialization.format"))) {
-        serdeProperties.remove("serialization.format");
-      }
-      appendProperties(serdeProperties, ") ");
+      lines.addAll(propertyLines(serdeProperties, ") "));
     }
     if (handler == null) {
       lines.add("STORED AS INPUTFORMAT ");
@@ -122,26 +116,24 @@ public final class CreateTableText {
       lines.add("  " + quoteLiteral(table.location()));
     }
     lines.add("TBLPROPERTIES (");
-    appendProperties(
-        table.parameters().entrySet().stream()
-            .filter(entry -> !HIDDEN_PARAMETERS.contains(entry.getKey()))
-            .filter(entry -> !StatisticsParameters.revealsTableData(entry.getKey()))
-            .collect(
-                Collectors.toMap(
-                    Map.Entry::getKey, Map.Entry::getValue, (a, b) -> a, TreeMap::new)),
-        ")");
+    Map<String, String> properties = new TreeMap<>(table.parameters());
+    properties
+        .keySet()
+        .removeIf(
+            key -> HIDDEN_PARAMETERS.contains(key) || StatisticsParameters.revealsTableData(key));
+    lines.addAll(propertyLines(properties, ")"));
   }
 
   private void appendBuckets(BucketSpec buckets) {
     lines.add("CLUSTERED BY (");
-    appendNames(buckets.columns().stream().map(Identifiers::quoteName).toList(), ")");
+    lines.addAll(itemLines(buckets.columns().stream().map(Identifiers::quoteName).toList(), ")"));
     if (!buckets.sortColumns().isEmpty()) {
       lines.add("SORTED BY ( ");
-      appendNames(
+      List<String> keys =
           buckets.sortColumns().stream()
               .map(column -> quoteName(column.name()) + (column.descending() ? " DESC" : " ASC"))
-              .toList(),
-          ") ");
+              .toList();
+      lines.addAll(itemLines(keys, ") "));
     } else {
       int last = lines.size() - 1;
       lines.set(last, lines.get(last) + " ");
@@ -159,29 +151,34 @@ public final class CreateTableText {
     return items.stream().map(format).collect(Collectors.joining(",", "(", ")"));
   }
 
-  private void appendNames(List<String> names, String closingText) {
-    for (int i = 0; i < names.size(); i++) {
-      lines.add("  " + names.get(i) + (i + 1 < names.size() ? ", " : closingText));
+  /** Returns one indented line for each item. The last line ends with {@code closingText}. */
+  public static List<String> itemLines(List<String> items, String closingText) {
+    List<String> lines = new ArrayList<>();
+    for (int i = 0; i < items.size(); i++) {
+      lines.add("  " + items.get(i) + (i + 1 < items.size() ? ", " : closingText));
     }
+    return lines;
   }
 
-  private void appendColumns(List<Column> columns, String closingText) {
-    for (int i = 0; i < columns.size(); i++) {
-      Column column = columns.get(i);
-      String comment =
-          column.comment().isEmpty() ? "" : " COMMENT " + quoteLiteral(column.comment());
-      lines.add(
-          "  "
-              + quoteName(column.name())
-              + " "
-              + formatType(column.type())
-              + comment
-              + (i + 1 < columns.size() ? ", " : closingText));
-    }
+  /** Returns the lines of a list of columns, with the closing parenthesis. */
+  public static List<String> columnLines(List<Column> columns) {
+    return itemLines(columns.stream().map(CreateTableText::formatColumn).toList(), ")");
+  }
+
+  private static String formatColumn(Column column) {
+    String comment = column.comment().isEmpty() ? "" : " COMMENT " + quoteLiteral(column.comment());
+    return quoteName(column.name()) + " " + formatType(column.type()) + comment;
+  }
+
+  /** Returns the lines of a list of properties, in the order of the map. */
+  public static List<String> propertyLines(Map<String, String> pairs, String closingText) {
+    List<String> items = new ArrayList<>();
+    pairs.forEach((key, value) -> items.add(quoteLiteral(key) + "=" + quoteLiteral(value)));
+    return itemLines(items, closingText);
   }
 
   /** Formats a type as valid SQL, with the names of struct fields in back quotes. */
-  public static String formatType(DataType type) {
+  static String formatType(DataType type) {
     List<String> parts = new ArrayList<>();
     if (type instanceof DataType.StructType struct) {
       struct
@@ -197,19 +194,6 @@ public final class CreateTableText {
     return parts.isEmpty()
         ? type.hiveName()
         : type.kind().name().toLowerCase(Locale.ROOT) + "<" + String.join(",", parts) + ">";
-  }
-
-  private void appendProperties(Map<String, String> pairs, String closingText) {
-    int remaining = pairs.size();
-    for (Map.Entry<String, String> pair : pairs.entrySet()) {
-      remaining--;
-      lines.add(
-          "  "
-              + quoteLiteral(pair.getKey())
-              + "="
-              + quoteLiteral(pair.getValue())
-              + (remaining > 0 ? ", " : closingText));
-    }
   }
 
   /**

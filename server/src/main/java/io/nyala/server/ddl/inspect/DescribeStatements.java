@@ -6,6 +6,7 @@ import io.nyala.planner.parser.InspectionStatement.DescribeTable;
 import io.nyala.planner.parser.InspectionStatement.Detail;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.table.ConstraintStatements;
+import io.nyala.server.ddl.table.TableClauses;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
@@ -16,12 +17,12 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.config.PropertySecrets;
 import io.nyala.storage.metastore.ConstraintStore;
 import io.nyala.storage.metastore.MetastoreCatalog;
@@ -53,7 +54,6 @@ final class DescribeStatements {
       DateTimeFormatter.ofPattern("EEE MMM dd HH:mm:ss zzz yyyy", Locale.ROOT);
 
   private final MetastoreCatalog metastore;
-  private final PartitionSpecs partitionSpecs;
   private final String managedWarehouseDirectory;
   private final ConstraintStore constraintStore;
   private final StatisticsStore statisticsStore;
@@ -67,7 +67,6 @@ final class DescribeStatements {
    */
   DescribeStatements(
       MetastoreCatalog metastore,
-      PartitionSpecs partitionSpecs,
       ConstraintStore constraintStore,
       StatisticsStore statisticsStore,
       TableFormats formats,
@@ -76,7 +75,6 @@ final class DescribeStatements {
     this.constraintStore = constraintStore;
     this.statisticsStore = statisticsStore;
     this.metastore = metastore;
-    this.partitionSpecs = partitionSpecs;
     this.managedWarehouseDirectory = managedWarehouseDirectory;
   }
 
@@ -89,10 +87,7 @@ final class DescribeStatements {
     if (statement.column().isPresent()) {
       return compileDescribeColumn(context, table, statement);
     }
-    Optional<PartitionSnapshot> partition =
-        statement.partition().isEmpty()
-            ? Optional.empty()
-            : Optional.of(authorizedPartition(context, table, statement));
+    Optional<PartitionSnapshot> partition = authorizedPartition(context, table, statement);
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("col_name", "data_type", "comment"),
         rows -> {
@@ -120,18 +115,21 @@ final class DescribeStatements {
         });
   }
 
-  /** Returns the partition that the statement names, after checking that the user may see it. */
-  private PartitionSnapshot authorizedPartition(
+  /** Returns the partition that the statement names, if any. The user must be allowed to see it. */
+  private static Optional<PartitionSnapshot> authorizedPartition(
       StatementContext context, TableSnapshot table, DescribeTable statement) {
+    if (statement.partition().isEmpty()) {
+      return Optional.empty();
+    }
     context.requirePartitionNameAccess(table);
-    partitionSpecs.fullSpecValues(table, statement.partition());
-    return context.snapshot().partitions(table).stream()
-        .filter(partitionSpecs.specFilter(table, statement.partition()))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                HiveErrors.semanticError(
-                    ErrorCode.INVALID_PARTITION, "Partition not found in " + table.name()));
+    PartitionSpecs.fullSpecValues(table, statement.partition());
+    Optional<PartitionSnapshot> found =
+        PartitionSpecs.findPartition(context, table, statement.partition());
+    if (found.isEmpty()) {
+      throw HiveErrors.semanticError(
+          ErrorCode.INVALID_PARTITION, "Partition not found in " + table.name());
+    }
+    return found;
   }
 
   static List<Column> visibleColumns(
@@ -143,9 +141,7 @@ final class DescribeStatements {
       StatementContext context, TableSnapshot table, DescribeTable statement) {
     String name = statement.column().orElseThrow().name();
     Column column =
-        visibleColumns(context, table, table.allColumns()).stream()
-            .filter(c -> c.name().equals(name))
-            .findFirst()
+        TableClauses.findColumn(visibleColumns(context, table, table.allColumns()), name)
             .orElseThrow(
                 () ->
                     HiveErrors.semanticError(
@@ -155,10 +151,7 @@ final class DescribeStatements {
           TextRows.stringSchema("col_name", "data_type", "comment"),
           rows -> rows.add(column.name(), column.type().hiveName(), "from deserializer"));
     }
-    Optional<PartitionSnapshot> partition =
-        statement.partition().isEmpty()
-            ? Optional.empty()
-            : Optional.of(authorizedPartition(context, table, statement));
+    Optional<PartitionSnapshot> partition = authorizedPartition(context, table, statement);
     boolean maySeeStatistics = !context.hasRowFilterOrMask(table) && context.maySelect(table, name);
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("column_property", "value"),
@@ -272,14 +265,8 @@ final class DescribeStatements {
       TableSnapshot view,
       Materialization materialization,
       TableDetails details) {
-    List<TableObject> sources =
-        context
-            .accessControl()
-            .filterVisible(
-                context.access(),
-                materialization.sources().stream()
-                    .map(source -> new TableObject(source.database(), source.table()))
-                    .toList());
+    List<TableName> sources =
+        context.visibleOf(materialization.sources(), StatementContext::tableObject);
     details.addHeading("# Materialized View Information");
     boolean isQueryVisible = ViewTextVisibility.isVisible(context, view);
     details.addProperty(

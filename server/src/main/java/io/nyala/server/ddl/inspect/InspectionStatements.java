@@ -28,7 +28,6 @@ import io.nyala.planner.parser.InspectionStatement.ShowTransactions;
 import io.nyala.planner.parser.InspectionStatement.ShowViews;
 import io.nyala.planner.parser.SessionStatement.AbortTransactions;
 import io.nyala.server.ddl.function.FunctionStatements;
-import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.health.HdfsStatements;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
@@ -53,23 +52,19 @@ public final class InspectionStatements {
   private final TransactionStatements transactions;
   private final HdfsStatements hdfsStatements;
 
-  public InspectionStatements(
-      CoordinatorStorage storage, FunctionStatements functions, PartitionSpecs partitionSpecs) {
+  public InspectionStatements(CoordinatorStorage storage, FunctionStatements functions) {
     Catalog catalog = storage.catalog();
-    this.showStatements =
-        new ShowStatements(catalog.metastore(), partitionSpecs, storage.constraints());
+    this.showStatements = new ShowStatements(catalog.metastore(), storage.constraints());
     this.describeStatements =
         new DescribeStatements(
             catalog.metastore(),
-            partitionSpecs,
             storage.constraints(),
             catalog.statistics(),
             storage.formats(),
             storage.hdfs().configuration().get("hive.metastore.warehouse.dir", ""));
-    this.showTableExtended = new ShowTableExtended(storage, partitionSpecs);
+    this.showTableExtended = new ShowTableExtended(storage);
     this.clusterActivity = new ClusterActivityStatements(storage.locks()::list);
-    this.showCompactions =
-        new ShowCompactionsCompiler(storage.compactionWorkers().queue(), partitionSpecs);
+    this.showCompactions = new ShowCompactionsCompiler(storage.compactionWorkers().queue());
     this.functions = functions;
     this.hdfsStatements = new HdfsStatements(storage);
     this.transactions =

@@ -14,7 +14,6 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.compaction.CompactionQueue;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -70,11 +69,9 @@ final class ShowCompactionsCompiler {
   }
 
   private final CompactionQueue queue;
-  private final PartitionSpecs partitionSpecs;
 
-  ShowCompactionsCompiler(CompactionQueue queue, PartitionSpecs partitionSpecs) {
+  ShowCompactionsCompiler(CompactionQueue queue) {
     this.queue = queue;
-    this.partitionSpecs = partitionSpecs;
   }
 
   CompiledStatement compile(StatementContext context, ShowCompactions statement) {
@@ -111,7 +108,7 @@ final class ShowCompactionsCompiler {
    * Checks the privileges on the database, table and partition in the statement. Returns a filter
    * that selects the compactions of these objects.
    */
-  private Predicate<ShowCompactResponseElement> authorizedScopeFilter(
+  private static Predicate<ShowCompactResponseElement> authorizedScopeFilter(
       StatementContext context, ShowCompactions statement) {
     Optional<String> database = statement.database().map(Identifier::name);
     database.ifPresent(context::requireDatabase);
@@ -124,7 +121,7 @@ final class ShowCompactionsCompiler {
       return request -> name.equals(tableName(request));
     }
     context.requirePartitionNameAccess(table);
-    String partition = partitionSpecs.partitionName(table, statement.partition());
+    String partition = PartitionSpecs.partitionName(table, statement.partition());
     return request ->
         name.equals(tableName(request)) && partition.equals(request.getPartitionname());
   }
@@ -146,8 +143,7 @@ final class ShowCompactionsCompiler {
    * and write ids of compactions can reveal information about hidden rows.
    */
   private static CompactionVisibility visibilityFor(StatementContext context, TableName name) {
-    List<TableObject> object = List.of(new TableObject(name.database(), name.table()));
-    if (context.accessControl().filterVisible(context.access(), object).isEmpty()) {
+    if (context.visibleOf(List.of(name), StatementContext::tableObject).isEmpty()) {
       return CompactionVisibility.NOTHING;
     }
     return context

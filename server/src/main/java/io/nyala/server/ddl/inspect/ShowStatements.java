@@ -1,5 +1,7 @@
 package io.nyala.server.ddl.inspect;
 
+import static io.nyala.server.statement.StatementContext.tableObject;
+
 import io.nyala.planner.parser.InspectionStatement.ShowCatalogs;
 import io.nyala.planner.parser.InspectionStatement.ShowColumns;
 import io.nyala.planner.parser.InspectionStatement.ShowCreateDatabase;
@@ -13,6 +15,7 @@ import io.nyala.server.ddl.partition.PartitionConditionCompiler;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.table.ConstraintStatements;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
+import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.ShowPattern;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
@@ -23,10 +26,7 @@ import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.error.ErrorCode;
-import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
-import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.metastore.ConstraintStore;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.TableDescription;
@@ -37,13 +37,10 @@ import io.nyala.storage.metastore.statistics.StatisticsParameters;
 import io.nyala.storage.partition.PartitionNames;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -56,14 +53,11 @@ final class ShowStatements {
   private static final String DEFAULT_CATALOG = "hive";
 
   private final MetastoreCatalog metastore;
-  private final PartitionSpecs partitionSpecs;
   private final ConstraintStore constraintStore;
 
-  ShowStatements(
-      MetastoreCatalog metastore, PartitionSpecs partitionSpecs, ConstraintStore constraintStore) {
+  ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStore) {
     this.constraintStore = constraintStore;
     this.metastore = metastore;
-    this.partitionSpecs = partitionSpecs;
   }
 
   /**
@@ -85,17 +79,12 @@ final class ShowStatements {
     ShowPattern pattern = ShowPattern.of(statement.pattern());
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("database_name"),
-        rows -> {
-          List<DatabaseObject> matchingDatabases =
-              metastore.databases().stream()
-                  .filter(pattern::matches)
-                  .map(DatabaseObject::new)
-                  .toList();
-          context
-              .accessControl()
-              .filterVisible(context.access(), matchingDatabases)
-              .forEach(database -> rows.add(database.database()));
-        });
+        rows ->
+            context
+                .visibleOf(
+                    metastore.databases().stream().filter(pattern::matches).toList(),
+                    DatabaseObject::new)
+                .forEach(rows::add));
   }
 
   CompiledStatement showTables(StatementContext context, ShowTables statement) {
@@ -130,28 +119,26 @@ final class ShowStatements {
             ? TextRows.stringSchema("tab_name", "table_type")
             : TextRows.stringSchema("tab_name"),
         rows -> {
-          Map<String, TableKind> kindByTable = new HashMap<>();
-          List<TableObject> matchingTables = new ArrayList<>();
-          for (TableSummary table : metastore.tableSummaries(name)) {
-            if (kindFilter.test(table.kind()) && namePattern.matches(table.name().table())) {
-              kindByTable.put(table.name().table(), table.kind());
-              matchingTables.add(new TableObject(table.name().database(), table.name().table()));
-            }
+          List<TableSummary> matching =
+              metastore.tableSummaries(name).stream()
+                  .filter(
+                      table ->
+                          kindFilter.test(table.kind())
+                              && namePattern.matches(table.name().table()))
+                  .toList();
+          Map<String, TableKind> kindByTable = new TreeMap<>();
+          for (TableSummary table : context.visibleOf(matching, one -> tableObject(one.name()))) {
+            kindByTable.put(table.name().table(), table.kind());
           }
-          Set<String> visibleNames = new TreeSet<>();
-          context
-              .accessControl()
-              .filterVisible(context.access(), matchingTables)
-              .forEach(table -> visibleNames.add(table.table()));
           if (kindFilter.test(TableKind.MANAGED_TABLE)) {
             for (String temporary : context.session().temporaryTables().namesIn(name)) {
               if (namePattern.matches(temporary)) {
-                visibleNames.add(temporary);
+
                 kindByTable.put(temporary, TableKind.MANAGED_TABLE);
               }
             }
           }
-          for (String table : visibleNames) {
+          for (String table : kindByTable.keySet()) {
             if (extended) {
               rows.add(table, kindByTable.get(table).name());
             } else {
@@ -177,18 +164,15 @@ final class ShowStatements {
   CompiledStatement showPartitions(
       StatementContext context, TableSnapshot table, ShowPartitions statement) {
     if (!table.isPartitioned()) {
-      throw HiveErrors.ddlTaskError(
-          ErrorCode.NOT_PARTITIONED,
-          "Table " + table.name().table() + " is not a partitioned table");
+      throw DdlErrors.notPartitioned(table);
     }
     context.requirePartitionNameAccess(table);
     Predicate<PartitionSnapshot> partitionFilter =
-        partitionSpecs.specFilter(table, statement.partition());
-    PartitionConditionCompiler conditionCompiler =
-        new PartitionConditionCompiler(table, partitionSpecs);
+        PartitionSpecs.specFilter(table, statement.partition());
+    PartitionConditionCompiler conditionCompiler = new PartitionConditionCompiler(table);
     PartitionConditionCompiler.PartitionPredicate condition =
         statement.filter().map(conditionCompiler::compile).orElse(partition -> true);
-    Comparator<PartitionSnapshot> order = partitionSpecs.comparator(table, statement.order());
+    Comparator<PartitionSnapshot> order = PartitionSpecs.comparator(table, statement.order());
     long limit = statement.limit() < 0 ? Long.MAX_VALUE : statement.limit();
     boolean decodesNames =
         context.session().settings().booleanValue(SessionSetting.DECODE_PARTITION_NAMES);

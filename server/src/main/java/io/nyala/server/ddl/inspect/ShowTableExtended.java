@@ -39,12 +39,10 @@ import java.util.function.LongSupplier;
 final class ShowTableExtended {
   private final MetastoreCatalog metastore;
   private final HdfsAccess hdfs;
-  private final PartitionSpecs partitionSpecs;
 
-  ShowTableExtended(CoordinatorStorage storage, PartitionSpecs partitionSpecs) {
+  ShowTableExtended(CoordinatorStorage storage) {
     this.metastore = storage.catalog().metastore();
     this.hdfs = storage.hdfs();
-    this.partitionSpecs = partitionSpecs;
   }
 
   CompiledStatement compile(StatementContext context, ShowTableStatus statement) {
@@ -61,7 +59,7 @@ final class ShowTableExtended {
                   .resolve(new TableName(database, statement.pattern())));
       context.requirePartitionNameAccess(table);
       PartitionSnapshot partition =
-          partitionSpecs.requirePartition(context, table, statement.partition());
+          PartitionSpecs.requirePartition(context, table, statement.partition());
       return CatalogStatementFactory.rows(
           TextRows.stringSchema("tab_name"),
           rows -> addTableRows(context, table, Optional.of(partition), rows));
@@ -70,16 +68,10 @@ final class ShowTableExtended {
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("tab_name"),
         rows -> {
-          List<TableObject> matchingTables =
-              metastore.tableNames(database).stream()
-                  .filter(pattern::matches)
-                  .map(table -> new TableObject(database, table))
-                  .toList();
-          Set<String> visibleTables = new TreeSet<>();
-          context
-              .accessControl()
-              .filterVisible(context.access(), matchingTables)
-              .forEach(table -> visibleTables.add(table.table()));
+          List<String> matching =
+              metastore.tableNames(database).stream().filter(pattern::matches).toList();
+          Set<String> visibleTables =
+              new TreeSet<>(context.visibleOf(matching, table -> new TableObject(database, table)));
           context.session().temporaryTables().namesIn(database).stream()
               .filter(pattern::matches)
               .forEach(visibleTables::add);

@@ -1,5 +1,6 @@
 package io.nyala.server.ddl.inspect;
 
+import static io.nyala.server.statement.StatementContext.tableObject;
 import static io.nyala.spi.catalog.TableCapability.FILES;
 import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
 
@@ -17,7 +18,6 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
-import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Provides the metadata of databases and tables to the web interface, as Java records. A user sees
@@ -61,11 +60,7 @@ public final class VisibleTables {
 
   /** Returns the sorted names of the databases that the user may see. */
   public List<String> databases(StatementContext context) {
-    List<DatabaseObject> all = metastore.databases().stream().map(DatabaseObject::new).toList();
-    return context.accessControl().filterVisible(context.access(), all).stream()
-        .map(DatabaseObject::database)
-        .sorted()
-        .toList();
+    return context.visibleOf(metastore.databases(), DatabaseObject::new).stream().sorted().toList();
   }
 
   /**
@@ -75,18 +70,11 @@ public final class VisibleTables {
    */
   public List<NamedTable> tables(StatementContext context, String database) {
     context.requireUsableDatabase(database);
-    Map<TableObject, String> kinds =
-        metastore.tableSummaries(database).stream()
-            .collect(
-                Collectors.toMap(
-                    table -> new TableObject(table.name().database(), table.name().table()),
-                    table -> table.kind().name(),
-                    (first, second) -> first));
     return context
-        .accessControl()
-        .filterVisible(context.access(), List.copyOf(kinds.keySet()))
+        .visibleOf(metastore.tableSummaries(database), one -> tableObject(one.name()))
         .stream()
-        .map(table -> new NamedTable(table.table(), kinds.get(table)))
+        .map(table -> new NamedTable(table.name().table(), table.kind().name()))
+        .distinct()
         .sorted(Comparator.comparing(NamedTable::name))
         .toList();
   }
@@ -99,8 +87,7 @@ public final class VisibleTables {
    */
   public VisibleTable describe(StatementContext context, TableName name) {
     TableSnapshot table = context.authorizedTable(AccessAction.ANY, name);
-    AccessRequest select =
-        new AccessRequest(AccessAction.SELECT, new TableObject(name.database(), name.table()));
+    AccessRequest select = new AccessRequest(AccessAction.SELECT, tableObject(name));
     if (!context.accessControl().isAllowed(context.access(), select)) {
       return new VisibleTable(
           name.database(),

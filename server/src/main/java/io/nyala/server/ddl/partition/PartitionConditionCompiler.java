@@ -32,11 +32,9 @@ public final class PartitionConditionCompiler {
       Map.of("=", "=", "<>", "<>", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
 
   private final TableSnapshot table;
-  private final PartitionSpecs partitionSpecs;
 
-  public PartitionConditionCompiler(TableSnapshot table, PartitionSpecs partitionSpecs) {
+  public PartitionConditionCompiler(TableSnapshot table) {
     this.table = table;
-    this.partitionSpecs = partitionSpecs;
   }
 
   /** Evaluates the condition for one partition. Returns null if the result is SQL's UNKNOWN. */
@@ -134,7 +132,7 @@ public final class PartitionConditionCompiler {
 
   private PartitionPredicate compileComparison(int index, String operator, SqlExpression constant) {
     Column column = table.partitionColumns().get(index);
-    Literal expected = partitionSpecs.toLiteralOrSqlNull(column, constant);
+    Literal expected = PartitionSpecs.toLiteralOrSqlNull(column, constant);
     return partition -> {
       Literal actual = partition.values().get(index);
       if ((actual.value() == null || expected.value() == null)

@@ -52,15 +52,13 @@ public final class PartitionMoves {
   private final Catalog catalog;
   private final DirectoryMoves directoryMoves;
   private final TableChangeCompiler changeCompiler;
-  private final PartitionSpecs partitionSpecs;
 
-  public PartitionMoves(CoordinatorStorage storage, PartitionSpecs partitionSpecs) {
+  public PartitionMoves(CoordinatorStorage storage) {
     this.tableEditor = storage.tableEditor();
     this.hdfs = storage.hdfs();
     this.catalog = storage.catalog();
     this.directoryMoves = storage.directoryMoves();
     this.changeCompiler = new TableChangeCompiler(storage);
-    this.partitionSpecs = partitionSpecs;
   }
 
   public CompiledStatement compileSetLocation(
@@ -93,7 +91,7 @@ public final class PartitionMoves {
               + ". Give a value for every partition column of "
               + table.name());
     }
-    String partition = partitionSpecs.requirePartition(context, table, keys).name();
+    String partition = PartitionSpecs.requirePartition(context, table, keys).name();
     return changeCompiler.withExclusiveLock(
         context,
         table,
@@ -109,22 +107,21 @@ public final class PartitionMoves {
       List<PartitionKey> from,
       RenamePartition rename) {
     List<PartitionKey> to = rename.target();
-    List<@Nullable String> oldValues = partitionSpecs.fullSpecValues(table, from);
-    List<@Nullable String> values = partitionSpecs.fullSpecValues(table, to);
+    List<@Nullable String> oldValues = PartitionSpecs.fullSpecValues(table, from);
+    List<@Nullable String> values = PartitionSpecs.fullSpecValues(table, to);
     new PolicyPreservation(context, table).checkPartitionRename(oldValues, values);
     List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
     String target = PartitionNames.buildName(keys, values);
     PartitionSnapshot partition =
-        partitionSpecs
-            .findPartition(context, table, from)
+        PartitionSpecs.findPartition(context, table, from)
             .orElseThrow(
                 () ->
                     DdlErrors.failed(
                         "Rename partition: source partition ["
                             + PartitionNames.buildName(
-                                keys, partitionSpecs.fullSpecValues(table, from))
+                                keys, PartitionSpecs.fullSpecValues(table, from))
                             + "] does not exist."));
-    if (partitionSpecs.findPartition(context, table, to).isPresent()) {
+    if (PartitionSpecs.findPartition(context, table, to).isPresent()) {
       throw DdlErrors.failed(
           "Unable to rename partition. Partition already exists:" + table.name() + "." + values);
     }
@@ -226,7 +223,7 @@ public final class PartitionMoves {
     source.require(PLAIN_DIRECTORIES, "EXCHANGE PARTITION");
     Map<String, String> values = leadingPartitionValues(source, exchange.partition());
     Predicate<PartitionSnapshot> isExchanged =
-        partitionSpecs.specFilter(source, exchange.partition());
+        PartitionSpecs.specFilter(source, exchange.partition());
     if (context.snapshot().partitions(source).stream().noneMatch(isExchanged)) {
       throw partitionNotFoundError(values);
     }
@@ -296,12 +293,13 @@ public final class PartitionMoves {
    * moved as a whole. For a table partitioned by (year, month), year alone is valid but month alone
    * is not.
    */
-  private Map<String, String> leadingPartitionValues(TableSnapshot table, List<PartitionKey> keys) {
+  private static Map<String, String> leadingPartitionValues(
+      TableSnapshot table, List<PartitionKey> keys) {
     Map<String, String> values = new LinkedHashMap<>();
     for (Column column : table.partitionColumns()) {
       for (PartitionKey key : keys) {
         if (key.column().name().equals(column.name()) && key.value().isPresent()) {
-          String value = PartitionValues.format(partitionSpecs.keyValue(column, key));
+          String value = PartitionValues.format(PartitionSpecs.keyValue(column, key));
           values.put(column.name(), value == null ? PartitionNames.DEFAULT_PARTITION : value);
         }
       }

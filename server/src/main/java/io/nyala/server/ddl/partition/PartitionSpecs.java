@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * types of their columns.
  */
 public final class PartitionSpecs {
+  private PartitionSpecs() {}
 
   /**
    * Validates a full specification and returns its values as canonical text, in the order of the
@@ -40,7 +41,8 @@ public final class PartitionSpecs {
    *
    * @throws NyalaException if a key is missing, unknown, or not a constant of the column's type
    */
-  public List<@Nullable String> fullSpecValues(TableSnapshot table, List<PartitionKey> keys) {
+  public static List<@Nullable String> fullSpecValues(
+      TableSnapshot table, List<PartitionKey> keys) {
     requirePartitioned(table);
     if (keys.size() != table.partitionColumns().size()
         || keys.stream().anyMatch(key -> key.value().isEmpty())) {
@@ -68,7 +70,7 @@ public final class PartitionSpecs {
    * Returns the name of the partition that a full specification identifies. The partition need not
    * exist.
    */
-  public String partitionName(TableSnapshot table, List<PartitionKey> keys) {
+  public static String partitionName(TableSnapshot table, List<PartitionKey> keys) {
     requirePartitionedForSpec(table, keys);
     boolean hasAllValues =
         table.partitionColumns().stream()
@@ -87,7 +89,7 @@ public final class PartitionSpecs {
   }
 
   /** Returns the partition for a full specification; empty if it does not exist. */
-  public Optional<PartitionSnapshot> findPartition(
+  public static Optional<PartitionSnapshot> findPartition(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
     requirePartitionedForSpec(table, keys);
     fullSpecValues(table, keys);
@@ -110,7 +112,7 @@ public final class PartitionSpecs {
    *
    * @throws NyalaException INVALID_PARTITION if no partition matches
    */
-  public List<PartitionSnapshot> requireMatchingPartitions(
+  public static List<PartitionSnapshot> requireMatchingPartitions(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
     requirePartitionedForSpec(table, keys);
     List<PartitionSnapshot> found =
@@ -126,12 +128,12 @@ public final class PartitionSpecs {
    *
    * @throws NyalaException INVALID_PARTITION if it does not exist
    */
-  public PartitionSnapshot requirePartition(
+  public static PartitionSnapshot requirePartition(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
     return findPartition(context, table, keys).orElseThrow(() -> partitionNotFoundError(keys));
   }
 
-  public NyalaException partitionNotFoundError(List<PartitionKey> keys) {
+  public static NyalaException partitionNotFoundError(List<PartitionKey> keys) {
     return HiveErrors.semanticError(
         ErrorCode.INVALID_PARTITION, "Partition not found " + formatSpec(keys));
   }
@@ -151,7 +153,7 @@ public final class PartitionSpecs {
   }
 
   /** Converts a constant to the type of a column; the result is NULL if it cannot be converted. */
-  Literal toLiteralOrSqlNull(Column column, SqlExpression expression) {
+  static Literal toLiteralOrSqlNull(Column column, SqlExpression expression) {
     if (expression instanceof SqlExpression.NullLiteral) {
       return new Literal(column.type(), null);
     }
@@ -162,7 +164,7 @@ public final class PartitionSpecs {
    * Returns the value of a key, such as {@code 'a'} in {@code p='a'}, converted to the type of the
    * key's column.
    */
-  Literal keyValue(Column column, PartitionKey key) {
+  static Literal keyValue(Column column, PartitionKey key) {
     return toLiteral(column, key.value().orElseThrow());
   }
 
@@ -170,7 +172,8 @@ public final class PartitionSpecs {
    * Returns a predicate for the partitions that match a partial specification. A key without a
    * value matches every partition.
    */
-  public Predicate<PartitionSnapshot> specFilter(TableSnapshot table, List<PartitionKey> keys) {
+  public static Predicate<PartitionSnapshot> specFilter(
+      TableSnapshot table, List<PartitionKey> keys) {
     Predicate<PartitionSnapshot> predicate = partition -> true;
     for (PartitionKey key : keys) {
       int index = partitionColumnIndex(table, key.column().name());
@@ -187,7 +190,7 @@ public final class PartitionSpecs {
    * Returns a predicate for the partitions that fulfil all conditions of one PARTITION (…) clause
    * of DROP PARTITION.
    */
-  Predicate<PartitionSnapshot> conditionFilter(
+  static Predicate<PartitionSnapshot> conditionFilter(
       TableSnapshot table, List<PartitionComparison> conditions) {
     requirePartitioned(table);
     Predicate<PartitionSnapshot> predicate = partition -> true;
@@ -232,7 +235,8 @@ public final class PartitionSpecs {
    * Returns a comparator for the ORDER BY clause of SHOW PARTITIONS. Without sort keys, partitions
    * are sorted by name.
    */
-  public Comparator<PartitionSnapshot> comparator(TableSnapshot table, List<OrderByKey> keys) {
+  public static Comparator<PartitionSnapshot> comparator(
+      TableSnapshot table, List<OrderByKey> keys) {
     return keys.stream()
         .map(key -> comparator(partitionColumnIndex(table, key.column().name()), key))
         .reduce(Comparator::thenComparing)

@@ -54,16 +54,14 @@ public final class PartitionStatements {
   private final DirectoryMoves directoryMoves;
   private final ForeignDirectories foreignDirectories;
   private final TableChangeCompiler changeCompiler;
-  private final PartitionSpecs partitionSpecs;
   private final RepairStatement repairStatement;
 
-  public PartitionStatements(CoordinatorStorage storage, PartitionSpecs partitionSpecs) {
+  public PartitionStatements(CoordinatorStorage storage) {
     this.catalogEditor = storage.catalogEditor();
     this.tableEditor = storage.tableEditor();
     this.directoryMoves = storage.directoryMoves();
     this.foreignDirectories = storage.catalog().listings().foreignDirectories();
     this.changeCompiler = new TableChangeCompiler(storage);
-    this.partitionSpecs = partitionSpecs;
     this.repairStatement = new RepairStatement(storage);
   }
 
@@ -140,7 +138,7 @@ public final class PartitionStatements {
                 + " cannot have a LOCATION, because files at that location were not written by the"
                 + " table's transactions. Omit LOCATION, and add the files with LOAD DATA");
       }
-      List<@Nullable String> values = partitionSpecs.fullSpecValues(table, definition.keys());
+      List<@Nullable String> values = PartitionSpecs.fullSpecValues(table, definition.keys());
       added.add(new CatalogEditor.NewPartition(values, location));
       location.ifPresent(
           path -> missingTagsPerLocation.add(TagPreservation.missingTags(pathChecks, path, table)));
@@ -162,7 +160,7 @@ public final class PartitionStatements {
       StatementContext context, TableSnapshot table, DropPartitions statement) {
     List<Predicate<PartitionSnapshot>> clauseFilters =
         statement.partitions().stream()
-            .map(conditions -> partitionSpecs.conditionFilter(table, conditions))
+            .map(conditions -> PartitionSpecs.conditionFilter(table, conditions))
             .toList();
     return changeCompiler.withPartitionRemovalLock(
         context,

@@ -18,7 +18,6 @@ import io.nyala.storage.commit.DirectoryMoves;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.snapshot.Catalog;
-import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -114,15 +113,10 @@ final class RepairStatement {
       HdfsAccess hdfs,
       CatalogEditor editor) {
     pendingDirectoryMoves.requireNoPendingMove(table.name());
-    catalog.invalidate(table);
+
     catalog.metastore().tablesByLocation().requireOutsideExternalCatalogs(table);
-    QuerySnapshot snapshot = catalog.openSnapshot();
-    List<PartitionSnapshot> registeredPartitions;
-    try {
-      registeredPartitions = snapshot.partitions(table);
-    } finally {
-      snapshot.endReadTransaction();
-    }
+    List<PartitionSnapshot> registeredPartitions =
+        TableChangeCompiler.readCurrent(catalog, table, "", snapshot -> snapshot.partitions(table));
     Map<String, PartitionDirectories.PartitionDirectory> directoriesByName =
         PartitionDirectories.find(hdfs, table, skipUnrelatedEntries);
     if (statement.addsPartitions()) {

@@ -33,6 +33,15 @@ public final class TableClauses {
     return definitions.stream().map(TableClauses::toColumn).toList();
   }
 
+  public static Optional<Column> findColumn(List<Column> columns, String name) {
+    return columns.stream().filter(column -> column.name().equals(name)).findFirst();
+  }
+
+  public static NyalaException invalidColumnError(String name) {
+    return HiveErrors.semanticError(
+        ErrorCode.INVALID_COLUMN_REFERENCE, "Invalid column reference " + name);
+  }
+
   /**
    * Returns the storage format that the clauses ROW FORMAT and STORED AS describe.
    *
@@ -100,9 +109,8 @@ public final class TableClauses {
     List<String> referencedNames = new ArrayList<>(names);
     sortColumns.forEach(column -> referencedNames.add(column.name()));
     for (String name : referencedNames) {
-      if (columns.stream().noneMatch(column -> column.name().equals(name))) {
-        throw HiveErrors.semanticError(
-            ErrorCode.INVALID_COLUMN_REFERENCE, "Invalid column reference " + name);
+      if (findColumn(columns, name).isEmpty()) {
+        throw invalidColumnError(name);
       }
     }
     return new BucketSpec(names, sortColumns, definition.count(), 2);

@@ -182,12 +182,8 @@ public final class TableStatements {
             .map(constraint -> ConstraintStatements.toConstraint(context, name, constraint))
             .toList();
     requireValidConstraints(table, declaredConstraints);
-    return CatalogStatementFactory.action(
-        () -> {
-          if (editorFor(context, name).createTable(table, statement.ifNotExists())) {
-            completeCreation(context, statement.name(), table, declaredConstraints);
-          }
-        });
+    return storeTable(
+        context, statement.name(), table, statement.ifNotExists(), declaredConstraints);
   }
 
   /**
@@ -215,37 +211,43 @@ public final class TableStatements {
     }
     for (Constraint constraint : declaredConstraints) {
       for (String column : constraint.columns()) {
-        if (table.columns().stream().noneMatch(known -> known.name().equals(column))) {
-          throw HiveErrors.semanticError(
-              ErrorCode.INVALID_COLUMN_REFERENCE, "Invalid column reference " + column);
+        if (TableClauses.findColumn(table.columns(), column).isEmpty()) {
+          throw TableClauses.invalidColumnError(column);
         }
       }
     }
   }
 
   /**
-   * Completes a table that was just created in the metastore. Adds the constraints, and registers a
-   * temporary table with the session. Drops the table if a step fails, for example because the
-   * metastore refuses a constraint or the session has ended.
+   * Returns the statement that creates a table in the metastore, adds its constraints, and
+   * registers a temporary table with the session. Drops the table if a later step fails, for
+   * example because the metastore refuses a constraint or the session has ended.
    */
-  private void completeCreation(
+  private CompiledStatement storeTable(
       StatementContext context,
       QualifiedName writtenName,
-      NewTable created,
-      List<Constraint> declaredConstraints) {
-    TableName name = created.name();
-    boolean succeeded = false;
-    try {
-      declaredConstraints.forEach(constraint -> constraintStore.add(name, constraint));
-      registerIfTemporary(context, writtenName, name);
-      succeeded = true;
-    } finally {
-      if (!succeeded) {
-        storage
-            .creationRollback(context.hdfsUser(name), context.access().queryId())
-            .undo(name, created.location().isPresent());
-      }
-    }
+      NewTable table,
+      boolean ifNotExists,
+      List<Constraint> constraints) {
+    TableName name = table.name();
+    return CatalogStatementFactory.action(
+        () -> {
+          if (!editorFor(context, name).createTable(table, ifNotExists)) {
+            return;
+          }
+          boolean succeeded = false;
+          try {
+            constraints.forEach(constraint -> constraintStore.add(name, constraint));
+            registerIfTemporary(context, writtenName, name);
+            succeeded = true;
+          } finally {
+            if (!succeeded) {
+              storage
+                  .creationRollback(context.hdfsUser(name), context.access().queryId())
+                  .undo(name, table.location().isPresent());
+            }
+          }
+        });
   }
 
   /** Registers a fully created temporary table with its session. Does nothing for other tables. */
@@ -355,12 +357,7 @@ public final class TableStatements {
                 declaredTable,
                 statement.transactionalKeyword(),
                 source.transactionalType()));
-    return CatalogStatementFactory.action(
-        () -> {
-          if (editorFor(context, name).createTable(created, statement.ifNotExists())) {
-            completeCreation(context, statement.name(), created, List.of());
-          }
-        });
+    return storeTable(context, statement.name(), created, statement.ifNotExists(), List.of());
   }
 
   private static StorageFormat formatForCreateLike(
@@ -539,8 +536,14 @@ public final class TableStatements {
     if (table.location().isEmpty() && location.isPresent()) {
       requireNoListedFilesAt(context, table.name(), location.get());
     }
+    if (location.isEmpty()) {
+      return table;
+    }
+    TableTags storedTags = new TableTags(table.parameters());
     return table.withParameters(
-        withInheritedTags(context, location, table.name(), allColumns, table.parameters()));
+        storedTags.parametersWithAddedTags(
+            TagPreservation.missingTags(
+                context, List.of(location.get()), table.name(), allColumns, storedTags)));
   }
 
   /**
@@ -627,26 +630,6 @@ public final class TableStatements {
     return location.isPresent() || TemporaryMetastore.isTemporary(name)
         ? location
         : Optional.of(editor.defaultLocation(name)).filter(context::authorizeExistingFiles);
-  }
-
-  /**
-   * Returns the parameters of a new table with inherited tags added. The table inherits the tags of
-   * all other tables that have files in its directory.
-   */
-  private static Map<String, String> withInheritedTags(
-      StatementContext context,
-      Optional<String> location,
-      TableName name,
-      List<Column> columns,
-      Map<String, String> parameters) {
-    TableTags storedTags = new TableTags(parameters);
-    return location
-        .map(
-            directory ->
-                storedTags.parametersWithAddedTags(
-                    TagPreservation.missingTags(
-                        context, List.of(directory), name, columns, storedTags)))
-        .orElse(parameters);
   }
 
   /** Checks that there are columns, that their names differ, and the types of partition columns. */

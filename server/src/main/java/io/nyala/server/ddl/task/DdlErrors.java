@@ -39,6 +39,12 @@ public final class DdlErrors {
     return CatalogStatementFactory.action(() -> {});
   }
 
+  /** Creates the error of SHOW PARTITIONS for a table without partitions. */
+  public static NyalaException notPartitioned(TableSnapshot table) {
+    return HiveErrors.ddlTaskError(
+        ErrorCode.NOT_PARTITIONED, "Table " + table.name().table() + " is not a partitioned table");
+  }
+
   /** Creates the error for an ALTER VIEW that names a table instead of a view. */
   public static NyalaException alterViewOnTableError() {
     return HiveErrors.semanticError(

@@ -17,9 +17,12 @@ import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.MetastoreTransactions;
 import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.snapshot.TemporaryNames;
 import io.nyala.storage.table.TableFormats;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +62,18 @@ public final class TableChangeCompiler {
   public static TableSnapshot reloadTable(MetastoreCatalog catalog, TableName name) {
     catalog.invalidate(name);
     return catalog.table(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
+  }
+
+  /** Reads partitions or files of a table as an HDFS user, bypassing the caches. */
+  public static <T> T readCurrent(
+      Catalog catalog, TableSnapshot table, String hdfsUser, Function<QuerySnapshot, T> read) {
+    catalog.invalidate(table);
+    QuerySnapshot snapshot = catalog.openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
+    try {
+      return read.apply(snapshot);
+    } finally {
+      snapshot.endReadTransaction();
+    }
   }
 
   /**

@@ -23,14 +23,12 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.MaterializedViewStore;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.TableSummary;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,9 +109,7 @@ public final class MaterializedViewStatements {
 
   /** Checks that the user may alter a materialized view, and returns the view. */
   public TableSnapshot requireAlterableView(StatementContext context, TableName name) {
-    context.require(AccessAction.ALTER, name);
-    TableSnapshot view =
-        context.snapshot().table(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
+    TableSnapshot view = context.authorizedTable(AccessAction.ALTER, name);
     if (!view.isMaterializedView()) {
       throw HiveErrors.wrappedSemanticError("Rebuild command only valid for materialized views");
     }
@@ -155,19 +151,14 @@ public final class MaterializedViewStatements {
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("mv_name", "rewrite_enabled", "mode", "incremental_rebuild"),
         rows -> {
-          List<TableObject> matchingViews = new ArrayList<>();
-          for (TableSummary table : metastore.tableSummaries(database)) {
-            if (table.kind() == TableKind.MATERIALIZED_VIEW
-                && pattern.matches(table.name().table())) {
-              matchingViews.add(new TableObject(table.name().database(), table.name().table()));
-            }
-          }
-          for (TableObject visibleView :
-              context.accessControl().filterVisible(context.access(), matchingViews)) {
-            context
-                .snapshot()
-                .table(new TableName(visibleView.database(), visibleView.table()))
-                .ifPresent(view -> addResultRow(view, rows));
+          List<TableName> matching =
+              metastore.tableSummaries(database).stream()
+                  .filter(table -> table.kind() == TableKind.MATERIALIZED_VIEW)
+                  .map(TableSummary::name)
+                  .filter(name -> pattern.matches(name.table()))
+                  .toList();
+          for (TableName name : context.visibleOf(matching, StatementContext::tableObject)) {
+            context.snapshot().table(name).ifPresent(view -> addResultRow(view, rows));
           }
         });
   }

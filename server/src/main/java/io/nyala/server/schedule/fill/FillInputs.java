@@ -25,7 +25,6 @@ import java.util.function.Predicate;
 final class FillInputs {
   private final CoordinatorStorage storage;
   private final StatementContext context;
-  private final PartitionSpecs specs = new PartitionSpecs();
 
   FillInputs(CoordinatorStorage storage, StatementContext context) {
     this.storage = storage;
@@ -50,7 +49,7 @@ final class FillInputs {
               + ", because the metastore has no partitions for views, Iceberg tables and"
               + " unpartitioned tables. Name a partitioned Hive table");
     }
-    Predicate<PartitionSnapshot> unused = specs.specFilter(table, input.partition());
+    Predicate<PartitionSnapshot> unused = PartitionSpecs.specFilter(table, input.partition());
     return table.name();
   }
 
@@ -72,7 +71,7 @@ final class FillInputs {
       TableSnapshot table = snapshot.table(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
       List<PartitionSnapshot> matching =
           snapshot.partitions(table).stream()
-              .filter(specs.specFilter(table, input.partition()))
+              .filter(PartitionSpecs.specFilter(table, input.partition()))
               .toList();
       if (!table.has(TableCapability.METASTORE_TRANSACTIONS)) {
         return !matching.isEmpty();
