@@ -14,12 +14,12 @@ import java.util.List;
 /**
  * Encodes and decodes the rows in which {@link PlanNode.TableWrite} reports what it has written
  * (the sink report). Each row holds one of four things: a written file; the statistics of a
- * partition; file metadata for an Iceberg commit; or the result of a write to a remote table.
+ * partition; file metadata for a commit; or the result of a write to a remote table.
  */
 public final class SinkReportCodec {
   private static final int FILE_TAG = 0;
   private static final int STATISTICS_TAG = 1;
-  private static final int ICEBERG_RECORD_TAG = 2;
+  private static final int COMMIT_RECORD_TAG = 2;
   private static final int REMOTE_REPORT_TAG = 3;
 
   private SinkReportCodec() {}
@@ -47,8 +47,8 @@ public final class SinkReportCodec {
       out.writeList(statistics.thetaSketches(), (w, sketch) -> w.writeBytes(sketch.toByteArray()));
       rows.add(out.toByteArray());
     }
-    for (ByteString record : report.icebergRecords()) {
-      WireWriter out = beginRow(ICEBERG_RECORD_TAG);
+    for (ByteString record : report.commitRecords()) {
+      WireWriter out = beginRow(COMMIT_RECORD_TAG);
       out.writeBytes(record.toByteArray());
       rows.add(out.toByteArray());
     }
@@ -75,7 +75,7 @@ public final class SinkReportCodec {
    */
   public static SinkReport decode(List<ByteBuffer> rows) {
     List<WrittenFile> files = new ArrayList<>();
-    List<ByteString> icebergRecords = new ArrayList<>();
+    List<ByteString> commitRecords = new ArrayList<>();
     List<RemoteReport> remoteReports = new ArrayList<>();
     List<GatheredStatistics> statistics = new ArrayList<>();
     for (ByteBuffer row : rows) {
@@ -92,7 +92,7 @@ public final class SinkReportCodec {
                     in.readSignedLong(),
                     new ByteString(in.readBytes()),
                     in.readList(r -> new ByteString(r.readBytes()))));
-        case ICEBERG_RECORD_TAG -> icebergRecords.add(new ByteString(in.readBytes()));
+        case COMMIT_RECORD_TAG -> commitRecords.add(new ByteString(in.readBytes()));
         case REMOTE_REPORT_TAG ->
             remoteReports.add(new RemoteReport(in.readSignedLong(), in.readMap()));
         default ->
@@ -101,7 +101,7 @@ public final class SinkReportCodec {
       }
       in.requireEnd();
     }
-    return new SinkReport(files, statistics, icebergRecords, remoteReports);
+    return new SinkReport(files, statistics, commitRecords, remoteReports);
   }
 
   private static WrittenFile readFile(WireReader in) {

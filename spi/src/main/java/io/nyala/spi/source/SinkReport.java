@@ -9,19 +9,19 @@ import java.util.List;
  *
  * @param statistics one element for each partition whose statistics were gathered; some partitions
  *     may have no element
- * @param icebergRecords the file metadata for the commit to an Iceberg table, serialized by the
- *     storage module; empty for other tables
+ * @param commitRecords the file metadata that the commit needs, in an encoding that the kind of the
+ *     table defines; empty for Hive's kinds
  * @param remoteReports one element for each task that wrote to a remote table
  */
 public record SinkReport(
     List<WrittenFile> files,
     List<GatheredStatistics> statistics,
-    List<ByteString> icebergRecords,
+    List<ByteString> commitRecords,
     List<RemoteReport> remoteReports) {
   public SinkReport {
     files = List.copyOf(files);
     statistics = List.copyOf(statistics);
-    icebergRecords = List.copyOf(icebergRecords);
+    commitRecords = List.copyOf(commitRecords);
     remoteReports = List.copyOf(remoteReports);
   }
 
@@ -29,11 +29,11 @@ public record SinkReport(
   public SinkReport(
       List<WrittenFile> files,
       List<GatheredStatistics> statistics,
-      List<ByteString> icebergRecords) {
-    this(files, statistics, icebergRecords, List.of());
+      List<ByteString> commitRecords) {
+    this(files, statistics, commitRecords, List.of());
   }
 
-  /** Creates the report for a write to a non-Iceberg table. */
+  /** Creates the report for a write whose commit needs only the files. */
   public SinkReport(List<WrittenFile> files, List<GatheredStatistics> statistics) {
     this(files, statistics, List.of());
   }

@@ -81,10 +81,10 @@ public interface FileLayout {
 
   /**
    * Returns the encoded descriptions of the written files and deleted rows, for a kind whose commit
-   * lists them in its metadata. The sink reports them in {@link SinkReport#icebergRecords}. Called
+   * lists them in its metadata. The sink reports them in {@link SinkReport#commitRecords}. Called
    * after all files were completed.
    */
-  default List<ByteString> icebergRecords() {
+  default List<ByteString> commitRecords() {
     return List.of();
   }
 

@@ -158,7 +158,7 @@ final class StagingSink implements BatchSink {
                 new SinkReport(
                     runTranslatingErrors(backgroundFileCloser::completedFiles),
                     collectStatistics(),
-                    layout.icebergRecords()))
+                    layout.commitRecords()))
         .whenComplete(
             (report, failure) -> {
               if (failure == null) {

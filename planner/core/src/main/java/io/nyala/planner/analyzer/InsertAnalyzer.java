@@ -20,6 +20,7 @@ import io.nyala.semantics.type.TypeCoercion;
 import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.InsertRules;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -62,8 +63,8 @@ final class InsertAnalyzer {
         .accessTracker()
         .addRequiredPrivilege(AccessAction.UPDATE, new TableObject(name.database(), name.table()));
     TableSnapshot table = resolveTarget(insert);
-    if (table.isIceberg()) {
-      return analyzeIceberg(insert, table);
+    if (table.has(TableCapability.PARTITION_TRANSFORMS)) {
+      return analyzeWithTransforms(insert, table);
     }
     Map<String, PartitionKey> keys = partitionKeysByColumn(insert, table);
     List<Literal> staticPartitionValues = evaluateStaticPartitionValues(insert, table, keys);
@@ -75,14 +76,10 @@ final class InsertAnalyzer {
     List<Column> targetColumns = new ArrayList<>(table.columns());
     targetColumns.addAll(dynamicColumns);
     InsertRules rules = analysisContext.plannerContext().catalog().insertRules(table);
-    AnalyzedQuery source =
-        analysisContext.analyze(sourceWithDefaults(insert, targetColumns, rules), null);
-    source
-        .fields()
-        .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
+
     RelNode rows =
         constraintAnalyzer.addConstraintChecks(
-            projectToTargetColumns(insert, table, source, targetColumns, dynamicColumns, rules),
+            analyzeSource(insert, table, targetColumns, dynamicColumns, rules),
             targetColumns,
             rules);
     Analysis.InsertInto write =
@@ -91,21 +88,17 @@ final class InsertAnalyzer {
     return new AnalyzedInsert(rows, targetColumns, write);
   }
 
-  private AnalyzedInsert analyzeIceberg(Insert insert, TableSnapshot table) {
+  private AnalyzedInsert analyzeWithTransforms(Insert insert, TableSnapshot table) {
     CatalogSnapshot catalog = analysisContext.plannerContext().catalog();
     IcebergPartitionClause clause =
         IcebergPartitionClause.analyze(
             insert, table, catalog.icebergLayout(table), partitionValueEvaluator);
     List<Column> sourceColumns = clause.sourceColumns(table);
     InsertRules rules = catalog.insertRules(table);
-    AnalyzedQuery source =
-        analysisContext.analyze(sourceWithDefaults(insert, sourceColumns, rules), null);
-    source
-        .fields()
-        .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
+
     RelNode rows =
         clause.addConstantColumns(
-            projectToTargetColumns(insert, table, source, sourceColumns, List.of(), rules),
+            analyzeSource(insert, table, sourceColumns, List.of(), rules),
             table,
             analysisContext.rexBuilder());
     return new AnalyzedInsert(
@@ -290,13 +283,18 @@ final class InsertAnalyzer {
     }
   }
 
-  private RelNode projectToTargetColumns(
+  /** Analyses the source query, and converts its rows to the target columns. */
+  private RelNode analyzeSource(
       Insert insert,
       TableSnapshot table,
-      AnalyzedQuery source,
       List<Column> targetColumns,
       List<Column> dynamicColumns,
       InsertRules rules) {
+    AnalyzedQuery source =
+        analysisContext.analyze(sourceWithDefaults(insert, targetColumns, rules), null);
+    source
+        .fields()
+        .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
     List<Integer> sourcePositionByColumn =
         findSourcePositions(insert, table, source, targetColumns, dynamicColumns);
     CallBuilder calls = new CallBuilder(analysisContext);

@@ -90,10 +90,10 @@ final class RowChangeAnalyzer {
    */
   private final List<Field> inputFields;
 
-  /**
-   * The field that identifies a row of the target: ROW__ID for an ACID table, or the row's position
-   * in its data file for an Iceberg table.
-   */
+  /** Whether a data file and a position in it identify a row, instead of ROW__ID. */
+  private final boolean identifiesRowsByPosition;
+
+  /** The field that identifies a row of the target: ROW__ID, or the row's position in its file. */
   private final Field rowIdField;
 
   /**
@@ -118,8 +118,10 @@ final class RowChangeAnalyzer {
     AnalyzedQuery rows = new RelationAnalyzer(analysisContext, null).analyze(buildInputRelation());
     this.inputRows = rows.rel();
     this.inputFields = rows.fields();
+    this.identifiesRowsByPosition = hasVirtualColumn(VirtualColumn.ROW__POSITION);
     this.rowIdField =
-        virtualColumnField(table.isIceberg() ? VirtualColumn.ROW__POSITION : VirtualColumn.ROW__ID);
+        virtualColumnField(
+            identifiesRowsByPosition ? VirtualColumn.ROW__POSITION : VirtualColumn.ROW__ID);
   }
 
   static Analysis analyze(RowChange change, AnalysisContext analysisContext) {
@@ -137,6 +139,10 @@ final class RowChangeAnalyzer {
     return new RowChangeAnalyzer(
             change, tables.tableAtRequestedVersion(table, change.target()), analysisContext)
         .buildAnalysis();
+  }
+
+  private boolean hasVirtualColumn(VirtualColumn column) {
+    return targetTable.traits().virtualColumns().contains(column);
   }
 
   private Field virtualColumnField(VirtualColumn column) {
@@ -157,17 +163,17 @@ final class RowChangeAnalyzer {
 
   private Analysis buildAnalysis() {
     rowIdField.markReferenced();
-    boolean hasIcebergRowLineage =
-        targetTable.isIceberg()
+    boolean hasRowLineage =
+        hasVirtualColumn(VirtualColumn.ROW__LINEAGE__ID)
             && analysisContext
                 .plannerContext()
                 .catalog()
                 .icebergLayout(targetTable)
                 .hasRowLineage();
-    if (targetTable.isIceberg()) {
+    if (identifiesRowsByPosition) {
       virtualColumnField(VirtualColumn.FILE__PATH).markReferenced();
     }
-    if (hasIcebergRowLineage && updateClause.isPresent()) {
+    if (hasRowLineage && updateClause.isPresent()) {
       virtualColumnField(VirtualColumn.ROW__LINEAGE__ID).markReferenced();
     }
     int firstReadColumn = updateClause.isPresent() ? 0 : targetTable.columns().size();
@@ -187,7 +193,7 @@ final class RowChangeAnalyzer {
     List<List<RexNode>> origins = new ArrayList<>();
     List<RexNode> row = buildColumnValues(affectedRows, operation, origins);
     List<Column> outputColumns = new ArrayList<>(targetColumns);
-    if (hasIcebergRowLineage) {
+    if (hasRowLineage) {
       // Iceberg's row lineage stores a permanent id for each row, and the sequence number of the
       // commit that last changed the row. An updated row keeps its id. The row's sequence number is
       // written as NULL, which Iceberg reads as the sequence number of the new commit.
@@ -203,7 +209,7 @@ final class RowChangeAnalyzer {
     int operationIndex = row.size();
     row.add(operation);
     row.addAll(
-        targetTable.isIceberg()
+        identifiesRowsByPosition
             ? List.of(
                 affectedRows.localReference(virtualColumnField(VirtualColumn.FILE__PATH)),
                 affectedRows.localReference(rowIdField))
@@ -220,7 +226,7 @@ final class RowChangeAnalyzer {
               rows, targetColumns, insertRules, targetColumns.size(), exemptRows);
     }
     outputColumns.addAll(
-        targetTable.isIceberg() ? IcebergWrite.CHANGE_COLUMNS : AcidWrite.CHANGE_COLUMNS);
+        identifiesRowsByPosition ? IcebergWrite.CHANGE_COLUMNS : AcidWrite.CHANGE_COLUMNS);
     return new Analysis(
         rows,
         outputColumns.stream()

@@ -7,10 +7,11 @@ import io.nyala.planner.parser.RowChange.MatchedClause;
 import io.nyala.planner.parser.RowChange.NotMatchedClause;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.TypeKind;
 import java.util.HashMap;
 import java.util.List;
@@ -25,26 +26,14 @@ import java.util.stream.Collectors;
 final class RowChangeRules {
   private RowChangeRules() {}
 
-  /**
-   * Checks that a table is an Iceberg table or a full (not insert-only) ACID table, and that all
-   * its columns can be written.
-   */
+  /** Checks that the rows of a table can be changed, and that all its columns can be written. */
   static void requireUpdatable(TableSnapshot table, RowChange change) {
     if (table.isView() || table.isMaterializedView()) {
       throw SemanticErrors.withoutLocation(
           ErrorCode.UPDATE_OF_VIEW, "You cannot update or delete records in a view");
     }
-    String errorPrefix = "Attempt to do update or delete on table " + change.target().name();
-    if (table.transactionalType() == TransactionalType.NONE && !table.isIceberg()) {
-      throw SemanticErrors.withoutLocation(
-          ErrorCode.TABLE_NOT_TRANSACTIONAL,
-          errorPrefix + " that is not transactional. Use INSERT OVERWRITE to replace its rows");
-    }
-    if (table.transactionalType() == TransactionalType.INSERT_ONLY) {
-      throw SemanticErrors.withoutLocation(
-          ErrorCode.TABLE_INSERT_ONLY,
-          errorPrefix
-              + " that is insert-only transactional. Use INSERT OVERWRITE to replace its rows");
+    if (!table.has(TableCapability.ROW_CHANGES)) {
+      throw noRowChangesError(table, change);
     }
     for (Column column : table.allColumns()) {
       if (column.type().kind() == TypeKind.UNSUPPORTED
@@ -57,6 +46,19 @@ final class RowChangeRules {
                 + " ROW__ID");
       }
     }
+  }
+
+  private static NyalaException noRowChangesError(TableSnapshot table, RowChange change) {
+    if (table.has(TableCapability.FILES) && !table.has(TableCapability.HIVE_PARTITIONS)) {
+      return table.unsupported("UPDATE, DELETE or MERGE"); // Hive has no error for such a format
+    }
+    boolean isInsertOnly = table.has(TableCapability.METASTORE_TRANSACTIONS);
+    return SemanticErrors.withoutLocation(
+        isInsertOnly ? ErrorCode.TABLE_INSERT_ONLY : ErrorCode.TABLE_NOT_TRANSACTIONAL,
+        "Attempt to do update or delete on table "
+            + change.target().name()
+            + (isInsertOnly ? " that is insert-only transactional" : " that is not transactional")
+            + ". Use INSERT OVERWRITE to replace its rows");
   }
 
   /**

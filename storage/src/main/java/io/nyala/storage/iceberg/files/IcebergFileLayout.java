@@ -139,7 +139,7 @@ public final class IcebergFileLayout implements FileLayout {
   }
 
   @Override
-  public List<ByteString> icebergRecords() {
+  public List<ByteString> commitRecords() {
     List<ByteString> records = new ArrayList<>(completedFileRecords);
     records.addAll(changedRowPositions.encodeForReport());
     return records;

@@ -25,8 +25,8 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * The combined results of the tasks (sinks) that wrote to an Iceberg table, decoded from {@link
- * SinkReport#icebergRecords}. Each record describes a new data file, the changed rows of an
- * existing data file, or the number of rows that MERGE inserts.
+ * SinkReport#commitRecords}. Each record describes a new data file, the changed rows of an existing
+ * data file, or the number of rows that MERGE inserts.
  */
 public record WriteReport(List<DataFile> dataFiles, ChangedRowPositions changedPositions) {
   // The first byte of a record is one of these record kinds.
@@ -100,7 +100,7 @@ public record WriteReport(List<DataFile> dataFiles, ChangedRowPositions changedP
   public static WriteReport decode(TableName table, PartitionSpec spec, SinkReport report) {
     List<DataFile> files = new ArrayList<>();
     ChangedRowPositions positions = new ChangedRowPositions(table);
-    for (ByteString record : report.icebergRecords()) {
+    for (ByteString record : report.commitRecords()) {
       WireReader in = new WireReader(record.toByteArray());
       switch (in.readByte()) {
         case DATA_FILE_RECORD -> files.add(readDataFile(in, spec));
