@@ -22,6 +22,10 @@ public record StorageFormat(
     serdeProperties = Map.copyOf(serdeProperties);
   }
 
+  public StorageFormat withKind(Kind newKind) {
+    return new StorageFormat(newKind, inputFormat, outputFormat, serdeLibrary, serdeProperties);
+  }
+
   /**
    * Returns a copy in which the table's parameters are added to the serde parameters. As in Hive, a
    * table parameter overrides the serde parameter of the same name.

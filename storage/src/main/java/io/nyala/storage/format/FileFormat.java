@@ -143,6 +143,11 @@ public enum FileFormat {
         .findFirst();
   }
 
+  /** Returns the kind of the files that have this input format and SerDe class. */
+  public static Kind kindOf(String input, String serde) {
+    return ofSerde(serde, Optional.of(input)).map(FileFormat::kind).orElse(Kind.UNSUPPORTED);
+  }
+
   /**
    * Returns whether the format has a STORED AS keyword. The other formats are selected with ROW
    * FORMAT SERDE.

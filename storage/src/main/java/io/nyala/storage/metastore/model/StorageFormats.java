@@ -5,7 +5,6 @@ import io.nyala.spi.catalog.StorageFormat.Kind;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.storage.format.FileFormat;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.hadoop.hive.metastore.api.SerDeInfo;
 import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
 
@@ -69,7 +68,7 @@ public final class StorageFormats {
     return TransactionalType.of(parameters) != TransactionalType.NONE
             || isIcebergOrHasStorageHandler(parameters)
         ? Kind.UNSUPPORTED
-        : kind(input, serdeClass);
+        : FileFormat.kindOf(input, serdeClass);
   }
 
   private static boolean isIcebergOrHasStorageHandler(Map<String, String> tableParameters) {
@@ -77,18 +76,12 @@ public final class StorageFormats {
         || "ICEBERG".equalsIgnoreCase(tableParameters.get("table_type"));
   }
 
-  private static Kind kind(String input, String serdeClass) {
-    return FileFormat.ofSerde(serdeClass, Optional.of(input))
-        .map(FileFormat::kind)
-        .orElse(Kind.UNSUPPORTED);
-  }
-
   /**
    * Returns the kind of a table's files, such as ORC, even if the table is transactional. In
    * contrast, {@link StorageFormat#kind} is UNSUPPORTED for transactional tables.
    */
   public static Kind kindOfFiles(StorageFormat format) {
-    return kind(format.inputFormat(), format.serdeLibrary());
+    return FileFormat.kindOf(format.inputFormat(), format.serdeLibrary());
   }
 
   /**
@@ -97,12 +90,7 @@ public final class StorageFormats {
    * writing to the table as if it were non-transactional.
    */
   public static StorageFormat withRealFileKind(StorageFormat transactional) {
-    return new StorageFormat(
-        kindOfFiles(transactional),
-        transactional.inputFormat(),
-        transactional.outputFormat(),
-        transactional.serdeLibrary(),
-        transactional.serdeProperties());
+    return transactional.withKind(kindOfFiles(transactional));
   }
 
   /** Builds the metastore's storage descriptor for a format. */

@@ -3,7 +3,7 @@ package io.nyala.storage.text.check;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.spi.catalog.StorageFormat;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.text.TextEncoding;
 import io.nyala.storage.text.TextFiles;
 import io.nyala.storage.text.TextLayout;
@@ -45,7 +45,7 @@ public final class TextStorabilityCheck {
    * properties of {@code format}.
    */
   public TextStorabilityCheck(StorageFormat format) {
-    StorageFormat.Kind kind = StorageFormats.kindOfFiles(format);
+    StorageFormat.Kind kind = FileFormat.kindOf(format.inputFormat(), format.serdeLibrary());
     boolean escapesLineBreaks = false;
     if (kind == StorageFormat.Kind.TEXT || kind == StorageFormat.Kind.SEQUENCE) {
       TextLayout layout = TextLayout.of(format);
@@ -62,7 +62,7 @@ public final class TextStorabilityCheck {
       escapesLineBreaks = layout.usesEscapes();
     }
     if (LINE_FORMATS.contains(kind)) {
-      Charset charset = TextEncoding.charsetOf(StorageFormats.withRealFileKind(format));
+      Charset charset = TextEncoding.charsetOf(format.withKind(kind));
       charsetEncoder = charset == null ? null : charset.newEncoder();
       byte[] delimiter = TextFiles.recordDelimiter(format);
       rowDelimiter = delimiter.length == 0 ? null : new String(delimiter, UTF_8);
