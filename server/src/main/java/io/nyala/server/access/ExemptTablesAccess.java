@@ -5,8 +5,7 @@ import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
-import io.nyala.spi.security.SecurableObject.ColumnObject;
-import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.spi.security.SecurableObject.InTable;
 import io.nyala.spi.security.TablePolicy;
 import java.util.Collection;
 import java.util.List;
@@ -25,10 +24,7 @@ import java.util.function.Predicate;
 public record ExemptTablesAccess(AccessControl delegate, Predicate<TableName> isExemptTable)
     implements AccessControlWrapper {
   private boolean isExempt(SecurableObject object) {
-    return (object instanceof TableObject t
-            && isExemptTable.test(new TableName(t.database(), t.table())))
-        || (object instanceof ColumnObject c
-            && isExemptTable.test(new TableName(c.database(), c.table())));
+    return object instanceof InTable member && isExemptTable.test(member.tableName());
   }
 
   @Override

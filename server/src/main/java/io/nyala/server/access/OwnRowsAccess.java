@@ -9,6 +9,7 @@ import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
+import io.nyala.spi.security.SecurableObject.InTable;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
@@ -35,14 +36,6 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
       new AccessRequest(AccessAction.SERVICEADMIN, new ServiceObject());
 
   /**
-   * Returns the rule that says which rows of a system table are a user's own. Returns empty for a
-   * table that is not readable by every user.
-   */
-  private Optional<RowVisibilityRule> rowRuleOf(String database, String table) {
-    return systemTables.rowVisibilityRule(new TableName(database, table));
-  }
-
-  /**
    * Returns whether policies apply to the system tables of a database. They apply only in {@code
    * sys}, where a policy must name the database. In {@code information_schema}, a wildcard policy
    * could grant SELECT by accident.
@@ -52,14 +45,8 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
   }
 
   private boolean isReadableByEveryUser(SecurableObject object) {
-    return (object instanceof TableObject t && rowRuleOf(t.database(), t.table()).isPresent())
-        || (object instanceof ColumnObject c && rowRuleOf(c.database(), c.table()).isPresent());
-  }
-
-  private static TableObject tableOf(SecurableObject object) {
-    return object instanceof ColumnObject column
-        ? new TableObject(column.database(), column.table())
-        : (TableObject) object;
+    return object instanceof InTable member
+        && systemTables.rowVisibilityRule(member.tableName()).isPresent();
   }
 
   /**
@@ -89,7 +76,9 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
    * SERVICEADMIN, also needs SELECT on the requested column.
    */
   private List<AccessRequest> privilegesRequiredToRead(AccessContext context, AccessRequest read) {
-    Optional<AccessRequest> privilege = privilegeForAllRows(context, tableOf(read.object()));
+    InTable member = (InTable) read.object();
+    Optional<AccessRequest> privilege =
+        privilegeForAllRows(context, new TableObject(member.database(), member.table()));
     boolean isColumnDenied =
         privilege.isPresent()
             && !privilege.get().equals(SERVICE_ADMIN_REQUEST)
@@ -147,7 +136,8 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
   @Override
   public TablePolicy tablePolicy(
       AccessContext context, String database, String table, List<String> columns) {
-    Optional<RowVisibilityRule> rule = rowRuleOf(database, table);
+    Optional<RowVisibilityRule> rule =
+        systemTables.rowVisibilityRule(new TableName(database, table));
     TablePolicy configured =
         rule.isPresent() && !followsPolicies(database)
             ? new TablePolicy(Optional.empty(), Map.of(), delegate.policyVersion())

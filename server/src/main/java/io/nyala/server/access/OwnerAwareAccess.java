@@ -9,6 +9,7 @@ import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
+import io.nyala.spi.security.SecurableObject.InTable;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.security.TagPolicies;
@@ -61,13 +62,10 @@ public record OwnerAwareAccess(AccessControl delegate, OwnerLookup owners)
     if (request.object() instanceof DatabaseObject database) {
       return owners.ownsDatabase(user, database.database());
     }
-    if (request.object() instanceof TableObject table) {
-      return request.action() == AccessAction.CREATE // a new table has no owner yet
-          ? owners.ownsDatabase(user, table.database())
-          : owners.ownsTable(user, new TableName(table.database(), table.table()));
+    if (request.object() instanceof TableObject table && request.action() == AccessAction.CREATE) {
+      return owners.ownsDatabase(user, table.database()); // a new table has no owner yet
     }
-    return request.object() instanceof ColumnObject column
-        && owners.ownsTable(user, new TableName(column.database(), column.table()));
+    return request.object() instanceof InTable member && owners.ownsTable(user, member.tableName());
   }
 
   @Override
@@ -113,7 +111,7 @@ public record OwnerAwareAccess(AccessControl delegate, OwnerLookup owners)
               if (object instanceof TableObject table
                   && !ownedTablesByDatabase
                       .computeIfAbsent(table.database(), name -> owners.tablesOwnedBy(user, name))
-                      .contains(new TableName(table.database(), table.table()))) {
+                      .contains(table.tableName())) {
                 return visibleByPolicy.contains(object);
               }
               return isVisible(context, object);

@@ -6,8 +6,7 @@ import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
-import io.nyala.spi.security.SecurableObject.ColumnObject;
-import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.spi.security.SecurableObject.InTable;
 import io.nyala.spi.security.TablePolicy;
 import java.util.Collection;
 import java.util.List;
@@ -27,11 +26,8 @@ public record TableReportingAccess(
   public void require(AccessContext context, Collection<AccessRequest> requests) {
     delegate.require(context, requests);
     for (AccessRequest request : requests) {
-      if (request.object() instanceof TableObject table) {
-        onPrivilegeChecked.accept(request.action(), new TableName(table.database(), table.table()));
-      } else if (request.object() instanceof ColumnObject column) {
-        onPrivilegeChecked.accept(
-            request.action(), new TableName(column.database(), column.table()));
+      if (request.object() instanceof InTable member) {
+        onPrivilegeChecked.accept(request.action(), member.tableName());
       }
     }
   }

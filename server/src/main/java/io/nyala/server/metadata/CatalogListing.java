@@ -1,9 +1,9 @@
 package io.nyala.server.metadata;
 
-import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.storage.metastore.model.Constraint;
+import io.nyala.storage.metastore.model.TableSummary;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +26,7 @@ public interface CatalogListing {
    * Returns all tables and views of a database, sorted by name. Does not load their full
    * definitions. Returns an empty list if the database does not exist.
    */
-  List<ListedTable> tables(String database);
+  List<TableSummary> tables(String database);
 
   /**
    * Loads the full definition of a table, including its columns; empty if the table does not exist.
@@ -38,7 +38,4 @@ public interface CatalogListing {
 
   /** Returns the tables that have a foreign key to {@code parent}. */
   List<TableName> tablesReferencing(TableName parent);
-
-  /** The properties of a table that are available without loading the table's full definition. */
-  record ListedTable(TableName name, TableKind kind, String comment) {}
 }

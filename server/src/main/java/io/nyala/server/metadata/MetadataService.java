@@ -15,6 +15,7 @@ import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.metastore.model.Constraint;
+import io.nyala.storage.metastore.model.TableSummary;
 import java.sql.DatabaseMetaData;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -148,7 +149,7 @@ public final class MetadataService {
       List<String> types) {
     RowBatchBuilder rows = new RowBatchBuilder(MetadataResultSchemas.TABLES);
     Set<TableKind> kinds = tableKinds(types);
-    for (CatalogListing.ListedTable table : visibleTables(session, schemaPattern, tablePattern)) {
+    for (TableSummary table : visibleTables(session, schemaPattern, tablePattern)) {
       if (kinds.contains(table.kind())) {
         rows.addRow(
             "",
@@ -166,12 +167,12 @@ public final class MetadataService {
     return buildResult(MetadataResultSchemas.TABLES, rows);
   }
 
-  private List<CatalogListing.ListedTable> visibleTables(
+  private List<TableSummary> visibleTables(
       Session session, @Nullable String schemaPattern, @Nullable String tablePattern) {
     MetadataPattern namePattern = MetadataPattern.ofDatabasesOrTables(tablePattern);
-    List<CatalogListing.ListedTable> result = new ArrayList<>();
+    List<TableSummary> result = new ArrayList<>();
     for (String database : visibleDatabases(session, schemaPattern)) {
-      List<CatalogListing.ListedTable> tables =
+      List<TableSummary> tables =
           catalog.tables(database).stream()
               .filter(table -> namePattern.test(table.name().table()))
               .toList();
@@ -179,7 +180,7 @@ public final class MetadataService {
           tables.stream().map(table -> new TableObject(database, table.name().table())).toList();
       Set<TableObject> visible =
           new HashSet<>(access.filterVisible(accessContext(session), objects));
-      for (CatalogListing.ListedTable table : tables) {
+      for (TableSummary table : tables) {
         if (visible.contains(new TableObject(database, table.name().table()))) {
           result.add(table);
         }
@@ -188,7 +189,7 @@ public final class MetadataService {
         TableName name = new TableName(database, temporary);
         result.removeIf(shadowedTable -> shadowedTable.name().equals(name));
         if (namePattern.test(temporary)) {
-          result.add(new CatalogListing.ListedTable(name, TableKind.MANAGED_TABLE, ""));
+          result.add(new TableSummary(name, TableKind.MANAGED_TABLE, "", ""));
         }
       }
     }
@@ -232,8 +233,8 @@ public final class MetadataService {
       @Nullable String columnPattern) {
     RowBatchBuilder rows = new RowBatchBuilder(MetadataResultSchemas.COLUMNS);
     MetadataPattern namePattern = MetadataPattern.ofColumns(columnPattern);
-    List<CatalogListing.ListedTable> tables = visibleTables(session, schemaPattern, tablePattern);
-    for (CatalogListing.ListedTable table : tables) {
+    List<TableSummary> tables = visibleTables(session, schemaPattern, tablePattern);
+    for (TableSummary table : tables) {
       boolean readsKey =
           tables.size() <= MAX_TABLES_WITH_KEYS && table.kind() != TableKind.VIRTUAL_VIEW;
       catalog

@@ -43,12 +43,8 @@ public final class MetastoreListing implements CatalogListing {
   }
 
   @Override
-  public List<ListedTable> tables(String database) {
-    List<TableSummary> tables =
-        lookUpOrFallBack(database, () -> metastore.tableSummaries(database), List.of());
-    return tables.stream()
-        .map(table -> new ListedTable(table.name(), table.kind(), table.comment()))
-        .toList();
+  public List<TableSummary> tables(String database) {
+    return lookUpOrFallBack(database, () -> metastore.tableSummaries(database), List.of());
   }
 
   @Override

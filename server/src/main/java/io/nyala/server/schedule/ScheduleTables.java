@@ -4,7 +4,7 @@ import static io.nyala.spi.catalog.SystemDatabase.column;
 
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.catalog.InformationSchema;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.metastore.ScheduledQueryStore.StoredSchedule;
 import io.nyala.storage.metastore.client.SystemTables;
 import io.nyala.storage.metastore.client.SystemTables.RowStorage;
@@ -23,13 +23,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables {@code scheduled_queries} and {@code scheduled_executions} of {@link
- * InformationSchema}. The first nine columns of each table are those of Hive, in Hive's order,
+ * The tables {@code scheduled_queries} and {@code scheduled_executions} of the database {@code
+ * information_schema}. SHOW TABLES does not list them, and other tables of that database are looked
+ * up in the metastore. The first nine columns of each table are those of Hive, in Hive's order,
  * because Hue reads them by position ({@code desktop/lib/scheduler/lib/hive.py}). This class
  * supplies the rows of all users. The access control then applies a row filter that hides other
  * users' rows from the reader.
  */
 public final class ScheduleTables {
+  private static final String DATABASE = "information_schema";
+  private static final TableName SCHEDULED_QUERIES = new TableName(DATABASE, "scheduled_queries");
+  private static final TableName SCHEDULED_EXECUTIONS =
+      new TableName(DATABASE, "scheduled_executions");
+
   private static final List<Column> QUERY_COLUMNS =
       List.of(
           column("scheduled_query_id", "bigint", "id of the scheduled query"),
@@ -37,7 +43,7 @@ public final class ScheduleTables {
           column("enabled", "boolean", "whether the query runs"),
           column("cluster_namespace", "string", "namespace in the metastore"),
           column("schedule", "string", "cron expression, in the time zone of the metastore"),
-          column(InformationSchema.USER_COLUMN, "string", "user as whom the query runs"),
+          column("user", "string", "user as whom the query runs"),
           column("query", "string", "the statement"),
           column("next_execution", "timestamp", "time of the next run, in UTC"),
           column("active_execution_id", "bigint", "id of the current run"),
@@ -55,7 +61,7 @@ public final class ScheduleTables {
           column("elapsed", "int", "seconds from the start to the end"),
           column("error_message", "string", "why the latest attempt failed"),
           column("last_update_time", "timestamp", "last heartbeat of a running run, in UTC"),
-          column(InformationSchema.USER_COLUMN, "string", "user as whom the statement ran"),
+          column("user", "string", "user as whom the statement ran"),
           column("attempts", "int", "number of attempts"),
           column("coordinator", "string", "coordinator that took the run"));
 
@@ -65,17 +71,16 @@ public final class ScheduleTables {
   private ScheduleTables() {}
 
   public static void addTo(SystemTables tables, Schedules schedules) {
-    RowVisibilityRule ownRows =
-        new RowVisibilityRule("`" + InformationSchema.USER_COLUMN + "` = current_user()", Set.of());
-    tables.openToAllUsers(InformationSchema.SCHEDULED_QUERIES, ownRows);
-    tables.openToAllUsers(InformationSchema.SCHEDULED_EXECUTIONS, ownRows);
+    RowVisibilityRule ownRows = new RowVisibilityRule("`user` = current_user()", Set.of());
+    tables.openToAllUsers(SCHEDULED_QUERIES, ownRows);
+    tables.openToAllUsers(SCHEDULED_EXECUTIONS, ownRows);
     tables.register(
-        InformationSchema.SCHEDULED_QUERIES,
+        SCHEDULED_QUERIES,
         "Scheduled queries",
         QUERY_COLUMNS,
         new RowStorage.InMemory(() -> queryRows(schedules)));
     tables.register(
-        InformationSchema.SCHEDULED_EXECUTIONS,
+        SCHEDULED_EXECUTIONS,
         "Current and recent runs of scheduled queries",
         EXECUTION_COLUMNS,
         new RowStorage.InMemory(

@@ -29,6 +29,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.metastore.model.Constraint;
+import io.nyala.storage.metastore.model.TableSummary;
 import io.nyala.transport.framed.SaslFrameServer;
 import io.nyala.transport.framed.SaslFrameServerOptions;
 import io.nyala.transport.sasl.GssapiAcceptor;
@@ -235,12 +236,12 @@ public final class TestEndpoint implements AutoCloseable {
     }
 
     @Override
-    public List<ListedTable> tables(String database) {
+    public List<TableSummary> tables(String database) {
       return database.equals("sales")
           ? List.of(
-              new ListedTable(
-                  new TableName("sales", "orders"), TableKind.EXTERNAL_TABLE, "All orders"),
-              new ListedTable(new TableName("sales", "recent"), TableKind.VIRTUAL_VIEW, ""))
+              new TableSummary(
+                  new TableName("sales", "orders"), TableKind.EXTERNAL_TABLE, "All orders", ""),
+              new TableSummary(new TableName("sales", "recent"), TableKind.VIRTUAL_VIEW, "", ""))
           : List.of();
     }
 

@@ -1,5 +1,7 @@
 package io.nyala.spi.security;
 
+import io.nyala.spi.catalog.TableName;
+
 /** An object on which privileges are granted. All names are lower case. */
 public sealed interface SecurableObject {
   /**
@@ -13,6 +15,15 @@ public sealed interface SecurableObject {
     String database();
   }
 
+  /** A table, or one of its columns. */
+  sealed interface InTable extends InDatabase {
+    String table();
+
+    default TableName tableName() {
+      return new TableName(database(), table());
+    }
+  }
+
   record DatabaseObject(String database) implements InDatabase {
     @Override
     public String path() {
@@ -20,14 +31,14 @@ public sealed interface SecurableObject {
     }
   }
 
-  record TableObject(String database, String table) implements InDatabase {
+  record TableObject(String database, String table) implements InTable {
     @Override
     public String path() {
       return database + "/" + table;
     }
   }
 
-  record ColumnObject(String database, String table, String column) implements InDatabase {
+  record ColumnObject(String database, String table, String column) implements InTable {
     @Override
     public String path() {
       return database + "/" + table + "/" + column;

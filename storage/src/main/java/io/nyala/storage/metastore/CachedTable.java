@@ -79,12 +79,13 @@ public final class CachedTable {
     this.snapshot = snapshot;
     this.loadedNanos = loadedNanos;
     // A table with this flag expires by age, even while the metastore's notification events keep
-    // the rest of the cache current. An Iceberg table gets the flag because its metadata file may
-    // have been temporarily unreadable. A table of a remote database gets the flag because the
-    // table is defined in another server.
+    // the rest of the cache current. A table that lists its files itself, as in Iceberg, gets the
+    // flag because its metadata file may have been temporarily unreadable. A table of a remote
+    // database gets the flag because the table is defined in another server.
     this.mayChangeWithoutEvent =
         AvroTableColumns.mayChangeWithoutEvent(table)
-            || snapshot.isIceberg()
+            || (snapshot.has(TableCapability.FILES)
+                && !snapshot.has(TableCapability.HIVE_PARTITIONS))
             || snapshot.parameters().containsKey(RemoteDatabases.CONNECTOR_PARAMETER);
   }
 

@@ -280,15 +280,14 @@ public final class ConstraintStore {
   }
 
   private SQLAllTableConstraints fetchConstraints(TableName table) {
-    return router
-        .client()
-        .callIdempotent(
-            "get the constraints of " + table,
-            c ->
-                c.get_all_table_constraints(
-                        new AllTableConstraintsRequest(
-                            table.database(), table.table(), DEFAULT_CATALOG))
-                    .getAllTableConstraints());
+    return router.callIdempotent(
+        table,
+        "get the constraints of " + table,
+        c ->
+            c.get_all_table_constraints(
+                    new AllTableConstraintsRequest(
+                        table.database(), table.table(), DEFAULT_CATALOG))
+                .getAllTableConstraints());
   }
 
   /**
@@ -303,8 +302,8 @@ public final class ConstraintStore {
         new ForeignKeysRequest(parent.database(), parent.table(), null, null);
     request.setCatName(DEFAULT_CATALOG);
     return router
-        .client()
         .callIdempotent(
+            parent,
             "get the foreign keys that reference " + parent,
             c -> c.get_foreign_keys(request).getForeignKeys())
         .stream()

@@ -7,6 +7,8 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.CatalogWalk;
+import io.nyala.storage.metastore.client.ExternalCatalogs;
+import io.nyala.storage.metastore.client.MetastoreClient;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,41 +30,38 @@ import org.apache.thrift.TException;
 public final class FunctionStore {
   private static final long MILLIS_PER_SECOND = 1000;
 
-  private final CatalogRouter router;
+  private final MetastoreClient client;
+  private final ExternalCatalogs externalCatalogs;
   private final InstantSource clock;
 
   public FunctionStore(CatalogRouter router, InstantSource clock) {
-    this.router = router;
+    this.client = router.client();
+    this.externalCatalogs = router.externalCatalogs();
     this.clock = clock;
   }
 
   public Optional<StoredFunction> find(String database, String name) {
-    return router
-        .client()
-        .callIdempotent(
-            "get function " + database + "." + name,
-            c -> {
-              try {
-                return Optional.of(toStoredFunction(c.get_function(database, name)));
-              } catch (NoSuchObjectException e) {
-                return Optional.empty();
-              }
-            });
+    return client.callIdempotent(
+        "get function " + database + "." + name,
+        c -> {
+          try {
+            return Optional.of(toStoredFunction(c.get_function(database, name)));
+          } catch (NoSuchObjectException e) {
+            return Optional.empty();
+          }
+        });
   }
 
   /** Returns the names of the functions of one database. */
   public List<String> namesIn(String database) {
-    return router
-        .client()
-        .callIdempotent("list the functions of " + database, c -> c.get_functions(database, "*"));
+    return client.callIdempotent(
+        "list the functions of " + database, c -> c.get_functions(database, "*"));
   }
 
   /** Returns the functions of all databases. */
   public List<StoredFunction> listAll() {
-    return router
-        .client()
-        .callIdempotent(
-            "list functions", c -> CatalogWalk.readWithRetries(c, FunctionStore::loadAll));
+    return client.callIdempotent(
+        "list functions", c -> CatalogWalk.readWithRetries(c, FunctionStore::loadAll));
   }
 
   private static List<StoredFunction> loadAll(ThriftHiveMetastore.Iface metastore)
@@ -79,7 +78,7 @@ public final class FunctionStore {
    * @throws NyalaException FUNCTION_FAILED if a function of that name exists
    */
   public void create(StoredFunction newFunction) {
-    router.externalCatalogs().requireInMetastore(newFunction.database(), "CREATE FUNCTION");
+    externalCatalogs.requireInMetastore(newFunction.database(), "CREATE FUNCTION");
     List<ResourceUri> resources = new ArrayList<>();
     newFunction.jars().forEach(jar -> resources.add(new ResourceUri(ResourceType.JAR, jar)));
     Function function =
@@ -95,19 +94,14 @@ public final class FunctionStore {
     function.setCatName("hive");
     TableName name = new TableName(newFunction.database(), newFunction.name());
     try {
-      router
-          .client()
-          .changeExactlyOnce(
-              "create function " + name,
-              ChangeStep.of(
-                  ChangeStep.Kind.FUNCTION_CREATED,
-                  name,
-                  newFunction.owner(),
-                  newFunction.className()),
-              c -> {
-                c.create_function(function);
-                return true;
-              });
+      client.changeExactlyOnce(
+          "create function " + name,
+          ChangeStep.of(
+              ChangeStep.Kind.FUNCTION_CREATED, name, newFunction.owner(), newFunction.className()),
+          c -> {
+            c.create_function(function);
+            return true;
+          });
     } catch (NyalaException e) {
       if (!(e.getCause() instanceof AlreadyExistsException exists)) {
         throw e;
@@ -123,15 +117,13 @@ public final class FunctionStore {
   /** Drops a function. Returns false if it does not exist. */
   public boolean drop(String database, String name) {
     try {
-      router
-          .client()
-          .changeExactlyOnce(
-              "drop function " + database + "." + name,
-              ChangeStep.of(ChangeStep.Kind.FUNCTION_DROPPED, new TableName(database, name)),
-              c -> {
-                c.drop_function(database, name);
-                return true;
-              });
+      client.changeExactlyOnce(
+          "drop function " + database + "." + name,
+          ChangeStep.of(ChangeStep.Kind.FUNCTION_DROPPED, new TableName(database, name)),
+          c -> {
+            c.drop_function(database, name);
+            return true;
+          });
       return true;
     } catch (NyalaException e) {
       if (e.getCause() instanceof NoSuchObjectException) {

@@ -2,6 +2,7 @@ package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -112,11 +113,6 @@ public final class MetastoreCatalog implements AutoCloseable {
   // A token for each table that is being loaded, guarded by cacheLock. An invalidation removes the
   // token. The loaded table is then not cached, because it may already be outdated.
   private final Map<TableName, Object> loadTokens = new HashMap<>();
-
-  /** Creates a catalog that knows only Hive's own kinds of tables. */
-  public MetastoreCatalog(CatalogRouter router, StorageConfig config) {
-    this(router, config, new TableClassifier() {}, Set::of);
-  }
 
   /**
    * Creates a catalog and starts to poll the notification log, if polling is enabled.
@@ -335,7 +331,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   public void invalidateRemoteTables() {
     synchronized (cacheLock) {
       loadTokens.clear();
-      tables.values().removeIf(table -> table.snapshot().isRemote());
+      tables.values().removeIf(table -> !table.snapshot().has(TableCapability.FILES));
     }
   }
 

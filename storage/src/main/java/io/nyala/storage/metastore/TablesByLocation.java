@@ -27,7 +27,6 @@ import java.util.function.Predicate;
  * <p>Thread-safe; blocks on the metastore.
  */
 public final class TablesByLocation {
-
   private final MetastoreCatalog catalog;
   private final LocationIndex index;
   private final Function<String, Set<String>> directoryAliases;
@@ -42,7 +41,6 @@ public final class TablesByLocation {
       LocationIndex index,
       Function<String, Set<String>> directoryAliases) {
     this.directoryAliases = directoryAliases;
-
     this.catalog = catalog;
     this.index = index;
   }

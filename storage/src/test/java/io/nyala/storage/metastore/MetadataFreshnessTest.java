@@ -58,7 +58,7 @@ class MetadataFreshnessTest {
       metastore.listeners(listener);
       create(client);
       try (MetastoreCatalog catalog =
-          new MetastoreCatalog(
+          MetastoreFixture.catalog(
               MetastoreFixture.router(client),
               StorageFixture.config(
                   "nyala.catalog.freshness", "3600000",

@@ -32,7 +32,8 @@ class MetastoreCatalogTest {
             "nyala.catalog.freshness", "3600000", "nyala.catalog.events.poll.interval", "0");
     try (InMemoryMetastore metastore = new InMemoryMetastore("/warehouse");
         MetastoreClient client = metastore.connect();
-        MetastoreCatalog catalog = new MetastoreCatalog(MetastoreFixture.router(client), patient)) {
+        MetastoreCatalog catalog =
+            MetastoreFixture.catalog(MetastoreFixture.router(client), patient)) {
       create(client);
       metastore.beforeNextReturns(() -> catalog.invalidate(NAME));
       assertThat(catalog.cachedTable(NAME)).isPresent();
@@ -50,7 +51,8 @@ class MetastoreCatalogTest {
             "nyala.catalog.freshness", "3600000", "nyala.catalog.events.poll.interval", "0");
     try (InMemoryMetastore metastore = new InMemoryMetastore("/warehouse");
         MetastoreClient client = metastore.connect();
-        MetastoreCatalog catalog = new MetastoreCatalog(MetastoreFixture.router(client), patient)) {
+        MetastoreCatalog catalog =
+            MetastoreFixture.catalog(MetastoreFixture.router(client), patient)) {
       create(client);
       metastore.beforeNextReturns(
           () -> {
@@ -68,7 +70,7 @@ class MetastoreCatalogTest {
     try (InMemoryMetastore metastore = new InMemoryMetastore("/warehouse");
         MetastoreClient client = metastore.connect();
         MetastoreCatalog catalog =
-            new MetastoreCatalog(MetastoreFixture.router(client), StorageFixture.config())) {
+            MetastoreFixture.catalog(MetastoreFixture.router(client), StorageFixture.config())) {
       create(client, new FieldSchema("day", "string", ""));
       TableSnapshot table = catalog.table(NAME).orElseThrow();
       assertThatThrownBy(() -> MetastoreObjects.toPartitionSnapshot(table, new Partition()))

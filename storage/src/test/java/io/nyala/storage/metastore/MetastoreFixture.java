@@ -1,5 +1,6 @@
 package io.nyala.storage.metastore;
 
+import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.TemporaryDirectories;
@@ -11,11 +12,17 @@ import io.nyala.storage.metastore.model.DatabaseInfo;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.hadoop.fs.Path;
 
 /** Builds the parts above a metastore client, without any class of the tables above them. */
 public final class MetastoreFixture {
   private MetastoreFixture() {}
+
+  /** Returns a catalog that knows only Hive's own kinds of tables. */
+  public static MetastoreCatalog catalog(CatalogRouter router, StorageConfig config) {
+    return new MetastoreCatalog(router, config, new TableClassifier() {}, Set::of);
+  }
 
   /** Returns a router without REST catalogs. */
   public static CatalogRouter router(MetastoreClient client) {

@@ -190,7 +190,7 @@ class NotificationLogFollowerTest {
   @Test
   void theCatalogAsksAgainWhereNobodyTellsOfChanges() throws Exception {
     try (MetastoreCatalog catalog =
-        new MetastoreCatalog(
+        MetastoreFixture.catalog(
             MetastoreFixture.router(client),
             StorageFixture.config(
                 "nyala.catalog.freshness", "0", "nyala.catalog.events.poll.interval", "1"))) {

@@ -42,7 +42,7 @@ class SystemTableCatalogTest {
     client = metastore.connect();
     router = MetastoreFixture.router(client);
     catalog =
-        new MetastoreCatalog(
+        MetastoreFixture.catalog(
             router, StorageFixture.config("nyala.catalog.events.poll.interval", "0"));
     List<Column> columns = columns("a", DataType.INT);
     Column day = new Column("day", DataType.DATE, "");

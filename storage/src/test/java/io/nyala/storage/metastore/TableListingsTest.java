@@ -107,7 +107,7 @@ class TableListingsTest {
         StorageFixture.config(
             "nyala.catalog.freshness", "3600000", "nyala.catalog.events.poll.interval", "0");
     try (MetastoreCatalog catalog =
-        new MetastoreCatalog(MetastoreFixture.router(client), patient)) {
+        MetastoreFixture.catalog(MetastoreFixture.router(client), patient)) {
       assertThat(catalog.tableSummaries("default")).hasSize(2);
       Table renamed =
           client.callIdempotent(

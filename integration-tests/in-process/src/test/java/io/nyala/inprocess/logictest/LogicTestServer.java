@@ -25,6 +25,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.metastore.model.Constraint;
+import io.nyala.storage.metastore.model.TableSummary;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -161,7 +162,7 @@ final class LogicTestServer implements AutoCloseable {
 
   private record Databases(List<String> databases) implements CatalogListing {
     @Override
-    public List<ListedTable> tables(String database) {
+    public List<TableSummary> tables(String database) {
       return List.of();
     }
 

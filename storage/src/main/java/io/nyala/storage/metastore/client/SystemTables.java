@@ -147,11 +147,6 @@ public final class SystemTables implements CatalogSource {
     return tables.containsKey(name);
   }
 
-  /** Returns whether other processes may append to the table's files while they are read. */
-  public boolean hasGrowingFiles(TableName name) {
-    return partitionedRowsOf(name).isPresent();
-  }
-
   private Optional<RowStorage.Partitioned> partitionedRowsOf(TableName name) {
     return rowStorageOf(name)
         .map(rows -> rows instanceof RowStorage.Partitioned files ? files : null);

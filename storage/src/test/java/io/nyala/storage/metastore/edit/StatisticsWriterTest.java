@@ -57,7 +57,7 @@ class StatisticsWriterTest {
             .toList();
     MetastoreClient client = metastore.connect();
     try (MetastoreCatalog catalog =
-        new MetastoreCatalog(MetastoreFixture.router(client), StorageFixture.config())) {
+        MetastoreFixture.catalog(MetastoreFixture.router(client), StorageFixture.config())) {
       CatalogEditor editor =
           new CatalogEditor(
               client,

@@ -32,7 +32,7 @@ record TemporaryCatalog(MetastoreCatalog catalog, CatalogEditor catalogEditor)
         new TemporaryDirectories(hdfs, temporary, coordinator, directoryOfUsers);
     StorageConfig config = StorageFixture.config("nyala.catalog.events.poll.interval", "0");
     MetastoreCatalog catalog =
-        new MetastoreCatalog(MetastoreFixture.router(client, directories), config);
+        MetastoreFixture.catalog(MetastoreFixture.router(client, directories), config);
     return new TemporaryCatalog(
         catalog, new CatalogEditor(client, catalog, hdfs, location -> {}, hidden -> {}));
   }
