@@ -18,7 +18,7 @@ import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.GuardedFiles;
+import io.nyala.storage.hdfs.testing.GuardedFiles;
 import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.metastore.model.StorageFormats;

@@ -9,7 +9,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.GuardedFiles;
+import io.nyala.storage.hdfs.testing.GuardedFiles;
 import io.nyala.storage.metastore.InMemoryMetastore;
 import java.io.IOException;
 import java.nio.file.Files;

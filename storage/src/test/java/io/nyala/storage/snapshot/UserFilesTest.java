@@ -1,7 +1,5 @@
 package io.nyala.storage.snapshot;
 
-import static io.nyala.storage.GuardedFiles.allow;
-import static io.nyala.storage.GuardedFiles.forbid;
 import static io.nyala.storage.format.testing.StorageFixture.columns;
 import static io.nyala.storage.format.testing.StorageFixture.config;
 import static io.nyala.storage.format.testing.StorageFixture.hadoop;
@@ -9,6 +7,8 @@ import static io.nyala.storage.format.testing.StorageFixture.numbered;
 import static io.nyala.storage.format.testing.StorageFixture.read;
 import static io.nyala.storage.format.testing.StorageFixture.scan;
 import static io.nyala.storage.format.testing.StorageFixture.whole;
+import static io.nyala.storage.hdfs.testing.GuardedFiles.allow;
+import static io.nyala.storage.hdfs.testing.GuardedFiles.forbid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,9 +22,9 @@ import io.nyala.spi.source.BatchSourceFactory;
 import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.GuardedFiles;
 import io.nyala.storage.commit.log.PendingCommits;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.testing.GuardedFiles;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.GuardedFiles;
+import io.nyala.storage.hdfs.testing.GuardedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

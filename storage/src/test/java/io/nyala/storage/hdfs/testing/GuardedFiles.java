@@ -1,4 +1,4 @@
-package io.nyala.storage;
+package io.nyala.storage.hdfs.testing;
 
 import java.io.File;
 import java.io.IOException;
