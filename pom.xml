@@ -97,6 +97,7 @@
     <!-- the last RangerClient, tested as a process of its own -->
     <ranger.client.version>2.8.0</ranger.client.version>
     <ranger.client.jersey.version>1.19.4</ranger.client.jersey.version>
+    <ranger.client.jackson.version>2.18.6</ranger.client.jackson.version>
     <ranger.client.hostname.version>1.0.0</ranger.client.hostname.version>
     <ranger.client.jna.version>5.7.0</ranger.client.jna.version>
     <ranger.client.gson.version>2.9.0</ranger.client.gson.version>
@@ -104,73 +105,74 @@
     <ranger.client.bind.version>2.3.3</ranger.client.bind.version>
     <ranger.client.activation.version>1.2.0</ranger.client.activation.version>
     <calcite.version>1.42.0</calcite.version>
-    <orc.version>2.1.4</orc.version>
+    <orc.version>2.3.1</orc.version>
     <!-- newer than what ORC brings, which has CVE-2025-67721 -->
     <aircompressor.version>2.0.3</aircompressor.version>
     <brotli.version>0.1.2</brotli.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- ORC and Parquet each bring one -->
-    <zstd-jni.version>1.5.7-24</zstd-jni.version>
+    <zstd-jni.version>1.6.0-1</zstd-jni.version>
     <!-- what Calcite brings; Parquet would bring a newer one -->
     <jts.version>1.19.0</jts.version>
     <parquet.version>1.18.2</parquet.version>
     <avro.version>1.12.2</avro.version>
     <kafka.version>4.4.0</kafka.version>
+    <!-- ORC and Kafka each bring one -->
+    <lz4.version>1.11.2</lz4.version>
     <!-- Hadoop and Kafka each bring one -->
-    <snappy.version>1.1.10.7</snappy.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <!-- the sandbox's broker and its logging library each bring one -->
     <scala.version>2.13.18</scala.version>
     <iceberg.version>1.12.0</iceberg.version>
-    <httpclient5.version>5.6.4</httpclient5.version>
-    <httpcore5.version>5.4.3</httpcore5.version>
-    <roaringbitmap.version>1.6.23</roaringbitmap.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <kerby.version>2.1.1</kerby.version>
-    <zookeeper.version>3.9.4</zookeeper.version>
+    <httpclient5.version>5.6.5</httpclient5.version>
+    <httpcore5.version>5.4.4</httpcore5.version>
+    <roaringbitmap.version>1.6.30</roaringbitmap.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <kerby.version>2.1.2</kerby.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
     <curator.version>5.9.0</curator.version>
-    <jetty.version>12.0.30</jetty.version>
+    <jetty.version>12.1.15</jetty.version>
     <jersey.version>3.1.11</jersey.version>
-    <jackson.version>2.18.6</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <guava.version>33.4.8-jre</guava.version>
-    <protobuf.version>3.25.5</protobuf.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <log4j.version>2.25.4</log4j.version>
-    <commons-io.version>2.16.1</commons-io.version>
-    <commons-lang3.version>3.19.0</commons-lang3.version>
-    <commons-text.version>1.14.0</commons-text.version>
-    <commons-logging.version>1.3.5</commons-logging.version>
+    <caffeine.version>3.3.1</caffeine.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <protobuf.version>3.25.9</protobuf.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <log4j.version>2.26.1</log4j.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
+    <commons-text.version>1.15.0</commons-text.version>
+    <commons-logging.version>1.4.0</commons-logging.version>
     <janino.version>3.1.12</janino.version>
     <re2j.version>1.8</re2j.version>
     <ldapsdk.version>7.0.6</ldapsdk.version>
-    <h2.version>2.4.240</h2.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <h2.version>2.5.252</h2.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <picocli.version>4.7.7</picocli.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <poi.version>6.0.0</poi.version>
-    <!-- what POI needs, on the class path of import and export -->
-    <poi.commons-io.version>2.22.0</poi.commons-io.version>
-    <hikari.version>6.3.3</hikari.version>
+    <hikari.version>7.1.0</hikari.version>
     <tpch.version>1.2</tpch.version>
     <tpcds.version>1.4</tpcds.version>
     <tpcds-templates.version>0.4</tpcds-templates.version>
-    <datasketches.version>6.1.1</datasketches.version>
-    <duckdb.version>1.4.3.0</duckdb.version>
+    <datasketches.version>6.2.0</datasketches.version>
+    <duckdb.version>2.0.0.1</duckdb.version>
     <asm.version>9.11.1</asm.version>
     <jmh.version>1.37</jmh.version>
     <!-- peers of the side-by-side run; never on a class path of ours -->
-    <spark.version>4.0.1</spark.version>
-    <!-- for the comparison of landing, which needs no Iceberg -->
-    <spark-streaming.version>4.1.1</spark-streaming.version>
+    <spark.version>4.3.0</spark.version>
+    <!-- the last Spark for which Iceberg has a runtime -->
+    <spark-iceberg.version>4.1.4</spark-iceberg.version>
     <trino.version>476</trino.version>
-    <junit.version>5.14.1</junit.version>
+    <junit.version>5.14.5</junit.version>
     <archunit.version>1.5.1</archunit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <assertj.version>3.27.7</assertj.version>
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <checkstyle.version>11.1.0</checkstyle.version>
+    <checkstyle.version>12.3.1</checkstyle.version>
 
     <nyala.build.dir>${maven.multiModuleProjectDirectory}/.mvn</nyala.build.dir>
     <!-- Test JVMs live for minutes. The optimizing compiler (C2) would take more CPU time than it saves.
@@ -235,6 +237,7 @@
 
       <!-- common libraries -->
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
+      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
@@ -413,12 +416,13 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><version>${scala.version}</version></dependency>
       <dependency><groupId>org.scala-lang</groupId><artifactId>scala-reflect</artifactId><version>${scala.version}</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
 
       <!-- what Hadoop's daemons, Kerby and Hive disagree about -->
-      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.19.0</version></dependency>
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.23.0</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-math3</artifactId><version>3.6.1</version></dependency>
-      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.6</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></dependency>
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics.version}</version></dependency>
       <dependency><groupId>org.apache.datasketches</groupId><artifactId>datasketches-java</artifactId><version>${datasketches.version}</version></dependency>
 

@@ -12,6 +12,7 @@
   <dependencies>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-spi</artifactId></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-semantics</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId></dependency>
@@ -37,5 +38,6 @@
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.datasketches</groupId><artifactId>datasketches-java</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

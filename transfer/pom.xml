@@ -10,18 +10,13 @@
   <artifactId>nyala-transfer</artifactId>
   <name>Nyala :: Import and export of files</name>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${poi.commons-io.version}</version></dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <!-- only its readers and writers of ORC, Parquet and Avro files -->
     <dependency>
       <groupId>io.nyala</groupId><artifactId>nyala-storage</artifactId>
       <exclusions>
         <exclusion><groupId>org.apache.iceberg</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.github.ben-manes.caffeine</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.apache.kafka</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.apache.hive</groupId><artifactId>hive-standalone-metastore-common</artifactId></exclusion>
         <exclusion><groupId>org.apache.thrift</groupId><artifactId>libfb303</artifactId></exclusion>

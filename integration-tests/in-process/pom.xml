@@ -28,11 +28,7 @@
       <groupId>io.nyala</groupId><artifactId>nyala-jdbc</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency>
-      <groupId>io.nyala</groupId><artifactId>nyala-sandbox-kafka</artifactId><version>${project.version}</version><scope>test</scope>
-      <!-- Iceberg brings another version, which the broker can use too -->
-      <exclusions><exclusion><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></exclusion></exclusions>
-    </dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-sandbox-kafka</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId><scope>test</scope></dependency>

@@ -63,11 +63,11 @@
                 <artifactItem><groupId>org.apache.ranger</groupId><artifactId>ranger-authz-api</artifactId><version>${ranger.client.version}</version></artifactItem>
                 <artifactItem><groupId>org.apache.ranger</groupId><artifactId>ugsync-util</artifactId><version>${ranger.client.version}</version></artifactItem>
                 <artifactItem><groupId>com.sun.jersey</groupId><artifactId>jersey-bundle</artifactId><version>${ranger.client.jersey.version}</version></artifactItem>
-                <artifactItem><groupId>com.fasterxml.jackson.jaxrs</groupId><artifactId>jackson-jaxrs-json-provider</artifactId><version>${jackson.version}</version></artifactItem>
-                <artifactItem><groupId>com.fasterxml.jackson.jaxrs</groupId><artifactId>jackson-jaxrs-base</artifactId><version>${jackson.version}</version></artifactItem>
-                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></artifactItem>
-                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></artifactItem>
-                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${jackson.version}</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.jaxrs</groupId><artifactId>jackson-jaxrs-json-provider</artifactId><version>${ranger.client.jackson.version}</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.jaxrs</groupId><artifactId>jackson-jaxrs-base</artifactId><version>${ranger.client.jackson.version}</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${ranger.client.jackson.version}</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${ranger.client.jackson.version}</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${ranger.client.jackson.version}</version></artifactItem>
                 <artifactItem><groupId>com.kstruct</groupId><artifactId>gethostname4j</artifactId><version>${ranger.client.hostname.version}</version></artifactItem>
                 <artifactItem><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>${ranger.client.jna.version}</version></artifactItem>
                 <artifactItem><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${ranger.client.gson.version}</version></artifactItem>

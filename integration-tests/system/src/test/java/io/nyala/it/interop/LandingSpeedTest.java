@@ -64,7 +64,7 @@ final class LandingSpeedTest {
             "-cp",
             TestSandbox.get().layout().clientConfigurationDirectory()
                 + File.pathSeparator
-                + PeerFiles.jars("spark-streaming", "spark-streaming.version").resolve("*"),
+                + PeerFiles.jars("spark-streaming", "spark.version").resolve("*"),
             PeerFiles.SOURCES.resolve("spark-streaming/SparkLanding.java").toString(),
             PeerJvm.PRINCIPAL,
             PeerJvm.keytab().toString(),

@@ -19,7 +19,7 @@ final class SparkEngine implements SqlEngine {
   private final BufferedReader answers;
 
   SparkEngine() throws IOException, InterruptedException, SQLException {
-    Path jars = PeerFiles.jars("spark", "spark.version", "iceberg.version");
+    Path jars = PeerFiles.jars("spark", "spark-iceberg.version", "iceberg.version");
     List<String> arguments =
         List.of(
             "-XX:+UseSerialGC",

@@ -163,6 +163,8 @@ public record StripeColumn(
           new UnionDecoder(
               new ByteRunDecoder(openWindow(Kind.DATA)),
               newChildColumnValues(((UnionType) column.tableType()).members()));
+      case Geometry, Geography ->
+          throw new IllegalArgumentException("No table column has the ORC type " + type);
     };
   }
 
