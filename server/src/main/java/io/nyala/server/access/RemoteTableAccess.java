@@ -166,10 +166,11 @@ public final class RemoteTableAccess {
     return remoteTables.handlerFor(table);
   }
 
-  /** Calls {@link #authorizeUse} for a scan of a remote table. Any other table passes. */
-  public void authorizeScan(AccessControl policies, String queryId, TableSnapshot table) {
+  /** Calls {@link #authorizeUse} for a remote table. Any other table passes. */
+  public void authorizeIfRemote(
+      AccessControl policies, String queryId, TableSnapshot table, AccessAction action) {
     if (table.remoteKind().isPresent()) {
-      var unused = authorizeUse(policies, queryId, RemoteTable.of(table), AccessAction.READ);
+      var unused = authorizeUse(policies, queryId, RemoteTable.of(table), action);
     }
   }
 

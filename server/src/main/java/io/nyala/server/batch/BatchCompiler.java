@@ -1,10 +1,13 @@
 package io.nyala.server.batch;
 
+import io.nyala.planner.analyzer.Analysis;
+import io.nyala.planner.parser.Statement;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.spi.catalog.TableSnapshot;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -25,6 +28,16 @@ public interface BatchCompiler {
       String text,
       ExecutionListener listener,
       Function<StatementScope, CompiledStatement> compiler);
+
+  /**
+   * Authorizes and compiles an INSERT that commits the marks of {@code scope} together with its
+   * rows. A mark is a named value stored with the target table; for a landing it holds the Kafka
+   * offsets that have been copied.
+   *
+   * @param check receives the analysed statement, and throws to refuse it
+   */
+  CompiledStatement compileInsert(
+      StatementScope scope, Statement.Insert insert, Consumer<Analysis> check);
 
   /**
    * Compiles a statement that merges the small files of a table by copying their rows.

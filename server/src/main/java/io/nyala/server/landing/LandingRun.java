@@ -3,6 +3,7 @@ package io.nyala.server.landing;
 import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.analyzer.Analysis.ReadTable;
 import io.nyala.planner.parser.LandingStatement.Land;
+import io.nyala.server.batch.BatchCompiler;
 import io.nyala.server.batch.BatchFileMerger;
 import io.nyala.server.batch.CommitListener;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
@@ -40,7 +41,7 @@ final class LandingRun implements CompiledStatement {
   private static final String QUERY_ID_SUFFIX = "-land";
 
   private final LandingSources sources;
-  private final LandingInsertCompiler insertCompiler;
+  private final BatchCompiler insertCompiler;
   private final BatchFileMerger fileMerger;
   private final StatementScope statementScope;
   private final Land landStatement;
@@ -73,7 +74,7 @@ final class LandingRun implements CompiledStatement {
   /** Checks the statement and the user's privileges. */
   LandingRun(
       LandingSources sources,
-      LandingInsertCompiler insertCompiler,
+      BatchCompiler insertCompiler,
       BatchFileMerger fileMerger,
       StatementScope statementScope,
       Land landStatement) {

@@ -9,6 +9,7 @@ import io.nyala.planner.parser.LandingStatement.DropLanding;
 import io.nyala.planner.parser.LandingStatement.Land;
 import io.nyala.planner.parser.LandingStatement.ShowLanding;
 import io.nyala.planner.parser.LandingStatement.StartAtTime;
+import io.nyala.server.batch.BatchCompiler;
 import io.nyala.server.batch.BatchFileMerger;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.TextRows;
@@ -60,13 +61,11 @@ public final class LandingStatements {
 
   private final TableFormats formats;
   private final LandingSources sources;
-  private final LandingInsertCompiler insertCompiler;
+  private final BatchCompiler insertCompiler;
   private final BatchFileMerger fileMerger;
 
   public LandingStatements(
-      CoordinatorStorage storage,
-      LandingInsertCompiler insertCompiler,
-      BatchFileMerger fileMerger) {
+      CoordinatorStorage storage, BatchCompiler insertCompiler, BatchFileMerger fileMerger) {
     this.formats = storage.formats();
     this.sources = new LandingSources(storage);
     this.insertCompiler = insertCompiler;

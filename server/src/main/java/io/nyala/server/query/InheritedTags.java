@@ -3,6 +3,7 @@ package io.nyala.server.query;
 import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.analyzer.Analysis.ReadTable;
 import io.nyala.planner.logical.ColumnLineage.SourceColumn;
+import io.nyala.server.query.InsertRunner.WriteSource;
 import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableCapability;
@@ -11,7 +12,9 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.TagPolicies;
+import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,23 +35,25 @@ final class InheritedTags {
    * Returns the definition of a new table, with the inherited tags added. The tags come from the
    * source columns of the query that fills the table.
    */
-  static NewTable withInheritedTags(
-      NewTable newTable, Analysis analysis, CatalogSnapshot catalog, TagPolicies policies) {
+  static NewTable withInheritedTags(NewTable newTable, WriteSource source) {
     List<Column> columns = new ArrayList<>(newTable.columns());
     columns.addAll(newTable.partitionColumns());
     TableTags storedTags = new TableTags(newTable.parameters());
-    return new NewTable(
-        newTable.name(),
-        newTable.external(),
-        newTable.owner(),
-        newTable.location(),
-        newTable.storage(),
-        newTable.columns(),
-        newTable.partitionColumns(),
-        newTable.buckets(),
-        newTable.skew(),
+    return newTable.withParameters(
         storedTags.parametersWithAddedTags(
-            missingTags(newTable.name(), columns, storedTags, analysis, catalog, policies)));
+            missingTags(newTable.name(), columns, storedTags, source)));
+  }
+
+  /**
+   * Returns the tags that an existing table still lacks, by column name. A directory has no tags.
+   */
+  static Map<String, Set<String>> missingTags(WriteTarget target, WriteSource source) {
+    TableSnapshot table = target.table();
+    List<Column> columns = new ArrayList<>(table.columns());
+    columns.addAll(target.dynamicPartitionColumns());
+    return DirectoryTarget.isDirectoryTarget(table.name())
+        ? Map.of()
+        : missingTags(table.name(), columns, new TableTags(table.parameters()), source);
   }
 
   /**
@@ -56,16 +61,13 @@ final class InheritedTags {
    *
    * @param columns the target columns, in the order of the query's output
    * @param storedTags the tags in the table's parameters
-   * @param catalog the catalog as the statement sees it
    * @return the missing tags by column name; contains only the columns that lack a tag
    */
-  static Map<String, Set<String>> missingTags(
-      TableName table,
-      List<Column> columns,
-      TableTags storedTags,
-      Analysis analysis,
-      CatalogSnapshot catalog,
-      TagPolicies policies) {
+  private static Map<String, Set<String>> missingTags(
+      TableName table, List<Column> columns, TableTags storedTags, WriteSource write) {
+    Analysis analysis = write.analysis();
+    CatalogSnapshot catalog = write.context().catalog();
+    TagPolicies policies = write.context().accessControl().tagPolicies();
     List<Set<SourceColumn>> lineage = analysis.lineage();
     Set<String> tagsFromViews = viewTags(analysis, catalog);
     Map<String, Set<String>> missing = new HashMap<>();

@@ -20,11 +20,9 @@ import io.nyala.server.write.OpenTarget;
 import io.nyala.server.write.WriteRunner;
 import io.nyala.server.write.WriteRunner.Attempt;
 import io.nyala.server.write.WriteRunner.TargetFill;
-import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.plan.SinkReportCodec;
@@ -38,7 +36,6 @@ import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.VectorBatch;
-import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.OutputCompression;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -140,7 +137,9 @@ final class InsertRunner {
     List<TargetFill> fills = new ArrayList<>();
     for (PlannedWrite write : writes) {
       WriteTarget target =
-          write.target().withMissingTags(() -> missingTags(write.target(), write.source()));
+          write
+              .target()
+              .withMissingTags(() -> InheritedTags.missingTags(write.target(), write.source()));
       fills.add(new TargetFill(target, open -> fill(open, write, 0, cancellation)));
     }
     List<OpenTarget> committed =
@@ -164,26 +163,6 @@ final class InsertRunner {
     }
     tables.values().forEach(write -> fileMerges.mergeAfterWrite(write, first.settings()));
     return committed.stream().mapToLong(open -> open.rows().count()).sum();
-  }
-
-  /**
-   * Returns the tags (security classifications) that the target columns still lack, by column name.
-   * A target column must inherit all tags of its source columns.
-   */
-  private static Map<String, Set<String>> missingTags(WriteTarget target, WriteSource source) {
-    TableSnapshot table = target.table();
-    if (DirectoryTarget.isDirectoryTarget(table.name())) {
-      return Map.of();
-    }
-    List<Column> columns = new ArrayList<>(table.columns());
-    columns.addAll(target.dynamicPartitionColumns());
-    return InheritedTags.missingTags(
-        table.name(),
-        columns,
-        new TableTags(table.parameters()),
-        source.analysis(),
-        source.context().catalog(),
-        source.context().accessControl().tagPolicies());
   }
 
   /**

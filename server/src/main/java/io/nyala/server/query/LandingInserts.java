@@ -2,7 +2,7 @@ package io.nyala.server.query;
 
 import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.parser.Statement;
-import io.nyala.server.landing.LandingInsertCompiler;
+import io.nyala.server.batch.BatchCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.StatementScope;
@@ -20,7 +20,7 @@ import java.util.function.Function;
  * way as the statements of clients.
  */
 record LandingInserts(QueryDriver driver, QueryBasedStatements statements)
-    implements LandingInsertCompiler {
+    implements BatchCompiler {
   @Override
   public CompiledStatement compileStep(
       StatementSession session,

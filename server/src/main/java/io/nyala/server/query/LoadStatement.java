@@ -9,12 +9,11 @@ import io.nyala.server.access.FilesAsTable;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.table.TableClauses;
 import io.nyala.server.ddl.table.TagPreservation;
+import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.lineage.LineageCapture;
 import io.nyala.server.merge.FileMerges;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
-import io.nyala.server.statement.ResultConsumer;
-import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.upload.StatementUpload;
@@ -252,46 +251,35 @@ final class LoadStatement {
 
   /** Returns the EXPLAIN output for a LOAD DATA that moves files. */
   List<String> explainLines() {
+    String partition = statement.partition().isEmpty() ? "" : ", partition: " + partitionName();
     return List.of(
         "Move Operator",
         "  files: " + sourceListing.files().size(),
         "  bytes: " + sourceListing.files().stream().mapToLong(SourceFile::bytes).sum(),
         "  replace: " + statement.overwrite(),
-        "  table: {name: " + table.name() + partitionText() + "}");
+        "  table: {name: " + table.name() + partition + "}");
   }
 
-  private String partitionText() {
+  private String partitionName() {
     return statement.partition().isEmpty()
         ? ""
-        : ", partition: " + PartitionSpecs.partitionName(table, statement.partition());
+        : PartitionSpecs.partitionName(table, statement.partition());
   }
 
   /** Returns the compiled statement that moves the files into the table's directory. */
   CompiledStatement move(WriteRunner runner, StatementScope scope) {
     ExecutionListener listener = scope.listener();
-    String partition =
-        statement.partition().isEmpty()
-            ? ""
-            : PartitionSpecs.partitionName(table, statement.partition());
-    return new CompiledStatement() {
-      @Override
-      public Optional<ResultSchema> schema() {
-        return Optional.empty();
-      }
-
-      @Override
-      public long run(ResultConsumer consumer, CancellationToken cancellation) {
-        cancellation.check();
-        listener.log(
-            "Loading data to table "
-                + table.name()
-                + (partition.isEmpty() ? "" : " partition (" + partition + ")"));
-        boolean replacesAll = statement.overwrite() && partition.isEmpty();
-        LineageCapture.reportLoad(sourcePaths, table.name(), replacesAll, listener);
-        move(partition, runner, new Attempt(scope, cancellation, new CommitPoint()));
-        return 0;
-      }
-    };
+    String partition = partitionName();
+    return CatalogStatementFactory.cancellableAction(
+        cancellation -> {
+          listener.log(
+              "Loading data to table "
+                  + table.name()
+                  + (partition.isEmpty() ? "" : " partition (" + partition + ")"));
+          boolean replacesAll = statement.overwrite() && partition.isEmpty();
+          LineageCapture.reportLoad(sourcePaths, table.name(), replacesAll, listener);
+          move(partition, runner, new Attempt(scope, cancellation, new CommitPoint()));
+        });
   }
 
   private void move(String partition, WriteRunner runner, Attempt attempt) {

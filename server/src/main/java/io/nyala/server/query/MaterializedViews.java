@@ -139,21 +139,12 @@ final class MaterializedViews {
     StatementContext context = scope.context();
     PlannerContext plannerContext = plannerContexts.createContext(context);
     MaterializedViewAnalysis analysis = planner.analyzeMaterializedView(create, plannerContext);
-    Optional<NewTable> storageTable = viewStatements.prepareStorageTable(context, create, analysis);
-    storageTable.ifPresent(TableWrites::requireWritableFormat);
-    storageTable.ifPresent(
-        view -> EmptyDirectoryCheck.requireUnusedDirectory(context, storage.catalogEditor(), view));
-    return storageTable.isEmpty()
-        ? catalogStatements.noOpStatement()
-        : compileCreate(
-            InheritedTags.withInheritedTags(
-                storageTable.get(),
-                analysis.fillQuery(),
-                scope.snapshot(),
-                context.accessControl().tagPolicies()),
-            create,
-            analysis,
-            new WriteSource(analysis.fillQuery(), plannerContext, scope));
+    WriteSource source = new WriteSource(analysis.fillQuery(), plannerContext, scope);
+    return viewStatements
+        .prepareStorageTable(context, create, analysis)
+        .map(table -> TableWrites.prepareToFill(table, source, storage.catalogEditor()))
+        .map(table -> compileCreate(table, create, analysis, source))
+        .orElseGet(catalogStatements::noOpStatement);
   }
 
   private CompiledStatement compileRebuild(StatementScope scope, RebuildMaterializedView rebuild) {

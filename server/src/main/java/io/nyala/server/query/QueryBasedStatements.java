@@ -46,7 +46,6 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
@@ -72,7 +71,6 @@ final class QueryBasedStatements {
   private final PlannerContextFactory plannerContexts;
   private final CoordinatorStorage storage;
   private final CatalogEditor editor;
-  private final AccessControl accessControl;
   private final CatalogStatements catalogStatements;
   private final QueryRunner runner;
 
@@ -90,7 +88,6 @@ final class QueryBasedStatements {
       Planner planner,
       PlannerContextFactory plannerContexts,
       CoordinatorStorage storage,
-      AccessControl accessControl,
       CatalogStatements catalogStatements,
       QueryRunner runner,
       QueryPlans plans,
@@ -99,7 +96,6 @@ final class QueryBasedStatements {
     this.plannerContexts = plannerContexts;
     this.storage = storage;
     this.editor = storage.catalogEditor();
-    this.accessControl = accessControl;
     this.catalogStatements = catalogStatements;
     this.runner = runner;
     this.plans = plans;
@@ -438,10 +434,7 @@ final class QueryBasedStatements {
       return catalogStatements
           .tableStatements()
           .prepareTableOfAnyKind(context, create.table(), write.columns(), write.partitionColumns())
-          .map(
-              table ->
-                  InheritedTags.withInheritedTags(
-                      table, analysis, scope.snapshot(), accessControl.tagPolicies()))
+          .map(table -> InheritedTags.withInheritedTags(table, source))
           .map(
               table ->
                   tableWrites.compileAtomicCreation(
@@ -459,11 +452,7 @@ final class QueryBasedStatements {
     if (newTable.isEmpty()) {
       return catalogStatements.noOpStatement();
     }
-    TableWrites.requireWritableFormat(newTable.get());
-    EmptyDirectoryCheck.requireUnusedDirectory(context, editor, newTable.get());
-    NewTable table =
-        InheritedTags.withInheritedTags(
-            newTable.get(), analysis, scope.snapshot(), accessControl.tagPolicies());
+    NewTable table = TableWrites.prepareToFill(newTable.get(), source, editor);
     String hdfsUser = context.hdfsUser(table.name());
     return tableWrites.createAndFill(
         table,

@@ -126,14 +126,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     registerQueries();
     QueryBasedStatements queryBasedStatements =
         new QueryBasedStatements(
-            planner,
-            plannerContexts,
-            storage,
-            this.accessControl,
-            catalogStatements,
-            runner,
-            plans,
-            clock);
+            planner, plannerContexts, storage, catalogStatements, runner, plans, clock);
     catalogStatements.addTo(
         statementRegistry,
         new PlannerExpressionChecks(planner, plannerContexts),

@@ -23,6 +23,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.plan.PushedQueryTranslator;
+import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.ScanSpec;
@@ -238,7 +239,8 @@ final class QueryPlans {
       // authorized when the planner translated it for this run.
       return SplitPlanner.PlannedSplits.withoutFiles(scan.remoteSelect().get().planSplits());
     }
-    remoteAccess.authorizeScan(accessControl, planned.plan().constants().queryId(), scan.table());
+    remoteAccess.authorizeIfRemote(
+        accessControl, planned.plan().constants().queryId(), scan.table(), AccessAction.READ);
     return snapshot
         .pinnedKindOf(scan.table())
         .planSplits(requestOf(planned, scan, partitionFilter));

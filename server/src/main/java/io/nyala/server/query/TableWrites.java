@@ -31,6 +31,7 @@ import io.nyala.storage.avro.schema.AvroWriteSchema;
 import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.format.SerdeClasses;
+import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -246,13 +247,20 @@ final class TableWrites {
         });
   }
 
+  /** Checks that a new Hive table can be filled, and returns it with its inherited tags. */
+  static NewTable prepareToFill(NewTable table, WriteSource source, CatalogEditor editor) {
+    requireWritableFormat(table);
+    EmptyDirectoryCheck.requireUnusedDirectory(source.scope().context(), editor, table);
+    return InheritedTags.withInheritedTags(table, source);
+  }
+
   /**
    * Checks that rows can be written in the format of a new table. Called before the table is
    * created and before the query runs.
    *
    * @throws NyalaException NOT_SUPPORTED if the format cannot be written
    */
-  static void requireWritableFormat(NewTable newTable) {
+  private static void requireWritableFormat(NewTable newTable) {
     StorageFormat.Kind format = newTable.storage().kind();
     if (format == StorageFormat.Kind.AVRO) {
       AvroWriteSchema.requireColumnsMatchSchema(

@@ -4,7 +4,6 @@ import io.nyala.engine.memory.MemoryPool;
 import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementScope;
-import io.nyala.spi.catalog.RemoteTable;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -190,14 +189,11 @@ public final class WriteRunner {
 
   /** Checks that the owner of a table in another server may write to the table's URLs. */
   private void authorizeRemoteUrls(WriteTarget target, Attempt attempt) {
-    if (target.table().isRemote()) {
-      var unused =
-          remoteAccess.authorizeUse(
-              attempt.scope().context().accessControl(),
-              target.queryId(),
-              RemoteTable.of(target.table()),
-              AccessAction.WRITE);
-    }
+    remoteAccess.authorizeIfRemote(
+        attempt.scope().context().accessControl(),
+        target.queryId(),
+        target.table(),
+        AccessAction.WRITE);
   }
 
   private void startPublishing(WriteTarget target, Attempt attempt) {

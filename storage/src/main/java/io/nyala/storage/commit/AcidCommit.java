@@ -132,9 +132,8 @@ final class AcidCommit implements StagedWrite {
   }
 
   @Override
-  public List<Result> commit(List<TargetOutput> outputs) {
+  public void commit(List<TargetOutput> outputs) {
     List<List<PartitionFiles>> filesByTarget = new ArrayList<>();
-    List<Result> results = new ArrayList<>();
     for (int i = 0; i < outputs.size(); i++) {
       AcidTarget target = targets.get(i);
       TargetOutput output = outputs.get(i);
@@ -142,10 +141,8 @@ final class AcidCommit implements StagedWrite {
       filesByTarget.add(
           target.assignToPartitions(
               files, target.forcedPartitionNames(output.forcedPartitions(target.isOverwrite()))));
-      results.add(target.countAffectedRows(files));
     }
     moveFilesAndCommit(filesByTarget, outputs.stream().map(TargetOutput::report).toList());
-    return results;
   }
 
   @Override

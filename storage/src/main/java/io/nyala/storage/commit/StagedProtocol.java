@@ -16,6 +16,7 @@ import io.nyala.storage.write.WriteProtocol;
 import io.nyala.storage.write.WriteTarget;
 import io.nyala.storage.write.WriteTarget.Mode;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,6 +121,11 @@ public abstract class StagedProtocol implements WriteProtocol {
     @Override
     public void commit() {
       staged.commit(outputs);
+    }
+
+    @Override
+    public void truncate(Collection<String> partitions) {
+      staged.truncate(partitions);
     }
 
     @Override

@@ -40,9 +40,9 @@ public interface StagedWrite {
    * @param outputs what the tasks have written: one entry for each target, in the order of the
    *     targets
    */
-  List<Result> commit(List<TargetOutput> outputs);
+  void commit(List<TargetOutput> outputs);
 
-  /** Returns the result that {@link #commit} will return for these files of a target. */
+  /** Counts the rows that a target inserts, updates or deletes with these files. */
   default Result count(int targetIndex, List<WrittenFile> files) {
     return WriteTransaction.summarize(files);
   }

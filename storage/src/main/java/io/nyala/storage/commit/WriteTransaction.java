@@ -131,7 +131,8 @@ public final class WriteTransaction implements StagedWrite {
 
   /** Commits as {@link #commit(List)} does, for a single target. */
   public Result commit(SinkReport report, String staticPartition) {
-    return commit(List.of(new TargetOutput(report, staticPartition))).get(0);
+    commit(List.of(new TargetOutput(report, staticPartition)));
+    return summarize(report.files());
   }
 
   /**
@@ -146,13 +147,12 @@ public final class WriteTransaction implements StagedWrite {
    *     targets
    */
   @Override
-  public List<Result> commit(List<TargetOutput> outputs) {
+  public void commit(List<TargetOutput> outputs) {
     List<ForcedPartitions> forcedPartitionsByTarget = new ArrayList<>();
     for (int i = 0; i < outputs.size(); i++) {
       forcedPartitionsByTarget.add(outputs.get(i).forcedPartitions(targets.get(i).overwrite()));
     }
     commit(outputs.stream().map(TargetOutput::report).toList(), forcedPartitionsByTarget);
-    return outputs.stream().map(output -> summarize(output.report().files())).toList();
   }
 
   @Override

@@ -9,7 +9,7 @@
  * <ol>
  *   <li>Read the marks of the target table with {@code MarkedWrites.marks}, which {@code
  *       QueryDriver} implements. A statement handler that has authorized the table itself calls
- *       {@code CoordinatorStorage.tableMarks().read}.
+ *       {@code WriteProtocol.readMarks} of the table's format.
  *   <li>Decide what remains to be written, and build {@link io.nyala.storage.marks.WriteMarks}.
  *       Begin each name with a prefix of your feature, such as {@code landing/}.
  *   <li>Compile one INSERT or LOAD DATA with {@code MarkedWrites.compile}, and run it. A statement

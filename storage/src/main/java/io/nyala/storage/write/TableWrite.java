@@ -1,5 +1,7 @@
 package io.nyala.storage.write;
 
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.source.ScanSpec;
@@ -9,6 +11,7 @@ import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.marks.WriteMarks;
 import io.nyala.storage.split.SplitPlanner;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,6 +107,17 @@ public interface TableWrite extends AutoCloseable {
 
   /** Makes the rows of all targets visible, or none of them. */
   void commit();
+
+  /**
+   * Commits the removal of all rows from partitions of the only target, instead of {@link #commit}.
+   * The write must have begun as an overwrite of a table with Hive's partitions.
+   *
+   * @param partitions the names of the partitions; ignored for an unpartitioned table
+   */
+  default void truncate(Collection<String> partitions) {
+    throw new NyalaException(
+        ErrorCode.NOT_SUPPORTED, "TRUNCATE is not supported for this kind of table. Use DELETE");
+  }
 
   /** Discards everything that is not committed, and releases the locks. Never throws. */
   @Override

@@ -9,9 +9,15 @@ import io.nyala.engine.testing.FailureInjector.Failure;
 import io.nyala.inprocess.iceberg.IcebergServer;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.StatementOutcome;
+import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.security.AccessAction;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,5 +88,34 @@ final class FailedWritesTest {
     run("refresh t" + number);
     assertThat(run("select count(*), sum(n) from t" + number))
         .isEqualTo("[[%d, %d]]".formatted(commits * ROWS, commits * ROWS));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "r0, create table r0 (id int) stored as orc",
+    "r1, create transactional table r1 (id int) stored as orc",
+    "r2, create table r2 (id int) stored by iceberg stored as orc"
+  })
+  void privilegeRevokedDuringTheQueryLeavesNoRowsAndNoFiles(String table, String create)
+      throws IOException {
+    run(create);
+    TestAccessControl policies =
+        new TestAccessControl()
+            .allow("ann", "default/source")
+            .allow("ann", AccessAction.UPDATE, "default/" + table);
+    StatementOutcome outcome =
+        SERVER
+            .server()
+            .client("ann", policies)
+            .askDuring(
+                "insert into " + table + " select id from source",
+                () -> policies.revoke("ann", "default/source"));
+    assertThat(outcome.error()).startsWith("ACCESS_DENIED");
+    assertThat(outcome.log()).anyMatch(line -> line.contains("Scan of default.source"));
+    assertThat(run("select count(*) from " + table)).isEqualTo("[[0]]");
+    try (Stream<Path> files = Files.walk(SERVER.server().location(table))) {
+      assertThat(files.filter(Files::isRegularFile))
+          .allMatch(file -> file.getParent().endsWith("metadata"));
+    }
   }
 }

@@ -1,7 +1,6 @@
 package io.nyala.server.ddl.alter;
 
 import static io.nyala.spi.catalog.TableCapability.FILES;
-import static io.nyala.spi.catalog.TableCapability.PLAIN_DIRECTORIES;
 
 import io.nyala.planner.parser.DefinitionStatement.TruncateTable;
 import io.nyala.server.ddl.partition.PartitionSpecs;
@@ -13,17 +12,14 @@ import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
-import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.commit.AcidWriter;
-import io.nyala.storage.commit.StagedWrite;
-import io.nyala.storage.commit.WriteTransactionService;
-import io.nyala.storage.metastore.MetastoreLocks;
-import io.nyala.storage.metastore.WriterTransactions.WriteOperation;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
+import io.nyala.storage.table.TableFormats;
+import io.nyala.storage.write.TableWrite;
+import io.nyala.storage.write.WriteTarget;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -35,13 +31,11 @@ import java.util.function.Predicate;
 final class TruncateStatement {
 
   private final Catalog catalog;
-  private final WriteTransactionService writeTransactions;
-  private final AcidWriter acidWriter;
+  private final TableFormats formats;
 
   TruncateStatement(CoordinatorStorage storage) {
     this.catalog = storage.catalog();
-    this.writeTransactions = storage.writeTransactions();
-    this.acidWriter = storage.acidWriter();
+    this.formats = storage.formats();
   }
 
   /** Checks what TRUNCATE requires of tables of all kinds. */
@@ -79,42 +73,20 @@ final class TruncateStatement {
         cancellation -> {
           QuerySnapshot currentSnapshot =
               catalog.openSnapshot(TemporaryNames.INTERNAL, context.hdfsUser(table.name()));
-          try {
-            StagedWrite write = beginWrite(table, context, currentSnapshot, cancellation);
-            try {
-              // beginWrite has locked the table. The partitions are listed only now, to include
-              // those that other writes added while this statement waited for the lock.
-              write.truncate(
-                  currentSnapshot.partitions(table).stream()
-                      .filter(isSelected)
-                      .map(PartitionSnapshot::name)
-                      .toList());
-            } finally {
-              write.abort(); // does nothing after a commit
-            }
+          WriteTarget target =
+              new WriteTarget(table, context.access().queryId(), WriteTarget.Mode.OVERWRITE);
+          try (TableWrite write =
+              formats.of(table).writes().begin(List.of(target), currentSnapshot, cancellation)) {
+            // The write has locked the table. The partitions are listed only now, to include
+            // those that other writes added while this statement waited for the lock.
+            write.truncate(
+                currentSnapshot.partitions(table).stream()
+                    .filter(isSelected)
+                    .map(PartitionSnapshot::name)
+                    .toList());
           } finally {
             currentSnapshot.endReadTransaction();
-            catalog.invalidate(table);
           }
         });
-  }
-
-  private StagedWrite beginWrite(
-      TableSnapshot table,
-      StatementContext context,
-      QuerySnapshot snapshot,
-      CancellationToken cancellation) {
-    String queryId = context.access().queryId();
-    return table.has(PLAIN_DIRECTORIES)
-        ? writeTransactions.begin(
-            List.of(new WriteTransactionService.Target(table, queryId, true)),
-            context.hdfsUser(table.name()),
-            cancellation,
-            MetastoreLocks.LOCK_TIMEOUT_MILLIS)
-        : acidWriter.begin(
-            List.of(new AcidWriter.Destination(table, queryId, WriteOperation.OVERWRITE, "")),
-            snapshot,
-            cancellation,
-            MetastoreLocks.LOCK_TIMEOUT_MILLIS);
   }
 }
