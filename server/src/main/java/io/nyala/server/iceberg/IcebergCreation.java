@@ -21,6 +21,7 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.iceberg.IcebergProperties;
+import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.NewTable;
@@ -227,7 +228,7 @@ final class IcebergCreation implements TableCreation {
       TableName name,
       Optional<String> location) {
     if (!statement.isStoredByIceberg()
-        && !(source.isIceberg() && statement.fileFormat().isEmpty())) {
+        && !(IcebergTables.isIceberg(source) && statement.fileFormat().isEmpty())) {
       return Optional.empty();
     }
     rejectUnsupportedKeywords(statement.temporary(), statement.transactionalKeyword());

@@ -26,7 +26,7 @@ final class RemoteNames {
 
   /** Returns no names for a table with files, for a query, and for H2, which has no convention. */
   static List<RemoteName> of(TableSnapshot table) {
-    return table.isRemote() ? of(RemoteTable.of(table)) : List.of();
+    return table.remoteKind().isPresent() ? of(RemoteTable.of(table)) : List.of();
   }
 
   static List<RemoteName> of(RemoteTable table) {

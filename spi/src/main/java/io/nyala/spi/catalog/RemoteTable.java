@@ -25,7 +25,7 @@ public record RemoteTable(
     properties = Map.copyOf(properties);
   }
 
-  /** Returns the definition of a table for which {@link TableSnapshot#isRemote} is true. */
+  /** Returns the definition of a table that has a {@link TableSnapshot#remoteKind}. */
   public static RemoteTable of(TableSnapshot table) {
     return new RemoteTable(
         table.remoteKind().orElseThrow(),

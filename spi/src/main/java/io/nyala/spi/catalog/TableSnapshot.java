@@ -114,14 +114,6 @@ public record TableSnapshot(
   }
 
   /**
-   * Returns whether this is an Iceberg table, whose schema and file list come from Iceberg's
-   * metadata files instead of the metastore.
-   */
-  public boolean isIceberg() {
-    return !isView() && "ICEBERG".equalsIgnoreCase(parameters.get("table_type"));
-  }
-
-  /**
    * Returns whether this object represents a time-travel snapshot or a metadata table of an Iceberg
    * table. In both cases {@code snapshotId} is negative and is unique within one query only.
    */
@@ -190,51 +182,9 @@ public record TableSnapshot(
         traits);
   }
 
-  /**
-   * Throws if this is an Iceberg table. Statements that do not support Iceberg tables call this
-   * method with their name, for the error message.
-   *
-   * @throws NyalaException NOT_SUPPORTED
-   */
-  public void requireNotIceberg(String statement) {
-    if (isIceberg()) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          statement
-              + " is not supported for the Iceberg table "
-              + name
-              + ". Run the statement in another query engine");
-    }
-  }
-
   /** Returns the kind of server that stores the rows; empty if the rows are in files. */
   public Optional<RemoteTableKind> remoteKind() {
     return isView() ? Optional.empty() : RemoteTableKind.ofParameters(parameters);
-  }
-
-  /** Returns whether the rows are stored in another server, such as Kafka. */
-  public boolean isRemote() {
-    return remoteKind().isPresent();
-  }
-
-  /**
-   * Throws if this is a remote table. Statements that work on the files of a table call this method
-   * with their name, for the error message.
-   *
-   * @throws NyalaException NOT_SUPPORTED
-   */
-  public void requireNotRemote(String statement) {
-    if (isRemote()) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          statement
-              + " is not supported for table "
-              + name
-              + ", which is STORED BY "
-              + remoteKind().orElseThrow()
-              + " and has no files. Use SELECT and INSERT INTO, or change the data on the other"
-              + " server");
-    }
   }
 
   public boolean isPartitioned() {

@@ -98,7 +98,7 @@ public final class IcebergConversion {
    * @throws NyalaException NOT_SUPPORTED
    */
   public static void requireConvertible(TableSnapshot table) {
-    if (table.isIceberg()) {
+    if (IcebergTables.isIceberg(table)) {
       throw notConvertibleError(table.name(), "it is an Iceberg table already");
     }
     if (table.transactionalType() != TransactionalType.NONE) {

@@ -402,4 +402,9 @@ public final class IcebergTables {
     scannedFilesCache.clear();
     fileStatuses.clear();
   }
+
+  /** Returns whether a metastore entry is that of an Iceberg table. It need not be classified. */
+  public static boolean isIceberg(TableSnapshot table) {
+    return !table.isView() && "ICEBERG".equalsIgnoreCase(table.parameters().get("table_type"));
+  }
 }

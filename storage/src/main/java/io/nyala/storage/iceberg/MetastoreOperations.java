@@ -125,7 +125,8 @@ final class MetastoreOperations implements TableOperations {
 
   private TableMetadata read(Table entry) {
     TableSnapshot table = MetastoreObjects.table(entry, 0);
-    if (!table.isIceberg() || !catalog.normalizeLocation(table.location()).equals(location)) {
+    if (!IcebergTables.isIceberg(table)
+        || !catalog.normalizeLocation(table.location()).equals(location)) {
       throw tableReplacedError();
     }
     return catalog.tables().openSnapshot(hdfsUser, table, TableVersion.CURRENT).metadata();
@@ -226,7 +227,7 @@ final class MetastoreOperations implements TableOperations {
       return false;
     }
     TableSnapshot table = MetastoreObjects.table(entry.orElseThrow(this::tableReplacedError), 0);
-    if (!table.isIceberg()) {
+    if (!IcebergTables.isIceberg(table)) {
       return false;
     }
     if (file.equals(table.parameters().get(IcebergTables.METADATA_LOCATION_PARAMETER))) {

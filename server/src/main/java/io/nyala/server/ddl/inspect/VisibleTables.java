@@ -13,6 +13,7 @@ import io.nyala.server.ddl.inspect.VisibleTable.VisiblePartition;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.AccessAction;
@@ -27,6 +28,7 @@ import io.nyala.storage.statistics.ColumnSummary;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -203,12 +205,18 @@ public final class VisibleTables {
         query);
   }
 
-  /** Returns ICEBERG, the kind of a remote server, or the file format. Empty for a view. */
+  /**
+   * Returns the file format of a Hive table, the kind of a remote server, or a table format such as
+   * ICEBERG. Empty for a view.
+   */
   public static String formatOf(TableSnapshot table) {
-    if (table.isView() || table.isIceberg()) {
-      return table.isView() ? "" : "ICEBERG";
+    if (table.has(TableCapability.HIVE_PARTITIONS)) {
+      return table.isView() ? "" : table.storage().kind().name();
     }
-    return table.remoteKind().map(Enum::name).orElse(table.storage().kind().name());
+    return table
+        .remoteKind()
+        .map(Enum::name)
+        .orElse(table.traits().format().toUpperCase(Locale.ROOT));
   }
 
   private static PartitionList listPartitions(

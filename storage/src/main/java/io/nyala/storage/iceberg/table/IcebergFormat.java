@@ -53,7 +53,7 @@ public final class IcebergFormat implements TableFormat {
 
   @Override
   public Optional<TableSnapshot> recognize(TableSnapshot stored) {
-    return stored.isIceberg()
+    return IcebergTables.isIceberg(stored)
         ? Optional.of(
             stored
                 .withSchema(stored.allColumns(), stored.snapshotId())
