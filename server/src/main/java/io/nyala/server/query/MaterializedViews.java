@@ -72,7 +72,7 @@ final class MaterializedViews {
   private final CatalogStatements catalogStatements;
   private final MaterializedViewStatements viewStatements;
   private final InsertRunner insertRunner;
-  private final TableWrites tableWrites;
+  private final WriteStatements writes;
 
   MaterializedViews(
       Planner planner,
@@ -80,7 +80,7 @@ final class MaterializedViews {
       CoordinatorStorage storage,
       CatalogStatements catalogStatements,
       InsertRunner insertRunner,
-      TableWrites tableWrites) {
+      WriteStatements writes) {
     this.planner = planner;
     this.plannerContexts = plannerContexts;
     this.storage = storage;
@@ -89,7 +89,7 @@ final class MaterializedViews {
     this.catalogStatements = catalogStatements;
     this.viewStatements = catalogStatements.materializedViewStatements();
     this.insertRunner = insertRunner;
-    this.tableWrites = tableWrites;
+    this.writes = writes;
   }
 
   void registerStatements(StatementRegistry table) {
@@ -142,7 +142,7 @@ final class MaterializedViews {
     WriteSource source = new WriteSource(analysis.fillQuery(), plannerContext, scope);
     return viewStatements
         .prepareStorageTable(context, create, analysis)
-        .map(table -> TableWrites.prepareToFill(table, source, storage.catalogEditor()))
+        .map(table -> WriteStatements.prepareToFill(table, source, storage.catalogEditor()))
         .map(table -> compileCreate(table, create, analysis, source))
         .orElseGet(catalogStatements::noOpStatement);
   }
@@ -184,7 +184,7 @@ final class MaterializedViews {
             analysis.sources().tables(),
             mayChangeSources);
     String hdfsUser = source.snapshot().hdfsUser(storageTable.name());
-    return tableWrites.createAndFill(
+    return writes.createAndFill(
         storageTable,
         storage.creationRollback(hdfsUser, source.queryId()),
         () -> store.create(storageTable, definition, create.definition().ifNotExists(), hdfsUser),
@@ -201,7 +201,7 @@ final class MaterializedViews {
   private CompiledStatement compileRebuild(
       TableSnapshot view, Sources sources, WriteSource source) {
     WriteTarget target = new WriteTarget(view, source.queryId(), WriteTarget.Mode.OVERWRITE_ALL);
-    return TableWrites.retryableStatement(
+    return WriteStatements.retryableStatement(
         insertRunner.privilegeCheck(List.of(source)),
         (cancellation, commitPoint) -> {
           long rows =

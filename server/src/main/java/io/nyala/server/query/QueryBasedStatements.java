@@ -79,7 +79,7 @@ final class QueryBasedStatements {
 
   private final InsertRunner insertRunner;
   private final WriteRunner writeRunner;
-  private final TableWrites tableWrites;
+  private final WriteStatements writes;
   private final StatisticsStatements statisticsStatements;
   private final MaterializedViews materializedViews;
   private final Clock clock;
@@ -103,11 +103,11 @@ final class QueryBasedStatements {
         new WriteRunner(storage.formats(), storage.tableEditor(), new RemoteTableAccess(storage));
     this.insertRunner =
         new InsertRunner(writeRunner, new FileMerges(storage), plans, runner, clock);
-    this.tableWrites = new TableWrites(planner, storage.catalog(), writeRunner, insertRunner);
+    this.writes = new WriteStatements(planner, storage.catalog(), writeRunner, insertRunner);
     this.statisticsStatements = new StatisticsStatements(insertRunner, plans, storage);
     this.materializedViews =
         new MaterializedViews(
-            planner, plannerContexts, storage, catalogStatements, insertRunner, tableWrites);
+            planner, plannerContexts, storage, catalogStatements, insertRunner, writes);
     this.clock = clock;
   }
 
@@ -314,9 +314,9 @@ final class QueryBasedStatements {
       TableMarks.requireTableSupportsMarks(targetOfWriteMarks(analyses));
     }
     return writeStatements.get(0) instanceof RowChange change
-        ? tableWrites.compileRowChange(
+        ? writes.compileRowChange(
             change, sources.get(0), () -> plannerContexts.createContexts(context, 2).get(1))
-        : tableWrites.compileInserts(sources, () -> {});
+        : writes.compileInserts(sources, () -> {});
   }
 
   /**
@@ -353,7 +353,7 @@ final class QueryBasedStatements {
       StatementScope scope,
       TableSnapshot table,
       Optional<WriteProtocol.SmallFileLimits> smallFiles) {
-    return tableWrites.compileFileRewrite(
+    return writes.compileFileRewrite(
         table, smallFiles, plannerContexts.createContext(scope.context()), scope);
   }
 
@@ -399,7 +399,7 @@ final class QueryBasedStatements {
     PlannerContext plannerContext =
         load.sourceTable().addTo(plannerContexts.createContext(context));
     Analysis analysis = planner.analyze(insert(load), plannerContext);
-    return tableWrites.compileInserts(
+    return writes.compileInserts(
         List.of(new WriteSource(analysis, plannerContext, scope)),
         () -> load.deleteSourceFiles(scope.listener()));
   }
@@ -437,7 +437,7 @@ final class QueryBasedStatements {
           .map(table -> InheritedTags.withInheritedTags(table, source))
           .map(
               table ->
-                  tableWrites.compileAtomicCreation(
+                  writes.compileAtomicCreation(
                       draftOf(table, Map.of("table_type", "ICEBERG")),
                       table,
                       create.table().iceberg().get().partitioning(),
@@ -452,9 +452,9 @@ final class QueryBasedStatements {
     if (newTable.isEmpty()) {
       return catalogStatements.noOpStatement();
     }
-    NewTable table = TableWrites.prepareToFill(newTable.get(), source, editor);
+    NewTable table = WriteStatements.prepareToFill(newTable.get(), source, editor);
     String hdfsUser = context.hdfsUser(table.name());
-    return tableWrites.createAndFill(
+    return writes.createAndFill(
         table,
         storage.creationRollback(hdfsUser, source.queryId()),
         () -> editor.asUser(hdfsUser).createTable(table, create.table().ifNotExists()),

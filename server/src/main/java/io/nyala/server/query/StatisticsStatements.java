@@ -144,7 +144,7 @@ public final class StatisticsStatements {
   }
 
   private CompiledStatement toStatement(AnalyzeTask task, Consumer<CancellationToken> action) {
-    return TableWrites.retryableStatement(
+    return WriteStatements.retryableStatement(
         insertRunner.privilegeCheck(List.of(task.source())),
         (cancellation, commitPoint) -> {
           action.accept(cancellation);

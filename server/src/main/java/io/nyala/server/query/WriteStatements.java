@@ -47,13 +47,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Creates the executable statements that write the rows of queries. */
-final class TableWrites {
+final class WriteStatements {
   private final Planner planner;
   private final Catalog catalog;
   private final WriteRunner writeRunner;
   private final InsertRunner runner;
 
-  TableWrites(Planner planner, Catalog catalog, WriteRunner writeRunner, InsertRunner runner) {
+  WriteStatements(Planner planner, Catalog catalog, WriteRunner writeRunner, InsertRunner runner) {
     this.planner = planner;
     this.catalog = catalog;
     this.writeRunner = writeRunner;
