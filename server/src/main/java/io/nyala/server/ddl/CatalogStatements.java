@@ -6,15 +6,12 @@ import io.nyala.server.ddl.function.FunctionStatements;
 import io.nyala.server.ddl.function.JarAccessCheck;
 import io.nyala.server.ddl.inspect.InspectionStatements;
 import io.nyala.server.ddl.partition.PartitionStatements;
-import io.nyala.server.ddl.table.TableCreation;
 import io.nyala.server.ddl.table.TableStatements;
-import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.ddl.task.FileRewrites;
 import io.nyala.server.ddl.view.MaterializedViewStatements;
 import io.nyala.server.ddl.view.ViewStatements;
 import io.nyala.server.function.UserFunctions;
-import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementRegistry;
@@ -79,9 +76,8 @@ public final class CatalogStatements {
    *
    * @param statements declares the kind's entries and handlers, once for each registry
    */
-  public void addKind(
-      TableCreation creation, BiConsumer<StatementRegistry, FileRewrites> statements) {
-    tableStatements.addCreation(creation);
+  public void addKind(BiConsumer<StatementRegistry, FileRewrites> statements) {
+
     kinds.add(statements);
   }
 
@@ -99,19 +95,6 @@ public final class CatalogStatements {
 
   public MaterializedViewStatements materializedViewStatements() {
     return materializedViewStatements;
-  }
-
-  /**
-   * Returns a statement that does nothing, for example because IF NOT EXISTS found an existing
-   * object.
-   */
-  public CompiledStatement noOpStatement() {
-    return CatalogStatementFactory.action(() -> {});
-  }
-
-  /** Returns a statement that runs an action on the coordinator, without using executors. */
-  public CompiledStatement actionStatement(Runnable action) {
-    return CatalogStatementFactory.action(action);
   }
 
   /**

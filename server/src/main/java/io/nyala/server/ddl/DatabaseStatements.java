@@ -271,7 +271,7 @@ public final class DatabaseStatements {
     }
     if (!context.snapshot().databaseExists(name)) {
       if (statement.ifExists()) {
-        return CatalogStatementFactory.action(() -> {});
+        return CatalogStatementFactory.noOp();
       }
       throw StatementContext.databaseNotFound(name);
     }

@@ -10,27 +10,20 @@ import io.nyala.server.merge.FileMerges;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TableVersion;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.spi.source.ScanSpec;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.health.BlockSurvey;
-import io.nyala.storage.iceberg.PartitionConditions;
-import io.nyala.storage.iceberg.ScannedFile;
-import io.nyala.storage.iceberg.table.IcebergStates;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -64,14 +57,11 @@ public final class HealthCheck {
     this.smallFileBytes = new FileMerges(storage).smallFileBytes(context.session().settings());
   }
 
-  /**
-   * Returns the databases that the user may see, without the system databases, which have no files.
-   */
+  /** Returns the databases that the user may see. */
   public List<String> visibleDatabases() {
     return context
         .visibleOf(storage.catalog().metastore().databases(), DatabaseObject::new)
         .stream()
-        .filter(name -> !SystemDatabase.isSystemDatabase(name))
         .sorted()
         .toList();
   }
@@ -137,7 +127,7 @@ public final class HealthCheck {
     int partitionCount = 1;
     if (table.has(FILE_MANIFESTS)) {
       survey.add(table.location(), length -> {});
-      runFileCountOrRecordFailure(() -> addIcebergFiles(table, smallFiles), failures);
+      runFileCountOrRecordFailure(() -> addListedFiles(table, smallFiles), failures);
     } else {
       List<PartitionSnapshot> partitions = snapshot.partitions(table);
       partitionCount = partitions.size();
@@ -206,15 +196,10 @@ public final class HealthCheck {
     }
   }
 
-  private void addIcebergFiles(TableSnapshot table, SmallFiles smallFiles) {
-    TableSnapshot current = snapshot.tableAtVersion(table, TableVersion.CURRENT).table();
-    ScanSpec all =
-        new ScanSpec(current.columns(), List.of(), List.of(), Map.of(), Optional.empty());
-    for (ScannedFile file :
-        IcebergStates.of(snapshot, current).filesToScan(current, all, PartitionConditions.NONE)) {
-      String path = file.file().path();
-      // Writers put the files of each Iceberg partition into a directory of its own.
-      smallFiles.add(path.substring(0, path.lastIndexOf('/')), file.file().length());
+  private void addListedFiles(TableSnapshot table, SmallFiles smallFiles) {
+    for (DataFile file : snapshot.pinnedKindOf(table).filesInManifests(table)) {
+      // Writers put the files of each partition into a directory of its own.
+      smallFiles.add(file.path().substring(0, file.path().lastIndexOf('/')), file.length());
     }
   }
 }

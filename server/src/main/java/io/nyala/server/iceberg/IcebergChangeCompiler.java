@@ -21,10 +21,10 @@ import java.util.function.Consumer;
  * metadata files. Unlike {@link TableChangeCompiler}, this class does not lock the table, because
  * each Iceberg commit acquires its own lock.
  */
-public final class IcebergChangeCompiler {
+final class IcebergChangeCompiler {
   private final CoordinatorStorage storage;
 
-  public IcebergChangeCompiler(CoordinatorStorage storage) {
+  IcebergChangeCompiler(CoordinatorStorage storage) {
     this.storage = storage;
   }
 
@@ -32,7 +32,7 @@ public final class IcebergChangeCompiler {
    * Returns the context for a statement's access to an Iceberg table: the HDFS user, the query id
    * and the cancellation token.
    */
-  public static IcebergCaller createIcebergCaller(
+  static IcebergCaller createIcebergCaller(
       StatementContext context, TableName table, CancellationToken cancellation) {
     return new IcebergCaller(context.hdfsUser(table), context.access().queryId(), cancellation);
   }
@@ -41,7 +41,7 @@ public final class IcebergChangeCompiler {
    * Returns a statement that applies a change to a table. The caller must have authorized the
    * change.
    */
-  public CompiledStatement compile(
+  CompiledStatement compile(
       StatementContext context, TableSnapshot table, Consumer<IcebergEdit> change) {
     return compileWithCaller(
         context,
@@ -62,14 +62,14 @@ public final class IcebergChangeCompiler {
   }
 
   /** Reads the current snapshot of a table as the statement's user. Blocks on HDFS. */
-  public IcebergSnapshot readCurrentSnapshot(StatementContext context, TableSnapshot table) {
+  IcebergSnapshot readCurrentSnapshot(StatementContext context, TableSnapshot table) {
     return storage
         .icebergCatalog()
         .tables()
         .openSnapshot(context.hdfsUser(table.name()), table, TableVersion.CURRENT);
   }
 
-  public IcebergDefinition readDefinition(StatementContext context, TableSnapshot table) {
+  IcebergDefinition readDefinition(StatementContext context, TableSnapshot table) {
     return IcebergDefinition.of(readCurrentSnapshot(context, table));
   }
 
@@ -80,7 +80,7 @@ public final class IcebergChangeCompiler {
    *
    * @return the table with a schema of all current, renamed and dropped columns
    */
-  public TableSnapshot authorizeAllColumnVersions(StatementContext context, TableSnapshot table) {
+  TableSnapshot authorizeAllColumnVersions(StatementContext context, TableSnapshot table) {
     TableSnapshot allVersions =
         table.withSchema(readDefinition(context, table).columnsOfAllVersions(), table.snapshotId());
     context.requireOnAllColumns(AccessAction.SELECT, allVersions);

@@ -33,6 +33,7 @@ import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
 import io.nyala.semantics.text.InstantText;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.ddl.alter.CompactionRequests;
+import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.FileRewrites;
 import io.nyala.server.ddl.task.TableChangeCompiler;
@@ -101,12 +102,12 @@ public final class IcebergStatements {
 
   /** Adds Iceberg tables to the statements about the catalog. */
   public static void register(CoordinatorStorage storage, CatalogStatements statements) {
+    TableStatements tables = statements.tableStatements();
+    tables.addCreation(new IcebergCreation(storage, tables));
     statements.addKind(
-        new IcebergCreation(storage, statements.tableStatements()),
         (registry, rewrites) -> {
           var iceberg = new IcebergStatements(storage, registry.kind(IcebergFormat.NAME));
-          iceberg.registerCommonStatements(
-              new IcebergTableChanges(storage, statements.tableStatements()), rewrites);
+          iceberg.registerCommonStatements(new IcebergTableChanges(storage, tables), rewrites);
           iceberg.registerOwnChanges(registry.section(StatementSection.TABLES));
         });
   }

@@ -20,6 +20,7 @@ import io.nyala.planner.parser.MaterializedViewStatement.RebuildMaterializedView
 import io.nyala.planner.parser.MaterializedViewStatement.SetRewriteEnabled;
 import io.nyala.planner.parser.MaterializedViewStatement.ShowMaterializedViews;
 import io.nyala.server.ddl.CatalogStatements;
+import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.view.MaterializedViewStatements;
 import io.nyala.server.query.InsertRunner.WriteSource;
 import io.nyala.server.statement.CompiledStatement;
@@ -69,7 +70,6 @@ final class MaterializedViews {
   private final CoordinatorStorage storage;
   private final Catalog catalog;
   private final MaterializedViewStore store;
-  private final CatalogStatements catalogStatements;
   private final MaterializedViewStatements viewStatements;
   private final InsertRunner insertRunner;
   private final WriteStatements writes;
@@ -86,7 +86,6 @@ final class MaterializedViews {
     this.storage = storage;
     this.catalog = storage.catalog();
     this.store = storage.materializedViews();
-    this.catalogStatements = catalogStatements;
     this.viewStatements = catalogStatements.materializedViewStatements();
     this.insertRunner = insertRunner;
     this.writes = writes;
@@ -144,7 +143,7 @@ final class MaterializedViews {
         .prepareStorageTable(context, create, analysis)
         .map(table -> WriteStatements.prepareToFill(table, source, storage.catalogEditor()))
         .map(table -> compileCreate(table, create, analysis, source))
-        .orElseGet(catalogStatements::noOpStatement);
+        .orElseGet(CatalogStatementFactory::noOp);
   }
 
   private CompiledStatement compileRebuild(StatementScope scope, RebuildMaterializedView rebuild) {

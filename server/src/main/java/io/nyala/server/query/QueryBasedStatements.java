@@ -28,6 +28,7 @@ import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.server.access.FilesAsTable;
 import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.ddl.CatalogStatements;
+import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.export.RowRewriter;
 import io.nyala.server.export.TableExportStatements;
 import io.nyala.server.merge.FileMerges;
@@ -443,14 +444,14 @@ final class QueryBasedStatements {
                       create.table().iceberg().get().partitioning(),
                       create.table().ifNotExists(),
                       source))
-          .orElseGet(catalogStatements::noOpStatement);
+          .orElseGet(CatalogStatementFactory::noOp);
     }
     Optional<NewTable> newTable =
         catalogStatements
             .tableStatements()
             .prepareNewTable(context, create.table(), write.columns(), write.partitionColumns());
     if (newTable.isEmpty()) {
-      return catalogStatements.noOpStatement();
+      return CatalogStatementFactory.noOp();
     }
     NewTable table = WriteStatements.prepareToFill(newTable.get(), source, editor);
     String hdfsUser = context.hdfsUser(table.name());

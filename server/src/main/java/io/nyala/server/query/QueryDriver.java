@@ -21,6 +21,7 @@ import io.nyala.server.access.TableReportingAccess;
 import io.nyala.server.access.TaggedAccess;
 import io.nyala.server.batch.BatchFileMerger;
 import io.nyala.server.ddl.CatalogStatements;
+import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.landing.LandingStatements;
 import io.nyala.server.lineage.LineageCapture;
@@ -486,7 +487,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
         compile(
             prepare.text().withNulls(),
             new StatementScope(scope.context(), scope.snapshot(), ExecutionListener.NONE));
-    return catalogStatements.actionStatement(
+    return CatalogStatementFactory.action(
         () -> scope.context().session().definitions().addPrepared(prepare.name(), prepare.text()));
   }
 

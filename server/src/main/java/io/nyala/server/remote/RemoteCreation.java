@@ -33,12 +33,17 @@ import java.util.Optional;
  * because its rows are in another system.
  */
 final class RemoteCreation implements TableCreation {
+  private final RemoteTableKind kind;
   private final RemoteTableAccess remoteAccess;
   private final MetastoreCatalog metastore;
   private final TableStatements tables;
 
   RemoteCreation(
-      RemoteTableAccess remoteAccess, MetastoreCatalog metastore, TableStatements tables) {
+      RemoteTableKind kind,
+      RemoteTableAccess remoteAccess,
+      MetastoreCatalog metastore,
+      TableStatements tables) {
+    this.kind = kind;
     this.remoteAccess = remoteAccess;
     this.metastore = metastore;
     this.tables = tables;
@@ -46,7 +51,7 @@ final class RemoteCreation implements TableCreation {
 
   @Override
   public boolean creates(CreateTable statement) {
-    return statement.remoteKind().isPresent();
+    return statement.remoteKind().equals(Optional.of(kind));
   }
 
   @Override
@@ -55,8 +60,8 @@ final class RemoteCreation implements TableCreation {
       CreateTable statement,
       List<Column> queryColumns,
       List<Column> queryPartitionColumns) {
-    RemoteTableKind kind = statement.remoteKind().orElseThrow();
-    requireSupportedClauses(kind, statement);
+
+    requireSupportedClauses(statement);
     context.require(AccessAction.CREATE, context.qualify(statement.name()));
     return tables
         .chooseNameInCatalog(context, statement.name(), false, statement.ifNotExists())
@@ -65,7 +70,7 @@ final class RemoteCreation implements TableCreation {
               metastore
                   .externalCatalogs()
                   .requireInMetastore(name.database(), "A table without STORED BY ICEBERG");
-              NewTable table = authorizeAndDefineTable(context, kind, statement, name);
+              NewTable table = authorizeAndDefineTable(context, statement, name);
               TableStatements.requireValidColumns(table.columns(), List.of());
               // Check the location even for a remote table: the metastore gives every table a
               // directory, and DROP TABLE may delete that directory.
@@ -80,26 +85,24 @@ final class RemoteCreation implements TableCreation {
   }
 
   /** Refuses the clauses that describe files, which a remote table does not have. */
-  private static void requireSupportedClauses(RemoteTableKind kind, CreateTable statement) {
-    refuseIf(kind, statement.temporary(), "TEMPORARY");
-    refuseIf(kind, !statement.partitionColumns().isEmpty(), "PARTITIONED BY");
-    refuseIf(kind, statement.buckets().isPresent(), "CLUSTERED BY");
-    refuseIf(kind, statement.skew().isPresent(), "SKEWED BY");
-    refuseIf(kind, statement.location().isPresent(), "LOCATION");
+  private void requireSupportedClauses(CreateTable statement) {
+    refuseIf(statement.temporary(), "TEMPORARY");
+    refuseIf(!statement.partitionColumns().isEmpty(), "PARTITIONED BY");
+    refuseIf(statement.buckets().isPresent(), "CLUSTERED BY");
+    refuseIf(statement.skew().isPresent(), "SKEWED BY");
+    refuseIf(statement.location().isPresent(), "LOCATION");
     refuseIf(
-        kind,
         statement.storage().fileFormat().isPresent()
             || statement.storage().inputFormat().isPresent(),
         "STORED AS");
     refuseIf(
-        kind,
         statement.transactionalKeyword() != DefinitionStatement.TransactionalKeyword.NONE
             || TransactionalType.of(TransactionalTypeChooser.normalizeKeys(statement.properties()))
                 != TransactionalType.NONE,
         "TRANSACTIONAL or MANAGED");
   }
 
-  private static void refuseIf(RemoteTableKind kind, boolean isPresent, String clause) {
+  private void refuseIf(boolean isPresent, String clause) {
     if (isPresent) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
@@ -112,7 +115,7 @@ final class RemoteCreation implements TableCreation {
    * metastore. The table is always external, because Nyala does not own its rows.
    */
   private NewTable authorizeAndDefineTable(
-      StatementContext context, RemoteTableKind kind, CreateTable statement, TableName name) {
+      StatementContext context, CreateTable statement, TableName name) {
     List<Column> columns = TableClauses.toColumns(statement.columns());
     Map<String, String> serdeProperties = statement.storage().serdeProperties();
     Map<String, String> parameters = new HashMap<>(statement.properties());
@@ -130,7 +133,6 @@ final class RemoteCreation implements TableCreation {
             context.accessControl(), context.access(), declared, false);
     StorageFormat format = handler.metastoreFormat();
     refuseIf(
-        kind,
         statement
             .storage()
             .serde()

@@ -7,7 +7,9 @@ import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
 import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.ddl.alter.AlterStatements;
+import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.statement.KindHandlers;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.remote.table.RemoteFormat;
@@ -24,8 +26,11 @@ public final class RemoteStatements {
     RemoteTableChanges changes = new RemoteTableChanges(access, metastore.router());
     ConnectorStatements connectors =
         new ConnectorStatements(storage, statements.databaseStatements());
+    TableStatements tables = statements.tableStatements();
+    for (RemoteTableKind kind : RemoteTableKind.values()) {
+      tables.addCreation(new RemoteCreation(kind, access, metastore, tables));
+    }
     statements.addKind(
-        new RemoteCreation(access, metastore, statements.tableStatements()),
         (registry, rewrites) -> {
           connectors.addTo(registry);
           KindHandlers kind = registry.kind(RemoteFormat.NAME);

@@ -1,5 +1,6 @@
 package io.nyala.server.statement;
 
+import io.nyala.server.statement.StatementHandler.ScopedTableHandler;
 import io.nyala.server.statement.StatementHandler.TableHandler;
 import java.util.HashMap;
 import java.util.HashSet;

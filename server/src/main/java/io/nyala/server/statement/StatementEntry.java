@@ -4,6 +4,7 @@ import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.QualifiedName;
 import io.nyala.planner.parser.Statement;
 import io.nyala.server.statement.StatementHandler.ContextHandler;
+import io.nyala.server.statement.StatementHandler.ScopedTableHandler;
 import io.nyala.server.statement.StatementHandler.TableHandler;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;

@@ -29,6 +29,12 @@ public interface StatementHandler<S> {
     CompiledStatement compile(StatementContext context, TableSnapshot table, S statement);
   }
 
+  /** Like {@link TableHandler}, for a statement that needs the full {@link StatementScope}. */
+  @FunctionalInterface
+  interface ScopedTableHandler<S> {
+    CompiledStatement compile(StatementScope scope, TableSnapshot table, S statement);
+  }
+
   /** Compiles one form of ALTER TABLE, such as ADD COLUMNS. Each form is called a change. */
   @FunctionalInterface
   interface TableChangeHandler<C> {

@@ -5,6 +5,7 @@ import io.nyala.planner.parser.AlterStatement.AlterTable;
 import io.nyala.planner.parser.AlterStatement.DatabaseChange;
 import io.nyala.planner.parser.AlterStatement.TableChange;
 import io.nyala.planner.parser.Statement;
+import io.nyala.server.statement.StatementHandler.ScopedTableHandler;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;

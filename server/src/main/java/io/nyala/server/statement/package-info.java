@@ -1,7 +1,8 @@
 /**
  * The registry of supported statements. It has one entry for each statement and for each change
  * that ALTER TABLE and ALTER DATABASE can make. An entry declares the statement's syntax, required
- * privileges, support for impersonation, and handler.
+ * privileges, support for impersonation, and handler. A kind of table can replace handlers with
+ * {@link io.nyala.server.statement.KindHandlers}.
  *
  * <p>The package also holds what handlers need to know about a statement: its context, the session
  * with its settings, and the form of its result. The handlers and the declarations of their entries

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Provides the handlers that read and write remote (Kafka and JDBC) tables. Each time a handler is
@@ -90,15 +89,6 @@ public final class RemoteTables implements AutoCloseable {
               new RemoteWork(table, part.details())));
     }
     return splits;
-  }
-
-  /**
-   * Returns whether a URL from an access policy names data on a remote server, such as a Kafka
-   * topic. Returns false for the URL of a file. See {@link RemoteResources#dataUrls}.
-   */
-  public static boolean isRemoteDataUrl(String url) {
-    return Stream.of("kafka://", "connector://", "jdbc:", "http://", "https://")
-        .anyMatch(url::startsWith);
   }
 
   @Override

@@ -56,6 +56,11 @@ public interface PinnedTables {
     throw table.unsupported("This statement");
   }
 
+  /** Returns the current data files of a table whose manifests list its files. */
+  default List<DataFile> filesInManifests(TableSnapshot table) {
+    throw table.unsupported("Listing the files");
+  }
+
   /**
    * Divides a scan into splits.
    *

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -148,6 +149,22 @@ public final class ColumnChanges {
         PartitionSpecs.requireMatchingPartitions(context, table, partition).stream()
             .map(PartitionSnapshot::name)
             .toList();
+    return compileForPartitions(
+        context,
+        table,
+        names,
+        edits -> {
+          List<Column> columns = edit.apply(edits.columns());
+          requireSameColumnsAsTable(table, columns);
+          edits.setColumns(columns);
+        });
+  }
+
+  private CompiledStatement compileForPartitions(
+      StatementContext context,
+      TableSnapshot table,
+      List<String> names,
+      Consumer<StorageDescriptorEditor> edit) {
     return changeCompiler.compileMetadataChange(
         context,
         table,
@@ -156,12 +173,7 @@ public final class ColumnChanges {
                 table.name(),
                 context.user(),
                 names,
-                descriptor -> {
-                  StorageDescriptorEditor edits = new StorageDescriptorEditor(descriptor);
-                  List<Column> columns = edit.apply(edits.columns());
-                  requireSameColumnsAsTable(table, columns);
-                  edits.setColumns(columns);
-                }));
+                descriptor -> edit.accept(new StorageDescriptorEditor(descriptor))));
   }
 
   private static void requireSameColumnsAsTable(TableSnapshot table, List<Column> columns) {
@@ -218,15 +230,7 @@ public final class ColumnChanges {
     if (names.isEmpty()) {
       return compileSetColumns(context, table, columns, update.cascade(), Optional.empty());
     }
-    return changeCompiler.compileMetadataChange(
-        context,
-        table,
-        () ->
-            editor.alterStorage(
-                table.name(),
-                context.user(),
-                names,
-                descriptor -> new StorageDescriptorEditor(descriptor).setColumns(columns)));
+    return compileForPartitions(context, table, names, edits -> edits.setColumns(columns));
   }
 
   private CompiledStatement compileSetColumns(

@@ -95,7 +95,7 @@ public final class FunctionStatements {
     section
         .on(ReloadFunctions.class, "RELOAD FUNCTIONS", "reload functions")
         .allowUnderImpersonation()
-        .handle((context, reload) -> CatalogStatementFactory.action(() -> {}));
+        .handle((context, reload) -> CatalogStatementFactory.noOp());
     section
         .on(CreateMacro.class, "CREATE TEMPORARY MACRO", "create temporary macro f(x int) x + 1")
         .allowUnderImpersonation()

@@ -56,7 +56,7 @@ final class RepairStatement {
         || table.isMaterializedView()
         || !statement.repair()) {
       // Without REPAIR, Hive changes nothing and only logs what it finds.
-      return CatalogStatementFactory.action(() -> {});
+      return CatalogStatementFactory.noOp();
     }
     if (statement.addsPartitions() && table.has(METASTORE_TRANSACTIONS)) {
       throw new NyalaException(

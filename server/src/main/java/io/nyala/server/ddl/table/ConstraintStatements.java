@@ -35,16 +35,11 @@ public final class ConstraintStatements {
   public CompiledStatement compileAdd(
       StatementContext context, TableSnapshot table, TableConstraint newConstraint) {
     Constraint constraint = toConstraint(context, table.name(), newConstraint);
-    constraint
-        .columns()
-        .forEach(
-            column -> {
-              if (table.columns().stream().noneMatch(existing -> existing.name().equals(column))) {
-                throw DdlErrors.failed(
-                    HiveErrors.formatMetastoreException(
-                        "InvalidObjectException", "Parent column not found: " + column));
-              }
-            });
+    for (String column : constraint.columns()) {
+      if (TableClauses.findColumn(table.columns(), column).isEmpty()) {
+        throw invalidObjectError("Parent column not found: " + column);
+      }
+    }
     return changeCompiler.compileMetadataChange(
         context, table, () -> addToMetastore(table.name(), constraint));
   }
@@ -119,9 +114,7 @@ public final class ConstraintStatements {
             context.require(AccessAction.SELECT, columnObject(name, column.name()));
           }
           if (context.snapshot().table(name).isEmpty()) {
-            throw DdlErrors.failed(
-                HiveErrors.formatMetastoreException(
-                    "InvalidObjectException", "Parent table not found: " + name.table()));
+            throw invalidObjectError("Parent table not found: " + name.table());
           }
         });
     return new Constraint(
@@ -166,15 +159,17 @@ public final class ConstraintStatements {
         () -> {
           if (constraintStore.constraintsOf(table.name()).stream()
               .noneMatch(existing -> existing.name().equals(name))) {
-            throw DdlErrors.failed(
-                HiveErrors.formatMetastoreException(
-                    "InvalidObjectException",
-                    "The constraint: "
-                        + name
-                        + " does not exist for the associated table: "
-                        + table.name()));
+            throw invalidObjectError(
+                "The constraint: "
+                    + name
+                    + " does not exist for the associated table: "
+                    + table.name());
           }
           constraintStore.drop(table.name(), name);
         });
+  }
+
+  private static NyalaException invalidObjectError(String message) {
+    return DdlErrors.failed(HiveErrors.formatMetastoreException("InvalidObjectException", message));
   }
 }

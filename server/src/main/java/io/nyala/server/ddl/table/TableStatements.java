@@ -150,7 +150,7 @@ public final class TableStatements {
                     creation.isPresent()
                         ? creation.get().compile(context, create, table)
                         : compileInMetastore(context, create, table))
-            .orElseGet(() -> CatalogStatementFactory.action(() -> {}));
+            .orElseGet(CatalogStatementFactory::noOp);
     if (!create.constraints().isEmpty()) {
       expressionChecks.validateConstraints(
           context, TableClauses.toColumns(create.columns()), create.constraints());
@@ -324,7 +324,7 @@ public final class TableStatements {
         chooseNameInCatalog(
             context, statement.name(), statement.temporary(), statement.ifNotExists());
     if (availableName.isEmpty()) {
-      return CatalogStatementFactory.action(() -> {});
+      return CatalogStatementFactory.noOp();
     }
     TableName name = availableName.get();
     for (TableCreation creation : creations) {
@@ -670,7 +670,7 @@ public final class TableStatements {
     boolean isView = table.get().isView() || table.get().isMaterializedView();
     if (isView && statement.ifExists()) {
       // The name belongs to a view, so IF EXISTS treats the table as missing.
-      return CatalogStatementFactory.action(() -> {});
+      return CatalogStatementFactory.noOp();
     }
     if (table.get().isView()) {
       throw DdlErrors.failed("Cannot drop a view with DROP TABLE. Use DROP VIEW");

@@ -43,6 +43,11 @@ public final class CatalogStatementFactory {
     };
   }
 
+  /** Returns a statement that does nothing, for example because of IF NOT EXISTS. */
+  public static CompiledStatement noOp() {
+    return action(() -> {});
+  }
+
   /**
    * Returns a statement that runs an action. The statement can be cancelled until the action begins
    * to make changes. After that, the action runs to its end.

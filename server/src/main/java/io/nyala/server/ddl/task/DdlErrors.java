@@ -36,7 +36,7 @@ public final class DdlErrors {
     if (failsForMissing(context, ifExists)) {
       throw HiveErrors.tableNotFound(name);
     }
-    return CatalogStatementFactory.action(() -> {});
+    return CatalogStatementFactory.noOp();
   }
 
   /** Creates the error of SHOW PARTITIONS for a table without partitions. */

@@ -52,7 +52,7 @@ public final class ViewStatements {
     if (existing.isPresent()) {
       if (!existing.get().isView() || !statement.orReplace()) {
         if (statement.ifNotExists()) {
-          return CatalogStatementFactory.action(() -> {});
+          return CatalogStatementFactory.noOp();
         }
         throw HiveErrors.ddlTaskError(ErrorCode.VIEW_EXISTS, "Table already exists: " + name);
       }
@@ -142,7 +142,7 @@ public final class ViewStatements {
     }
     if (!view.get().isView() && statement.ifExists()) {
       // The name belongs to a table, so IF EXISTS treats the view as missing.
-      return CatalogStatementFactory.action(() -> {});
+      return CatalogStatementFactory.noOp();
     }
     if (view.get().isMaterializedView()) {
       throw DdlErrors.failed(

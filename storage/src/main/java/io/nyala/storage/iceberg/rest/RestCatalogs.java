@@ -173,6 +173,9 @@ public final class RestCatalogs implements ExternalCatalogs, AutoCloseable {
   @Override
   public void createDatabase(DatabaseInfo database) {
     String name = database.name();
+    if (database.isRemote()) {
+      requireInMetastore(name, "CREATE REMOTE DATABASE");
+    }
     if (!database.location().isEmpty()
         || !database.managedLocation().isEmpty()
         || !database.parameters().isEmpty()) {

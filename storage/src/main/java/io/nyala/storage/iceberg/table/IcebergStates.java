@@ -19,6 +19,7 @@ import io.nyala.storage.iceberg.MetadataTable;
 import io.nyala.storage.iceberg.PartitionConditions;
 import io.nyala.storage.iceberg.ScannedFile;
 import io.nyala.storage.iceberg.statistics.IcebergStatistics;
+import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.snapshot.PinnedTables;
 import io.nyala.storage.snapshot.PrunableScan;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -239,6 +240,16 @@ public final class IcebergStates implements PinnedTables {
     SplitPlanner.Collector splits = splitPlanner.newScan(scan.table());
     splits.addLines(PartitionSnapshot.ofFormat(MetadataTable.FORMAT), rows.rowsAsText(scan.spec()));
     return splits.finish(1, 0);
+  }
+
+  @Override
+  public List<DataFile> filesInManifests(TableSnapshot table) {
+    TableSnapshot current = tableAtVersion(table, TableVersion.CURRENT).table();
+    ScanSpec all =
+        new ScanSpec(current.columns(), List.of(), List.of(), Map.of(), Optional.empty());
+    return filesToScan(current, all, PartitionConditions.NONE).stream()
+        .map(ScannedFile::file)
+        .toList();
   }
 
   /** Returns the files that may have rows for a scan, according to the manifests. */

@@ -88,9 +88,6 @@ public final class DatabaseEditor {
    */
   public void create(DatabaseInfo info) {
     catalog.router().remoteDatabases().invalidate(info.name());
-    if (info.isRemote()) {
-      catalog.externalCatalogs().requireInMetastore(info.name(), "CREATE REMOTE DATABASE");
-    }
     if (catalog.externalCatalogs().containsDatabase(info.name())) {
       catalog.externalCatalogs().createDatabase(info);
       return;
