@@ -1,5 +1,6 @@
 package io.nyala.storage.metastore;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableCapability;
@@ -27,7 +28,6 @@ import io.nyala.storage.metastore.model.TableSummary;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -99,16 +99,13 @@ public final class MetastoreCatalog implements AutoCloseable {
   private final List<Lock> tableUpdateLocks =
       Stream.<Lock>generate(ReentrantLock::new).limit(256).toList();
 
-  // guarded by cacheLock; ordered from the least to the most recently used
+  // Read without a lock, but changed only under cacheLock, together with loadTokens.
   private final Map<TableName, CachedTable> tables =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<TableName, CachedTable> eldest) {
-          return size() > MAX_CACHED_TABLES;
-        }
-      };
+      Caffeine.newBuilder()
+          .maximumSize(MAX_CACHED_TABLES)
+          .executor(Runnable::run)
+          .<TableName, CachedTable>build()
+          .asMap();
 
   // A token for each table that is being loaded, guarded by cacheLock. An invalidation removes the
   // token. The loaded table is then not cached, because it may already be outdated.
@@ -364,10 +361,7 @@ public final class MetastoreCatalog implements AutoCloseable {
           table ->
               new CachedTable(this, MetastoreObjects.forDisplay(table), table, System.nanoTime()));
     }
-    CachedTable cached;
-    synchronized (cacheLock) {
-      cached = tables.get(name);
-    }
+    CachedTable cached = tables.get(name);
     if (cached != null && isFresh(cached)) {
       return Optional.of(cached);
     }
@@ -428,10 +422,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     if (defined.isPresent()) {
       return defined.get().parameters();
     }
-    CachedTable cached;
-    synchronized (cacheLock) {
-      cached = tables.get(name);
-    }
+    CachedTable cached = tables.get(name);
     if (cached != null && cached.loadedNanos() - earliestLoadNanos >= 0) {
       return cached.snapshot().parameters();
     }
