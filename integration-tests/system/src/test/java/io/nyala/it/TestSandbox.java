@@ -1,5 +1,6 @@
 package io.nyala.it;
 
+import io.nyala.sandbox.control.HomeDirectory;
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxLayout;
@@ -82,7 +83,7 @@ public final class TestSandbox implements BeforeAllCallback {
   }
 
   private static Path home() {
-    return Path.of(System.getProperty(Installation.HOME_PROPERTY)).toAbsolutePath().normalize();
+    return HomeDirectory.path();
   }
 
   /** A connection of Nyala's driver, by the user's keytab. */

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
  * The command-line options that choose the server and the login. They have the same names as in
  * {@code nyala beeline}.
  */
-final class LoginOptions {
+public final class LoginOptions {
   /** Maps property names of Hive's driver to the names that Nyala's driver uses for them. */
   private static final Map<String, String> NYALA_PROPERTY_BY_HIVE_PROPERTY =
       Map.of(
@@ -79,7 +79,7 @@ final class LoginOptions {
    * Returns whether the user gave an option that selects a server or the sandbox (the local trial
    * cluster).
    */
-  boolean hasServerOption() {
+  public boolean hasServerOption() {
     return url != null || dataDirectory != null || principal != null;
   }
 
@@ -87,15 +87,15 @@ final class LoginOptions {
    * Returns whether the command logs in to the sandbox as its default user (alice), who has only
    * read access.
    */
-  boolean isSandboxDefaultUser() {
+  public boolean isSandboxDefaultUser() {
     return url == null && principal == null;
   }
 
-  Optional<String> database() {
+  public Optional<String> database() {
     return Optional.ofNullable(database);
   }
 
-  Connection connect() throws IOException, SQLException, InterruptedException {
+  public Connection connect() throws IOException, SQLException, InterruptedException {
     Properties properties = new Properties();
     String address = url == null ? "" : toNyalaUrl(url);
     if (url == null || dataDirectory != null || principal != null) {
@@ -134,7 +134,7 @@ final class LoginOptions {
    * {@link #NYALA_PROPERTY_BY_HIVE_PROPERTY} keep their names. If Nyala's driver does not know such
    * a property, the driver reports the unknown property.
    */
-  static String toNyalaUrl(String url) {
+  public static String toNyalaUrl(String url) {
     if (!url.startsWith("jdbc:hive2:")) {
       return url;
     }

@@ -47,7 +47,7 @@ public final class QuotedSql {
         .collect(Collectors.joining("."));
   }
 
-  static String typeToSql(DataType type) {
+  public static String typeToSql(DataType type) {
     if (type instanceof StructType struct) {
       return struct.fields().stream()
           .map(field -> quoteName(field.name()) + ":" + typeToSql(field.type()))
@@ -65,7 +65,7 @@ public final class QuotedSql {
    * Returns a new name for a temporary table. The name is in the database {@code default}, where
    * every user may create temporary tables.
    */
-  static String newTemporaryTableName() {
+  public static String newTemporaryTableName() {
     return "`default`."
         + quoteName("nyala_transfer_" + UUID.randomUUID().toString().replace("-", ""));
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.transfer.ConsolePrompter;
 import io.nyala.transfer.ProgressBar;
-import io.nyala.transfer.command.TransferMain;
+import io.nyala.transfer.command.ReportMain;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Optional;
@@ -17,7 +17,7 @@ final class CapacityPlanTest {
 
   private int plan(String options) {
     PrintWriter out = new PrintWriter(output, true);
-    return TransferMain.run(
+    return ReportMain.RUNNER.run(
         new ConsolePrompter(out, null, new ProgressBar(null)),
         out,
         out,

@@ -20,8 +20,6 @@ import java.util.stream.Stream;
  * list of files from a Maven build.
  */
 public final class Installation {
-  /** System property with the directory of the distribution. */
-  public static final String HOME_PROPERTY = "nyala.home";
 
   private static final Set<String> PROCESSES_WITH_ADD_ONS =
       Set.of("coordinator", "executor", "metastore");
@@ -39,16 +37,9 @@ public final class Installation {
     return new Installation(Optional.of(home.toAbsolutePath().normalize()), Map.of());
   }
 
-  /**
-   * Returns the installation in the directory given by the system property {@value #HOME_PROPERTY}.
-   */
+  /** Returns the installation in the {@link HomeDirectory}. */
   public static Installation current() {
-    String home = System.getProperty(HOME_PROPERTY);
-    if (home == null) {
-      throw new IllegalStateException(
-          "System property " + HOME_PROPERTY + " is not set. Run this command through bin/nyala");
-    }
-    return at(Path.of(home));
+    return at(HomeDirectory.path());
   }
 
   /**
@@ -116,7 +107,7 @@ public final class Installation {
    * Returns the directory of add-ons, which are optional jars such as the S3 connector; empty if
    * this installation was created from explicit class paths.
    */
-  public Optional<AddOnDirectory> addOns() {
+  private Optional<AddOnDirectory> addOns() {
     return home.map(AddOnDirectory::of);
   }
 

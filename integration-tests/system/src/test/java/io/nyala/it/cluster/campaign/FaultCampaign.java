@@ -10,7 +10,7 @@ import io.nyala.it.cluster.load.MixedLoad;
 import io.nyala.it.cluster.load.ObservedCall;
 import io.nyala.it.cluster.load.Violation;
 import io.nyala.it.cluster.load.Violation.Promise;
-import io.nyala.sandbox.control.Installation;
+import io.nyala.sandbox.control.HomeDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -183,7 +183,7 @@ public final class FaultCampaign implements Callable<Integer> {
   private static NamespaceCluster.Directories directories(CampaignResults results) {
     Path scripts = SOURCE_TREE.resolve("integration-tests/cluster");
     return new NamespaceCluster.Directories(
-        Path.of(System.getProperty(Installation.HOME_PROPERTY)),
+        HomeDirectory.path(),
         scripts,
         Path.of(System.getProperty("nyala.cluster.maven.repository")),
         Path.of(

@@ -1,6 +1,6 @@
 package io.nyala.sandbox.control.command;
 
-import io.nyala.sandbox.control.Installation;
+import io.nyala.sandbox.control.HomeDirectory;
 import io.nyala.sandbox.control.addon.AddOn;
 import io.nyala.sandbox.control.addon.AddOnDirectory;
 import io.nyala.sandbox.control.addon.AddOnSource;
@@ -76,7 +76,7 @@ final class AddCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     AddOnDirectory directory =
         targetDirectory == null
-            ? Installation.current().addOns().orElseThrow()
+            ? AddOnDirectory.of(HomeDirectory.path())
             : new AddOnDirectory(targetDirectory);
     List<AddOn> all = AddOn.all();
     if (names.isEmpty() || names.equals(List.of("list"))) {

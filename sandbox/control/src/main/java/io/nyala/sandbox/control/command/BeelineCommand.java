@@ -2,10 +2,7 @@ package io.nyala.sandbox.control.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nyala.sandbox.control.Installation;
-import io.nyala.sandbox.control.Sandbox;
-import io.nyala.sandbox.control.SandboxPrincipals;
-import io.nyala.sandbox.control.TicketCaches;
+import io.nyala.sandbox.control.HomeDirectory;
 import io.nyala.sandbox.control.archive.ClassArchive;
 import java.io.File;
 import java.io.IOException;
@@ -41,11 +38,11 @@ final class BeelineCommand implements Callable<Integer> {
   private static final String MAIN_CLASS = "io.nyala.beeline.BeelineMain";
   private static final Pattern LEADING_COMMENTS = Pattern.compile("\\A(?:\\s*+--[^\\n]*+\\n)++");
 
-  @Mixin private DataDirectoryOption dataDirectoryOption;
+  @Mixin private SandboxDirectoryOption dataDirectoryOption;
 
   @Option(
       names = "--principal",
-      defaultValue = SandboxPrincipals.ANALYST,
+      defaultValue = SandboxPlugin.DEFAULT_USER,
       description =
           "Sandbox user to log in as: admin, alice, audrey or etl, with or without @REALM (default:"
               + " ${DEFAULT-VALUE}).")
@@ -64,15 +61,14 @@ final class BeelineCommand implements Callable<Integer> {
     boolean hasUrl = beelineArguments.contains("-u");
     List<String> lines =
         new ArrayList<>(List.of("-Djava.net.preferIPv4Stack=true", "-Dlog4j2.level=ERROR"));
-    if (hasUrl && !dataDirectoryOption.sandbox().isRunning()) {
+    if (hasUrl && dataDirectoryOption.findRunning().isEmpty()) {
       System.out.println();
       // Without a core-site.xml, Hadoop's login finds no Kerberos ticket. This property lets Java
       // read the ticket cache itself.
       lines.add("-Djavax.security.auth.useSubjectCredsOnly=false");
       lines.add(
           "-Djava.security.auth.login.config="
-              + Path.of(
-                  System.getProperty(Installation.HOME_PROPERTY), "conf", "beeline-jaas.conf"));
+              + HomeDirectory.path().resolve("conf/beeline-jaas.conf"));
       // Java ignores KRB5_CONFIG, which tools such as kinit use, so pass it as a system property.
       String krb5Conf = System.getenv("KRB5_CONFIG");
       if (krb5Conf != null) {
@@ -80,11 +76,10 @@ final class BeelineCommand implements Callable<Integer> {
       }
       lines.addAll(classPathAndMainClass(List.of()));
     } else {
-      Sandbox sandbox = dataDirectoryOption.runningSandbox();
-      String user = SandboxPrincipals.withoutRealm(principal);
-      System.out.println(TicketCaches.refresh(sandbox.layout(), sandbox.ports(), user));
-      lines.add("-Djava.security.krb5.conf=" + sandbox.layout().krb5Conf());
-      lines.addAll(classPathAndMainClass(List.of(sandbox.layout().clientConfigurationDirectory())));
+      RunningSandbox sandbox = dataDirectoryOption.requireRunning();
+      System.out.println(sandbox.refreshTicketCache(principal));
+      lines.add("-Djava.security.krb5.conf=" + sandbox.krb5Conf());
+      lines.addAll(classPathAndMainClass(List.of(sandbox.clientConfigurationDirectory())));
       if (!hasUrl) {
         lines.addAll(List.of("-u", sandbox.jdbcUrl("hive2", database)));
       }
@@ -122,7 +117,7 @@ final class BeelineCommand implements Callable<Integer> {
 
   /** Returns the JVM's arguments for a class path of the given directories and Beeline's jars. */
   private static List<String> classPathAndMainClass(List<Path> directories) throws IOException {
-    ClassArchive archive = Installation.current().classArchive("beeline").orElseThrow();
+    ClassArchive archive = new ClassArchive(HomeDirectory.path(), "beeline");
     String classPath =
         Stream.concat(directories.stream(), archive.jars().stream())
             .map(Path::toString)

@@ -1,6 +1,5 @@
 package io.nyala.sandbox.control.command;
 
-import io.nyala.sandbox.control.Sandbox;
 import io.nyala.spi.config.SiteFile;
 import io.nyala.spi.process.DrainClient;
 import java.io.IOException;
@@ -52,7 +51,7 @@ final class DrainCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Mixin private DataDirectoryOption dataDirectoryOption;
+  @Mixin private SandboxDirectoryOption dataDirectoryOption;
 
   @Option(
       names = "--conf",
@@ -97,10 +96,10 @@ final class DrainCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "Only a coordinator or an executor can be drained, not " + name);
     }
-    Sandbox sandbox = dataDirectoryOption.runningSandbox();
-    int status = drain(sandbox.layout().configurationDirectory(name));
+    RunningSandbox sandbox = dataDirectoryOption.requireRunning();
+    int status = drain(sandbox.configurationDirectory(name));
     if (status != EXIT_NOT_RUNNING && !staysRunning) {
-      sandbox.process(name).stop(Duration.ofSeconds(10)); // removes the pid file and the ready file
+      sandbox.stop(name);
     }
     return status;
   }

@@ -1,9 +1,6 @@
 package io.nyala.sandbox.control.command;
 
-import io.nyala.sandbox.control.Installation;
-import io.nyala.sandbox.control.Sandbox;
-import io.nyala.sandbox.control.SandboxPrincipals;
-import io.nyala.sandbox.control.TicketCaches;
+import io.nyala.sandbox.control.HomeDirectory;
 import io.nyala.sandbox.control.archive.ClassArchive;
 import java.io.File;
 import java.io.IOException;
@@ -57,12 +54,12 @@ final class HdfsCommand implements Callable<Integer> {
           "org.apache.hadoop.security.alias.CredentialShell");
 
   @Spec private CommandSpec spec;
-  @Mixin private DataDirectoryOption dataDirectoryOption;
+  @Mixin private SandboxDirectoryOption dataDirectoryOption;
 
   @Option(
       names = "--principal",
       paramLabel = "<user>",
-      defaultValue = SandboxPrincipals.ANALYST,
+      defaultValue = SandboxPlugin.DEFAULT_USER,
       description =
           "Sandbox user to log in as: admin, alice, audrey, etl, nyala (owns the warehouse) or hdfs"
               + " (superuser). Default: ${DEFAULT-VALUE}.")
@@ -106,12 +103,10 @@ final class HdfsCommand implements Callable<Integer> {
   }
 
   private ProcessBuilder toolProcessForSandbox() throws IOException {
-    Sandbox sandbox = dataDirectoryOption.runningSandbox();
-    Path ticketCache =
-        TicketCaches.refresh(
-            sandbox.layout(), sandbox.ports(), SandboxPrincipals.withoutRealm(principal));
+    RunningSandbox sandbox = dataDirectoryOption.requireRunning();
+    Path ticketCache = sandbox.refreshTicketCache(principal);
     ProcessBuilder builder =
-        toolProcess(sandbox.layout().clientConfigurationDirectory(), sandbox.layout().krb5Conf());
+        toolProcess(sandbox.clientConfigurationDirectory(), sandbox.krb5Conf());
     builder.environment().put("KRB5CCNAME", ticketCache.toString());
     return builder;
   }
@@ -130,7 +125,7 @@ final class HdfsCommand implements Callable<Integer> {
   }
 
   private ProcessBuilder toolProcess(Path configuration, Path krb5Conf) {
-    Path home = Path.of(System.getProperty(Installation.HOME_PROPERTY));
+    Path home = HomeDirectory.path();
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("@" + home.resolve("conf/jvm/hdfs-tool.options"));

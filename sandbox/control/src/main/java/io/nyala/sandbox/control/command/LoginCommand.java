@@ -1,9 +1,5 @@
 package io.nyala.sandbox.control.command;
 
-import io.nyala.sandbox.control.Sandbox;
-import io.nyala.sandbox.control.SandboxPrincipals;
-import io.nyala.sandbox.control.TicketCaches;
-import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,18 +13,16 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "login", hidden = true)
 final class LoginCommand implements Callable<Integer> {
-  @Mixin private DataDirectoryOption dataDirectoryOption;
+  @Mixin private SandboxDirectoryOption dataDirectoryOption;
 
-  @Option(names = "--principal", defaultValue = SandboxPrincipals.ANALYST)
+  @Option(names = "--principal", defaultValue = SandboxPlugin.DEFAULT_USER)
   private String principal;
 
   @Override
   public Integer call() throws Exception {
-    Sandbox sandbox = dataDirectoryOption.runningSandbox();
-    String user = SandboxPrincipals.withoutRealm(principal);
-    Path cache = TicketCaches.refresh(sandbox.layout(), sandbox.ports(), user);
-    System.out.println(cache);
-    System.out.println(sandbox.layout().krb5Conf());
+    RunningSandbox sandbox = dataDirectoryOption.requireRunning();
+    System.out.println(sandbox.refreshTicketCache(principal));
+    System.out.println(sandbox.krb5Conf());
     System.out.println(sandbox.jdbcUrl("nyala", "default"));
     return 0;
   }

@@ -15,12 +15,9 @@ import picocli.CommandLine.Spec;
     versionProvider = NyalaCommand.Version.class,
     description = "A secure SQL query server for Hadoop.",
     subcommands = {
-      QuickstartCommand.class,
-      SandboxCommand.class,
       BeelineCommand.class,
       WebCommand.class,
       HdfsCommand.class,
-      LoginCommand.class,
       DrainCommand.class,
       AddCommand.class,
       PrepareCommand.class,
@@ -56,8 +53,9 @@ public final class NyalaCommand implements Runnable {
    * Creates the command line. Each error, including an invalid option, is reported in a single
    * line. The usage help is printed only on request.
    */
-  static CommandLine commandLine() {
+  public static CommandLine commandLine() {
     CommandLine root = new CommandLine(new NyalaCommand());
+    SandboxPlugin.find().ifPresent(sandbox -> sandbox.commands().forEach(root::addSubcommand));
     // Everything after the name of a Hadoop tool is passed to that tool, including options such as
     // -h.
     root.getSubcommands().get(HdfsCommand.NAME).setStopAtPositional(true);

@@ -1,10 +1,9 @@
 package io.nyala.sandbox.control.command;
 
-import io.nyala.sandbox.control.Installation;
+import io.nyala.sandbox.control.HomeDirectory;
 import io.nyala.sandbox.control.archive.ClassArchive;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -58,11 +57,11 @@ final class PrepareCommand implements Callable<Integer> {
         Executors.newFixedThreadPool(
             Math.min(MAX_PARALLEL_JVMS, Runtime.getRuntime().availableProcessors()));
     try {
-      ConsoleProgress progress = new ConsoleProgress(System.out);
+
       List<Callable<Void>> updates = new ArrayList<>();
       for (String name : ClassArchive.LIBRARIES) {
         if (names.isEmpty() || names.contains(name)) {
-          updates.add(() -> update(name, progress));
+          updates.add(() -> update(name));
         }
       }
       for (Future<Void> update : threads.invokeAll(updates)) {
@@ -77,12 +76,12 @@ final class PrepareCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static Void update(String name, ConsoleProgress progress)
-      throws IOException, InterruptedException {
+  private static Void update(String name) throws IOException, InterruptedException {
     long begin = System.nanoTime();
     try {
-      if (Installation.current().classArchive(name).orElseThrow().update()) {
-        progress.onStepDone("archive of " + name, Duration.ofNanos(System.nanoTime() - begin));
+      if (new ClassArchive(HomeDirectory.path(), name).update()) {
+        System.out.printf(
+            "  %-44s %6.1f s%n", "archive of " + name, (System.nanoTime() - begin) / 1e9);
       }
     } catch (AccessDeniedException e) {
       throw new IOException(

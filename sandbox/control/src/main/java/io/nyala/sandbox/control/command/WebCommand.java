@@ -2,9 +2,7 @@ package io.nyala.sandbox.control.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nyala.sandbox.control.Sandbox;
-import io.nyala.sandbox.control.SandboxPrincipals;
-import io.nyala.sandbox.control.data.KerberosUser;
+import io.nyala.sandbox.control.JdkKerberos;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -49,12 +47,12 @@ final class WebCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Spec private CommandSpec spec;
-  @Mixin private DataDirectoryOption dataDirectoryOption;
+  @Mixin private SandboxDirectoryOption dataDirectoryOption;
 
   @Option(
       names = "--principal",
       paramLabel = "<user>",
-      defaultValue = SandboxPrincipals.ANALYST,
+      defaultValue = SandboxPlugin.DEFAULT_USER,
       description =
           "Sandbox user to log in as: admin, alice, audrey or etl (default: ${DEFAULT-VALUE}).")
   private String principal;
@@ -76,14 +74,12 @@ final class WebCommand implements Callable<Integer> {
     URI coordinator = url;
     String authorization;
     if (coordinator == null) {
-      Sandbox sandbox = dataDirectoryOption.runningSandbox();
-      coordinator = URI.create(sandbox.endpoints().get("http"));
-      authorization =
-          KerberosUser.login(sandbox, SandboxPrincipals.withoutRealm(principal))
-              .spnegoAuthorizationHeader();
+      RunningSandbox sandbox = dataDirectoryOption.requireRunning();
+      coordinator = sandbox.httpAddress();
+      authorization = sandbox.spnegoHeader(principal);
     } else {
       checkOptionsGivenWithUrl(coordinator);
-      authorization = KerberosUser.spnegoHeaderFromTicketCache(coordinator.getHost());
+      authorization = JdkKerberos.spnegoHeaderFromTicketCache(coordinator.getHost());
     }
     JsonNode link = requestLink(coordinator, authorization);
     spec.commandLine()

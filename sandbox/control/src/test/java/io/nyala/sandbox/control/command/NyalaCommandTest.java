@@ -20,20 +20,7 @@ final class NyalaCommandTest {
           .setErr(new PrintWriter(err, true));
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "quickstart",
-        "sandbox",
-        "sandbox start",
-        "sandbox stop",
-        "sandbox status",
-        "sandbox load",
-        "sandbox tour",
-        "beeline",
-        "hdfs",
-        "prepare",
-        "version"
-      })
+  @ValueSource(strings = {"add", "drain", "web", "beeline", "hdfs", "prepare", "version"})
   void everyCommandHasHelp(String name) {
     assertThat(command.execute((name + " --help").split(" "))).isZero();
     assertThat(out.toString()).startsWith("Usage: nyala " + name);
@@ -53,15 +40,6 @@ final class NyalaCommandTest {
         .containsExactly("-e", "select \"x\" ");
   }
 
-  @Test
-  void aWrongOptionAnswersInALine() {
-    assertThat(command.execute("sandbox", "start", "--foo")).isEqualTo(2);
-    assertThat(err.toString())
-        .isEqualToIgnoringNewLines(
-            "nyala: Unknown option: '--foo': see nyala sandbox start --help");
-    assertThat(out.toString()).isEmpty();
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -73,20 +51,5 @@ final class NyalaCommandTest {
   void aWrongCallOfAHadoopToolNamesTheCause(String line, String cause) {
     assertThat(command.execute(line.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains(cause);
-  }
-
-  @Test
-  void aWrongValueAnswersInALine() {
-    assertThat(command.execute("quickstart", "--scale", "abc")).isEqualTo(2);
-    assertThat(err.toString())
-        .isEqualToIgnoringNewLines(
-            "nyala: Invalid value for option '--scale': 'abc' is not a double: see nyala quickstart"
-                + " --help");
-  }
-
-  @Test
-  void aMissingCommandAnswersInALine() {
-    assertThat(command.execute("sandbox")).isEqualTo(2);
-    assertThat(err.toString().lines()).hasSize(1);
   }
 }
