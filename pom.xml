@@ -35,6 +35,7 @@
     <module>engine</module>
     <module>executor/daemon</module>
     <module>transfer</module>
+    <module>dist/cli</module>
     <module>dist/beeline</module>
     <module>dist</module>
     <module>integration-tests/in-process</module>
@@ -213,6 +214,7 @@
       <dependency><groupId>io.nyala</groupId><artifactId>nyala-jdbc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nyala</groupId><artifactId>nyala-sandbox-hdfs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nyala</groupId><artifactId>nyala-sandbox-metastore</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.nyala</groupId><artifactId>nyala-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nyala</groupId><artifactId>nyala-sandbox-control</artifactId><version>${project.version}</version></dependency>
 
       <!-- metrics; Nyala has no traces, so the bridges to OpenTelemetry are left out -->

@@ -121,5 +121,14 @@
       <outputDirectory>lib/beeline</outputDirectory>
       <includes><include>nyala-*-${project.version}.jar</include></includes>
     </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/cli/target/dependency</directory>
+      <outputDirectory>lib/cli</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/cli/target</directory>
+      <outputDirectory>lib/cli</outputDirectory>
+      <includes><include>nyala-*-${project.version}.jar</include></includes>
+    </fileSet>
   </fileSets>
 </component>

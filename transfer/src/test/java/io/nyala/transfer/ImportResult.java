@@ -1,5 +1,7 @@
 package io.nyala.transfer;
 
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.ProgressBar;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.TypeNameParser;
 import io.nyala.transfer.load.ImportFiles;

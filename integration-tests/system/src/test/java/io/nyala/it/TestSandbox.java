@@ -1,6 +1,6 @@
 package io.nyala.it;
 
-import io.nyala.sandbox.control.HomeDirectory;
+import io.nyala.cli.HomeDirectory;
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxLayout;

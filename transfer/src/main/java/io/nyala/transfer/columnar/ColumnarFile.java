@@ -1,5 +1,6 @@
 package io.nyala.transfer.columnar;
 
+import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.source.ScanColumn;
@@ -12,7 +13,6 @@ import io.nyala.storage.avro.AvroReader;
 import io.nyala.storage.format.FileReader;
 import io.nyala.storage.orc.OrcReaders;
 import io.nyala.storage.parquet.ParquetReaders;
-import io.nyala.transfer.ConsolePrompter;
 import io.nyala.transfer.TransferFormat;
 import java.io.IOException;
 import java.nio.file.Files;

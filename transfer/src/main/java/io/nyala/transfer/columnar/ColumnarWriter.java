@@ -1,5 +1,6 @@
 package io.nyala.transfer.columnar;
 
+import io.nyala.cli.client.CommandException;
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
@@ -14,7 +15,6 @@ import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.format.OutputCompression;
 import io.nyala.storage.orc.OrcFileWriter;
 import io.nyala.storage.parquet.ParquetTableWriter;
-import io.nyala.transfer.TransferException;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.value.RowWriter;
 import io.nyala.transfer.value.ValueText;
@@ -104,7 +104,7 @@ public final class ColumnarWriter implements RowWriter {
     } else if (format == TransferFormat.AVRO
         && value instanceof TimestampValue time
         && time.nanos() % NANOS_PER_MILLI != 0) {
-      throw new TransferException(
+      throw new CommandException(
           "Column "
               + column.name()
               + " has the time "

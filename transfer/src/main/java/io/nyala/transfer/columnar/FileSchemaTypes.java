@@ -1,5 +1,7 @@
 package io.nyala.transfer.columnar;
 
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.ArrayType;
 import io.nyala.spi.type.DataType.DecimalType;
@@ -9,8 +11,6 @@ import io.nyala.spi.type.DataType.UnionType;
 import io.nyala.spi.type.TypeNameParser;
 import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.format.FileField;
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.Printable;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

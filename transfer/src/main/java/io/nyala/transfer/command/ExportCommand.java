@@ -1,12 +1,13 @@
 package io.nyala.transfer.command;
 
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.Printable;
-import io.nyala.transfer.TransferException;
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.LoginOptions;
+import io.nyala.cli.client.Printable;
+import io.nyala.cli.client.QuotedSql;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.server.QueryExport;
-import io.nyala.transfer.server.QuotedSql;
 import io.nyala.transfer.write.ExportFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -126,7 +127,7 @@ final class ExportCommand implements Callable<Integer> {
             .or(() -> TransferFormat.fromFileName(path))
             .orElseThrow(
                 () ->
-                    new TransferException(
+                    new CommandException(
                         "The extension of " + path + " is not a known file format. Add --format"));
     char fieldSeparator = separator != null ? separator : chosen == TransferFormat.TSV ? '\t' : ',';
     ExportFile file =

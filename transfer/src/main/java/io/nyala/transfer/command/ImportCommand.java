@@ -1,12 +1,14 @@
 package io.nyala.transfer.command;
 
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.LoginOptions;
+import io.nyala.cli.client.Printable;
+import io.nyala.cli.client.QuotedSql;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.type.TypeNameParser;
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.Printable;
-import io.nyala.transfer.TransferException;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.columnar.ColumnarWriter;
 import io.nyala.transfer.load.ColumnNames;
@@ -14,7 +16,6 @@ import io.nyala.transfer.load.ImportFiles;
 import io.nyala.transfer.load.ImportPlan;
 import io.nyala.transfer.load.RowPreview;
 import io.nyala.transfer.read.ReadOptions;
-import io.nyala.transfer.server.QuotedSql;
 import io.nyala.transfer.server.TableLoader;
 import io.nyala.transfer.server.TargetLimits;
 import io.nyala.transfer.value.RowWriter;
@@ -135,7 +136,7 @@ final class ImportCommand implements Callable<Integer> {
       TableLoader loader = connection == null ? null : new TableLoader(connection, quotedName);
       List<Column> existing = loader == null ? List.of() : loader.describeColumns();
       if (!existing.isEmpty() && table == null) {
-        throw new TransferException(
+        throw new CommandException(
             "The table "
                 + name
                 + " exists. Add --table "
@@ -194,7 +195,7 @@ final class ImportCommand implements Callable<Integer> {
         (column, text) -> {
           DataType type = TypeNameParser.parse(text);
           if (type.kind() == TypeKind.UNSUPPORTED || type.kind() == TypeKind.VOID) {
-            throw new TransferException(
+            throw new CommandException(
                 Printable.quoted(text)
                     + " in --type is not a SQL type. Use one such as string, bigint or "
                     + "decimal(10,2)");
@@ -243,7 +244,7 @@ final class ImportCommand implements Callable<Integer> {
             try {
               writer.write(row);
             } catch (IOException e) {
-              throw new TransferException(
+              throw new CommandException(
                   "Cannot write the temporary file "
                       + file
                       + ": "
@@ -264,7 +265,7 @@ final class ImportCommand implements Callable<Integer> {
                 ? "Overwrite the table " + name + " with " + rows + "?"
                 : "Append " + rows + " to the table " + name + "?";
     if (!skipsConfirmation && !console.confirm(question)) {
-      throw new TransferException("Nothing was imported");
+      throw new CommandException("Nothing was imported");
     }
   }
 
@@ -287,7 +288,7 @@ final class ImportCommand implements Callable<Integer> {
       return "Appended " + rows + " to the table " + name + ".";
     } catch (SQLException e) {
       if (!loader.isConnected()) {
-        throw new TransferException(
+        throw new CommandException(
             e.getMessage()
                 + ". The table "
                 + name
@@ -295,7 +296,7 @@ final class ImportCommand implements Callable<Integer> {
             e);
       }
       if (e.getErrorCode() == ACCESS_DENIED_ERROR_CODE && login.isSandboxDefaultUser()) {
-        throw new TransferException(e.getMessage() + ". In the sandbox, add --principal etl", e);
+        throw new CommandException(e.getMessage() + ". In the sandbox, add --principal etl", e);
       }
       throw e;
     }

@@ -1,5 +1,7 @@
 package io.nyala.transfer.command;
 
+import io.nyala.cli.client.ClientRunner;
+
 /** Starts {@code nyala import} or {@code nyala export}. The first argument selects the command. */
 public final class TransferMain {
   static final ClientRunner RUNNER =

@@ -1,7 +1,6 @@
 /**
- * Defines the commands {@code nyala import}, {@code nyala export}, {@code nyala hdfs} and {@code
- * nyala replay save}, with their options and their login. Read {@link
- * io.nyala.transfer.command.TransferMain} first.
+ * Defines the commands {@code nyala import} and {@code nyala export}, with their options. Read
+ * {@link io.nyala.transfer.command.TransferMain} first.
  */
 @NullMarked
 package io.nyala.transfer.command;

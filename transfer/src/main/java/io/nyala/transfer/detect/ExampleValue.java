@@ -1,6 +1,6 @@
 package io.nyala.transfer.detect;
 
-import io.nyala.transfer.Printable;
+import io.nyala.cli.client.Printable;
 import io.nyala.transfer.value.Cell;
 import org.jspecify.annotations.Nullable;
 

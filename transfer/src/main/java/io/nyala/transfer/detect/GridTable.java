@@ -1,8 +1,8 @@
 package io.nyala.transfer.detect;
 
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.Printable;
-import io.nyala.transfer.TransferException;
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import io.nyala.transfer.read.CellGrid;
 import io.nyala.transfer.read.CellTable;
 import io.nyala.transfer.read.RawRow;
@@ -181,7 +181,7 @@ public final class GridTable implements CellTable {
     }
   }
 
-  private TransferException fieldCountError(RawRow row, RawRow model, String advice) {
+  private CommandException fieldCountError(RawRow row, RawRow model, String advice) {
     return console.error(
         "The row in "
             + row.describe()

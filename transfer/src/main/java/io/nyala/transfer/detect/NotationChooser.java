@@ -1,6 +1,6 @@
 package io.nyala.transfer.detect;
 
-import io.nyala.transfer.ConsolePrompter;
+import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.DateOrder;

@@ -1,8 +1,8 @@
 package io.nyala.transfer.detect;
 
+import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.transfer.ConsolePrompter;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;

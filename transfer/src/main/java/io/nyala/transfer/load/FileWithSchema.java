@@ -1,9 +1,9 @@
 package io.nyala.transfer.load;
 
+import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.type.DataType;
-import io.nyala.transfer.ConsolePrompter;
 import io.nyala.transfer.columnar.ColumnarFile;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.CellConverter;

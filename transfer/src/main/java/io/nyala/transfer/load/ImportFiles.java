@@ -1,8 +1,8 @@
 package io.nyala.transfer.load;
 
-import io.nyala.transfer.ConsolePrompter;
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.transfer.ScratchDirectory;
-import io.nyala.transfer.TransferException;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.columnar.ColumnarFile;
 import io.nyala.transfer.detect.GridTable;
@@ -79,7 +79,7 @@ public final class ImportFiles implements Closeable {
   static void runReadStep(ConsolePrompter console, ReadStep step) {
     try {
       step.run();
-    } catch (TransferException e) {
+    } catch (CommandException e) {
       throw e;
     } catch (AccessDeniedException e) {
       throw console.error("You have no permission to read the file");
@@ -88,7 +88,7 @@ public final class ImportFiles implements Closeable {
           e instanceof EOFException
               ? "it ends too early"
               : Objects.requireNonNullElse(e.getMessage(), e.toString());
-      TransferException error =
+      CommandException error =
           console.error(
               "The file cannot be read: "
                   + reason

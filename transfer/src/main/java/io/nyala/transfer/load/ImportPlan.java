@@ -1,11 +1,11 @@
 package io.nyala.transfer.load;
 
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.transfer.Printable;
-import io.nyala.transfer.TransferException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -51,7 +51,7 @@ public final class ImportPlan {
     for (String name :
         Stream.concat(choices.types().keySet().stream(), choices.skipped().stream()).toList()) {
       if (!names.contains(name)) {
-        throw new TransferException(
+        throw new CommandException(
             "An option names the column "
                 + Printable.quoted(name)
                 + ", but the columns are "
@@ -60,7 +60,7 @@ public final class ImportPlan {
     }
     names.removeAll(choices.skipped());
     if (names.isEmpty()) {
-      throw new TransferException("There are no columns to import");
+      throw new CommandException("There are no columns to import");
     }
     for (String name : names) {
       columns.put(
@@ -161,7 +161,7 @@ public final class ImportPlan {
               .toList();
     }
     if (matches.size() != 1) {
-      throw new TransferException(
+      throw new CommandException(
           "The table has no column "
               + name
               + "; its columns are "
@@ -171,7 +171,7 @@ public final class ImportPlan {
     }
     Column column = matches.get(0);
     if (!choices.types().getOrDefault(name, column.type()).equals(column.type())) {
-      throw new TransferException(
+      throw new CommandException(
           "Column "
               + name
               + " of the table has the type "

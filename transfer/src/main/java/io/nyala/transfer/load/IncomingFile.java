@@ -1,9 +1,9 @@
 package io.nyala.transfer.load;
 
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.type.DataType;
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.Printable;
-import io.nyala.transfer.TransferException;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.CellConverter;
 import io.nyala.transfer.value.Notation;
@@ -57,7 +57,7 @@ interface IncomingFile {
    * Returns the error for a value that does not fit its column's type. {@code unit} ("line" or
    * "row") and {@code position} locate the value in the file.
    */
-  default TransferException typeMismatchError(
+  default CommandException typeMismatchError(
       String text, ColumnMapping mapping, String unit, long position, IllegalArgumentException e) {
     return fileConsole()
         .error(

@@ -1,7 +1,7 @@
 package io.nyala.transfer.load;
 
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.catalog.Column;
-import io.nyala.transfer.Printable;
 import io.nyala.transfer.value.ValueText;
 import java.util.ArrayList;
 import java.util.Arrays;

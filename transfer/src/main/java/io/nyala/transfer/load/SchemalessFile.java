@@ -1,8 +1,8 @@
 package io.nyala.transfer.load;
 
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.type.DataType;
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.Printable;
 import io.nyala.transfer.detect.TableProfile;
 import io.nyala.transfer.read.CellTable;
 import io.nyala.transfer.read.ReadOptions;

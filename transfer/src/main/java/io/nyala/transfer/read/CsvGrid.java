@@ -2,7 +2,7 @@ package io.nyala.transfer.read;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
-import io.nyala.transfer.TransferException;
+import io.nyala.cli.client.CommandException;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.FormulaGuard;
@@ -134,7 +134,7 @@ public final class CsvGrid implements CellGrid {
         : (int) (text + ".").lines().count() - 1;
   }
 
-  private TransferException syntaxError(long line, CsvParseException e) {
+  private CommandException syntaxError(long line, CsvParseException e) {
     Throwable cause = e.getCause() == null ? e : e.getCause();
     return file.fileConsole()
         .error(

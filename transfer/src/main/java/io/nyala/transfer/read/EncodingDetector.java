@@ -2,8 +2,8 @@ package io.nyala.transfer.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.Printable;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.nyala.transfer.read;
 
-import io.nyala.transfer.ConsolePrompter;
+import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.transfer.ScratchDirectory;
 import io.nyala.transfer.TransferFormat;
 import java.io.BufferedInputStream;

@@ -7,9 +7,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.Printable;
-import io.nyala.transfer.TransferException;
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.value.Cell;
 import java.io.IOException;
@@ -240,7 +240,7 @@ public final class JsonRows implements CellTable {
     return text.toString();
   }
 
-  private TransferException syntaxError(JsonProcessingException e) {
+  private CommandException syntaxError(JsonProcessingException e) {
     String place = e.getLocation() == null ? "The file" : "Line " + e.getLocation().getLineNr();
     String reason =
         e.getOriginalMessage().replaceAll("(?s) \\((start marker|for \\w+ starting) at .*", "");

@@ -1,6 +1,6 @@
 package io.nyala.transfer.read;
 
-import io.nyala.transfer.Printable;
+import io.nyala.cli.client.Printable;
 import io.nyala.transfer.value.Cell;
 import java.util.List;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.nyala.transfer.read;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.Printable;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.nyala.transfer.read;
 
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.Printable;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.ValueText;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.nyala.transfer.read;
 
-import io.nyala.transfer.ConsolePrompter;
+import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.transfer.value.Cell;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,5 +1,8 @@
 package io.nyala.transfer.server;
 
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.QuotedSql;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.type.DataType;
@@ -7,8 +10,6 @@ import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.type.TypeNameParser;
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.TransferException;
 import io.nyala.transfer.value.CellConverter;
 import io.nyala.transfer.value.ValueText;
 import io.nyala.transfer.write.ExportFile;
@@ -167,7 +168,7 @@ public final class QueryExport {
    */
   static TimestampValue toInstant(ZonedDateTime time) {
     if (!time.withEarlierOffsetAtOverlap().equals(time.withLaterOffsetAtOverlap())) {
-      throw new TransferException(
+      throw new CommandException(
           "The time "
               + ValueText.of(time.toLocalDateTime())
               + " occurs twice in "

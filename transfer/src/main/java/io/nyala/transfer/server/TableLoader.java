@@ -1,9 +1,10 @@
 package io.nyala.transfer.server;
 
+import io.nyala.cli.client.ProgressBar;
+import io.nyala.cli.client.QuotedSql;
 import io.nyala.jdbc.LocalLoad;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.TypeNameParser;
-import io.nyala.transfer.ProgressBar;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.nyala.transfer.server;
 
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
@@ -7,8 +9,6 @@ import io.nyala.spi.type.TimestampValue;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.text.check.TextStorabilityCheck;
-import io.nyala.transfer.Printable;
-import io.nyala.transfer.TransferException;
 import io.nyala.transfer.value.ValueText;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -168,8 +168,8 @@ public final class TargetLimits {
     }
   }
 
-  private static TransferException refusalError(Column column, String text, String problem) {
-    return new TransferException(
+  private static CommandException refusalError(Column column, String text, String problem) {
+    return new CommandException(
         "Column "
             + column.name()
             + ": "

@@ -1,8 +1,7 @@
 /**
  * The SQL that imports and exports send through the JDBC driver. Every name is quoted by {@link
- * io.nyala.transfer.server.QuotedSql}, and no value of a file becomes part of a statement. Read
- * {@link io.nyala.transfer.server.TableLoader} and {@link io.nyala.transfer.server.QueryExport}
- * first.
+ * io.nyala.cli.client.QuotedSql}, and no value of a file becomes part of a statement. Read {@link
+ * io.nyala.transfer.server.TableLoader} and {@link io.nyala.transfer.server.QueryExport} first.
  */
 @NullMarked
 package io.nyala.transfer.server;

@@ -1,5 +1,6 @@
 package io.nyala.transfer.value;
 
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.ArrayType;
@@ -10,7 +11,6 @@ import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.DataType.VarcharType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.transfer.Printable;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;

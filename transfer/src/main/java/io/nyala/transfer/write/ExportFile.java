@@ -1,11 +1,11 @@
 package io.nyala.transfer.write;
 
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.transfer.ConsolePrompter;
 import io.nyala.transfer.ScratchDirectory;
-import io.nyala.transfer.TransferException;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.columnar.ColumnarWriter;
 import io.nyala.transfer.value.RowWriter;
@@ -46,22 +46,22 @@ public record ExportFile(
   /** Checks the target path and the format, before the query runs. */
   public void requireWritable() {
     if (Files.exists(path) && !Files.isRegularFile(path)) {
-      throw new TransferException(path + " is not a regular file. Give the name of a file");
+      throw new CommandException(path + " is not a regular file. Give the name of a file");
     }
     if (!overwrites && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       throw existsError();
     }
     if (!Files.isDirectory(path.toAbsolutePath().getParent())) {
-      throw new TransferException("The directory of " + path + " does not exist. Create it first");
+      throw new CommandException("The directory of " + path + " does not exist. Create it first");
     }
     if (TransferFormat.hasGzipExtension(path) && !format.isText()) {
-      throw new TransferException(
+      throw new CommandException(
           "Only CSV, TSV and JSON can be written with gzip. Remove .gz from " + path);
     }
   }
 
-  private TransferException existsError() {
-    return new TransferException(path + " exists. Add --overwrite to replace it");
+  private CommandException existsError() {
+    return new CommandException(path + " exists. Add --overwrite to replace it");
   }
 
   /** Writes all rows and returns their number. After an error, an existing file is unchanged. */

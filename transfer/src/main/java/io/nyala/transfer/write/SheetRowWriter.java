@@ -1,11 +1,11 @@
 package io.nyala.transfer.write;
 
+import io.nyala.cli.client.CommandException;
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.transfer.Printable;
-import io.nyala.transfer.TransferException;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.value.FormulaGuard;
 import io.nyala.transfer.value.RowWriter;
@@ -93,8 +93,8 @@ final class SheetRowWriter implements RowWriter {
     return style;
   }
 
-  private static TransferException tooLargeError(String limit) {
-    return new TransferException(
+  private static CommandException tooLargeError(String limit) {
+    return new CommandException(
         "A sheet in this format holds at most "
             + limit
             + ". Export less data, or use another format");

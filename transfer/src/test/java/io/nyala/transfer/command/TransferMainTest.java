@@ -3,9 +3,10 @@ package io.nyala.transfer.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nyala.transfer.ConsolePrompter;
-import io.nyala.transfer.ProgressBar;
-import io.nyala.transfer.server.QuotedSql;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.LoginOptions;
+import io.nyala.cli.client.ProgressBar;
+import io.nyala.cli.client.QuotedSql;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

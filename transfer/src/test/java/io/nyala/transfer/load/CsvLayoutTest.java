@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.cli.client.CommandException;
 import io.nyala.transfer.ImportResult;
-import io.nyala.transfer.TransferException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,7 +35,7 @@ class CsvLayoutTest {
 
   private void assertRefused(String text, String... messageParts) {
     assertThatThrownBy(() -> ImportResult.of(file(text)))
-        .isInstanceOf(TransferException.class)
+        .isInstanceOf(CommandException.class)
         .hasMessageContainingAll(messageParts);
   }
 

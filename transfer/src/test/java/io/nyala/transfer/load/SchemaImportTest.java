@@ -3,9 +3,9 @@ package io.nyala.transfer.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.cli.client.CommandException;
 import io.nyala.spi.catalog.Column;
 import io.nyala.transfer.ImportResult;
-import io.nyala.transfer.TransferException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -107,7 +107,7 @@ class SchemaImportTest {
         Files.writeString(
             directory.resolve(parts[0]), parts[1] + "\0\0\0cut off", StandardCharsets.ISO_8859_1);
     assertThatThrownBy(() -> ImportResult.of(file))
-        .isInstanceOf(TransferException.class)
+        .isInstanceOf(CommandException.class)
         .hasMessageContaining(parts[0] + ": The file cannot be read");
   }
 

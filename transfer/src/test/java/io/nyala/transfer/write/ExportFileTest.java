@@ -3,10 +3,10 @@ package io.nyala.transfer.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.ProgressBar;
 import io.nyala.spi.catalog.Column;
-import io.nyala.transfer.ConsolePrompter;
 import io.nyala.transfer.ImportResult;
-import io.nyala.transfer.ProgressBar;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.CellConverter;

@@ -1,7 +1,8 @@
 package io.nyala.sandbox.control;
 
-import io.nyala.sandbox.control.addon.AddOnDirectory;
-import io.nyala.sandbox.control.archive.ClassArchive;
+import io.nyala.cli.HomeDirectory;
+import io.nyala.cli.addon.AddOnDirectory;
+import io.nyala.cli.archive.ClassArchive;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

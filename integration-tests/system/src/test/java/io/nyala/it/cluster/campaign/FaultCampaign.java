@@ -1,5 +1,6 @@
 package io.nyala.it.cluster.campaign;
 
+import io.nyala.cli.HomeDirectory;
 import io.nyala.it.cluster.ClusterTopology;
 import io.nyala.it.cluster.NamespaceCluster;
 import io.nyala.it.cluster.fault.FaultKinds;
@@ -10,7 +11,6 @@ import io.nyala.it.cluster.load.MixedLoad;
 import io.nyala.it.cluster.load.ObservedCall;
 import io.nyala.it.cluster.load.Violation;
 import io.nyala.it.cluster.load.Violation.Promise;
-import io.nyala.sandbox.control.HomeDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

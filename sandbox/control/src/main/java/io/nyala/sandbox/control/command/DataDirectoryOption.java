@@ -1,5 +1,6 @@
 package io.nyala.sandbox.control.command;
 
+import io.nyala.cli.command.SandboxDirectoryOption;
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxLayout;

@@ -1,5 +1,7 @@
 package io.nyala.sandbox.control.command;
 
+import io.nyala.cli.command.RunningSandbox;
+import io.nyala.cli.command.SandboxPlugin;
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxLayout;

@@ -1,5 +1,8 @@
 package io.nyala.sandbox.control.command;
 
+import io.nyala.cli.command.RunningSandbox;
+import io.nyala.cli.command.SandboxDirectoryOption;
+import io.nyala.cli.command.SandboxPlugin;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

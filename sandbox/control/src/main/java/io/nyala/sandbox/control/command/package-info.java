@@ -1,7 +1,7 @@
 /**
- * The command line of the sandbox, which {@code bin/nyala} starts. Only options, output and exit
- * codes belong here; the work is done by {@code io.nyala.sandbox.control}. Read {@link
- * io.nyala.sandbox.control.command.NyalaCommand} first.
+ * The commands of the sandbox. Only options, output and exit codes belong here; the work is done by
+ * {@code io.nyala.sandbox.control}. Read {@link io.nyala.sandbox.control.command.SandboxCommand}
+ * first.
  */
 @NullMarked
 package io.nyala.sandbox.control.command;

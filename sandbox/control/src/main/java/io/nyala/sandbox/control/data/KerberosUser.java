@@ -1,6 +1,6 @@
 package io.nyala.sandbox.control.data;
 
-import io.nyala.sandbox.control.JdkKerberos;
+import io.nyala.cli.JdkKerberos;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import java.io.IOException;

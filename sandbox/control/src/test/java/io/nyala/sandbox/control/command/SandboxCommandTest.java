@@ -2,6 +2,8 @@ package io.nyala.sandbox.control.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.cli.command.NyalaCommand;
+import io.nyala.cli.command.SandboxPlugin;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import java.io.PrintWriter;
 import java.io.StringWriter;

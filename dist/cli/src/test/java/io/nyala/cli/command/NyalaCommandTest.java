@@ -1,0 +1,55 @@
+package io.nyala.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+final class NyalaCommandTest {
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+  private final CommandLine command =
+      NyalaCommand.commandLine()
+          .setOut(new PrintWriter(out, true))
+          .setErr(new PrintWriter(err, true));
+
+  @ParameterizedTest
+  @ValueSource(strings = {"add", "drain", "web", "beeline", "hdfs", "prepare", "version"})
+  void everyCommandHasHelp(String name) {
+    assertThat(command.execute((name + " --help").split(" "))).isZero();
+    assertThat(out.toString()).startsWith("Usage: nyala " + name);
+    assertThat(err.toString()).isEmpty();
+  }
+
+  /** Beeline would drop the whole text, or its last quote. */
+  @Test
+  void aTextForBeelineBeginsWithItsStatementAndKeepsItsQuotes() {
+    assertThat(
+            BeelineCommand.workAroundInlineSqlBugs(
+                List.of("-e", "-- one\n\n  -- two\nselect 1; -- three\nselect 2", "-f", "-- x\n")))
+        .containsExactly("-e", "select 1; -- three\nselect 2", "-f", "-- x\n");
+    assertThat(BeelineCommand.workAroundInlineSqlBugs(List.of("-e", "select '-- x\n'")))
+        .containsExactly("-e", "select '-- x\n'");
+    assertThat(BeelineCommand.workAroundInlineSqlBugs(List.of("-e", "select \"x\"")))
+        .containsExactly("-e", "select \"x\" ");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "hdfs balancer | Unknown tool 'balancer'",
+        "hdfs --conf missing dfs -ls -h | The directory missing has no file core-site.xml",
+        "hdfs --conf missing --principal admin dfs -ls | apply only to the sandbox"
+      })
+  void aWrongCallOfAHadoopToolNamesTheCause(String line, String cause) {
+    assertThat(command.execute(line.split(" "))).isEqualTo(2);
+    assertThat(err.toString()).contains(cause);
+  }
+}

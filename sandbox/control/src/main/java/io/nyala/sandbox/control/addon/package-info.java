@@ -1,9 +1,0 @@
-/**
- * Installs add-ons: optional sets of jars, such as the connector for S3, that are not part of the
- * distribution. The command line is in the sibling package {@code command}. Read {@link
- * io.nyala.sandbox.control.addon.AddOnDirectory} first.
- */
-@NullMarked
-package io.nyala.sandbox.control.addon;
-
-import org.jspecify.annotations.NullMarked;

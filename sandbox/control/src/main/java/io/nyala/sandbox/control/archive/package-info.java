@@ -1,9 +1,0 @@
-/**
- * Creates the archives for class data sharing, with which JVMs start faster, and tells how a JVM
- * uses them. The command line is in the sibling package {@code command}. Read {@link
- * io.nyala.sandbox.control.archive.ClassArchive} first.
- */
-@NullMarked
-package io.nyala.sandbox.control.archive;
-
-import org.jspecify.annotations.NullMarked;
