@@ -12,18 +12,16 @@ import io.nyala.spi.function.WorkerMessage.Kind;
 import io.nyala.spi.plan.ExpressionCodec;
 import io.nyala.spi.plan.UserFunctionCodec;
 import io.nyala.spi.process.DaemonThreads;
+import io.nyala.spi.security.Sha256;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.wire.WireReader;
 import io.nyala.spi.wire.WireWriter;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -283,7 +281,7 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
     List<byte[]> contents = new ArrayList<>();
     for (FunctionResource resource : resources) {
       byte[] content = readJar(resource.uri());
-      if (!sha256Hex(content).equals(resource.digest())) {
+      if (!Sha256.hex(content).equals(resource.digest())) {
         throw FunctionProcess.userFunctionError(
             "The jar " + resource.uri() + " has changed since the query began; run the query again",
             null);
@@ -313,15 +311,7 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
    * @throws NyalaException USER_FUNCTION_FAILED if the jar cannot be read
    */
   public FunctionResource resolveWithDigest(String uri) {
-    return new FunctionResource(uri, sha256Hex(readJar(uri)));
-  }
-
-  private static String sha256Hex(byte[] content) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return new FunctionResource(uri, Sha256.hex(readJar(uri)));
   }
 
   /**

@@ -190,12 +190,7 @@ final class ImportSource {
   }
 
   private static StorageFormat withoutSchemaUrl(StorageFormat format) {
-    return new StorageFormat(
-        format.kind(),
-        format.inputFormat(),
-        format.outputFormat(),
-        format.serdeLibrary(),
-        withoutSchemaUrl(format.serdeProperties()));
+    return format.withSerdeProperties(withoutSchemaUrl(format.serdeProperties()));
   }
 
   /**

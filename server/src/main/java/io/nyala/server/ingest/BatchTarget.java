@@ -9,7 +9,6 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.StorageFormat;
-import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -88,19 +87,7 @@ record BatchTarget(TableSnapshot table, InsertRules rules) {
         new TableName(table.name().database(), table.name().table() + SOURCE_TABLE_NAME_SUFFIX);
     FilesAsTable source =
         new FilesAsTable(
-            new TableSnapshot(
-                name,
-                TableKind.EXTERNAL_TABLE,
-                "",
-                file,
-                JSON_LINES,
-                sourceColumns,
-                List.of(),
-                Optional.empty(),
-                Map.of(),
-                Optional.empty(),
-                0),
-            List.of(file));
+            TableSnapshot.ofFiles(name, file, JSON_LINES, sourceColumns, Map.of()), List.of(file));
     return new BatchInsert(
         table,
         "INSERT INTO %s (%s) SELECT %s FROM %s"

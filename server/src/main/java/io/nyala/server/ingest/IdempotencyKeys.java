@@ -2,7 +2,7 @@ package io.nyala.server.ingest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.nyala.server.ingest.rows.BatchBody;
+import io.nyala.spi.security.Sha256;
 import io.nyala.storage.marks.WriteMarks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ final class IdempotencyKeys {
   }
 
   private static String digest(String text) {
-    return encodeDigest(BatchBody.newSha256Digest().digest(text.getBytes(UTF_8)));
+    return encodeDigest(Sha256.newDigest().digest(text.getBytes(UTF_8)));
   }
 
   /**

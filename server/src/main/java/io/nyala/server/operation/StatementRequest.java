@@ -7,10 +7,10 @@ import io.nyala.server.session.CallOrder;
 import io.nyala.server.session.Session;
 import io.nyala.server.upload.UploadChunk;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
@@ -118,12 +118,7 @@ public record StatementRequest(
 
   /** Returns a short digest that is equal for a request and its retry. */
   public String digest() {
-    MessageDigest digest;
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("The Java runtime lacks SHA-256", e);
-    }
+    MessageDigest digest = Sha256.newDigest();
     addToDigest(digest, callNumber + " " + async + " " + timeout);
     addToDigest(digest, text);
     new TreeMap<>(settings)

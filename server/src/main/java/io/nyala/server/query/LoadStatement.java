@@ -25,7 +25,6 @@ import io.nyala.server.write.WriteRunner.TargetFill;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableCapability;
-import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
@@ -379,18 +378,8 @@ final class LoadStatement {
           .forEach(parameter -> parameters.put(parameter.getKey(), parameter.getValue()));
     }
     return new FilesAsTable(
-        new TableSnapshot(
-            sourceTableName(),
-            TableKind.EXTERNAL_TABLE,
-            "",
-            sourcePaths.get(0),
-            format,
-            columnsInFiles(),
-            List.of(),
-            Optional.empty(),
-            parameters,
-            Optional.empty(),
-            0),
+        TableSnapshot.ofFiles(
+            sourceTableName(), sourcePaths.get(0), format, columnsInFiles(), parameters),
         removesSourceFiles
             ? sourceListing.files().stream().map(SourceFile::path).toList()
             : sourcePaths);

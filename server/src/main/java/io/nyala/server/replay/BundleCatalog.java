@@ -43,7 +43,7 @@ final class BundleCatalog implements CatalogSnapshot {
 
   @Override
   public List<PartitionSnapshot> partitions(TableSnapshot table) {
-    return List.of(new PartitionSnapshot("", List.of(), "", table.storage(), Map.of()));
+    return List.of(PartitionSnapshot.ofFormat(table.storage()));
   }
 
   @Override

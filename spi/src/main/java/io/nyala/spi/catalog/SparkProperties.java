@@ -88,12 +88,7 @@ public final class SparkProperties {
   public static StorageFormat withoutPath(StorageFormat format) {
     Map<String, String> properties = new HashMap<>(format.serdeProperties());
     properties.keySet().removeIf(SparkProperties::isPathKey);
-    return new StorageFormat(
-        format.kind(),
-        format.inputFormat(),
-        format.outputFormat(),
-        format.serdeLibrary(),
-        properties);
+    return format.withSerdeProperties(properties);
   }
 
   /**

@@ -33,7 +33,11 @@ public record StorageFormat(
   public StorageFormat withTableParameters(Map<String, String> tableParameters) {
     Map<String, String> all = new HashMap<>(serdeProperties);
     all.putAll(tableParameters);
-    return new StorageFormat(kind, inputFormat, outputFormat, serdeLibrary, all);
+    return withSerdeProperties(all);
+  }
+
+  public StorageFormat withSerdeProperties(Map<String, String> changed) {
+    return new StorageFormat(kind, inputFormat, outputFormat, serdeLibrary, changed);
   }
 
   /** The file formats. Each supported format has its own reader. */

@@ -71,6 +71,29 @@ public record TableSnapshot(
   }
 
   /**
+   * Describes files that are not in the catalog as an unpartitioned plain table without an owner.
+   */
+  public static TableSnapshot ofFiles(
+      TableName name,
+      String location,
+      StorageFormat storage,
+      List<Column> columns,
+      Map<String, String> parameters) {
+    return new TableSnapshot(
+        name,
+        TableKind.EXTERNAL_TABLE,
+        "",
+        location,
+        storage,
+        columns,
+        List.of(),
+        Optional.empty(),
+        parameters,
+        Optional.empty(),
+        0);
+  }
+
+  /**
    * Returns whether this is a virtual view, which is defined by a query and stores no rows. A
    * materialized view stores rows and is read like a table, so this returns false for it.
    */

@@ -2,16 +2,11 @@ package io.nyala.storage.commit;
 
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
-import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.nyala.spi.security.Sha256;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Represents the target of INSERT OVERWRITE DIRECTORY as a table. Locks and commit records identify
@@ -30,40 +25,16 @@ public final class DirectoryTarget {
    */
   public static TableSnapshot asTableSnapshot(
       String location, StorageFormat storage, List<Column> columns) {
-    return new TableSnapshot(
-        pseudoTableName(location),
-        TableKind.EXTERNAL_TABLE,
-        "",
-        location,
-        storage,
-        columns,
-        List.of(),
-        Optional.empty(),
-        Map.of(),
-        Optional.empty(),
-        0);
+    return TableSnapshot.ofFiles(pseudoTableName(location), location, storage, columns, Map.of());
   }
 
   /** Returns the table name that stands for a directory in locks and commit records. */
   public static TableName pseudoTableName(String location) {
-    return new TableName(PSEUDO_DATABASE_NAME, digest(location));
+    // The path itself cannot be the name: the metastore limits the length of table names in locks.
+    return new TableName(PSEUDO_DATABASE_NAME, Sha256.hex(location));
   }
 
   public static boolean isDirectoryTarget(TableName name) {
     return name.database().equals(PSEUDO_DATABASE_NAME);
-  }
-
-  /**
-   * Returns a digest of the path. The path itself cannot serve as the table name, because the
-   * metastore limits the length of table names in locks.
-   */
-  private static String digest(String location) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(location.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -2,10 +2,10 @@ package io.nyala.storage.hdfs;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,7 +54,7 @@ public final class FileDigests {
 
   private String compute(Path path) {
     try (InputStream in = hdfs.open(path.toString())) {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      MessageDigest digest = Sha256.newDigest();
       byte[] buffer = new byte[BUFFER_BYTES];
       int read = in.read(buffer);
       while (read >= 0) {
@@ -64,8 +64,6 @@ public final class FileDigests {
       return HexFormat.of().formatHex(digest.digest());
     } catch (IOException e) {
       throw HdfsAccess.storageError("read", path, e);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.nyala.storage.merge;
 
+import io.nyala.spi.security.Sha256;
 import io.nyala.storage.partition.DataFile;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -73,7 +74,7 @@ abstract class BlockFileConcatenator implements FileConcatenator {
   @Override
   public final Optional<List<Object>> compatibilityKey(DataFile file) throws IOException {
     try (DataInputStream in = open(file)) {
-      return Optional.of(List.of(MergeContext.sha256Hex(readHeader(in))));
+      return Optional.of(List.of(Sha256.hex(readHeader(in))));
     }
   }
 

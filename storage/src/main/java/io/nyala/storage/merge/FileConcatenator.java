@@ -12,7 +12,8 @@ interface FileConcatenator {
   /**
    * Returns a key made of everything that determines how the file's bytes are read, such as its
    * schema and codec. Only files with equal keys can be concatenated. Returns empty if the file
-   * cannot be concatenated with any other file.
+   * cannot be concatenated with any other file. To save memory, a key holds the digest of a file
+   * header or footer instead of its bytes.
    */
   Optional<List<Object>> compatibilityKey(DataFile file) throws IOException;
 

@@ -8,9 +8,6 @@ import io.nyala.storage.hdfs.HdfsOutput;
 import io.nyala.storage.hdfs.IoPools;
 import io.nyala.storage.partition.DataFile;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.Path;
@@ -37,20 +34,5 @@ record MergeContext(
 
   MergeContext withMemory(MemoryContext account) {
     return new MergeContext(hdfs, config, pools, account, cancellation);
-  }
-
-  /**
-   * Returns the SHA-256 digest of the bytes, in hexadecimal. A {@link
-   * FileConcatenator#compatibilityKey} holds this digest instead of a whole file header or footer,
-   * to save memory.
-   */
-  static String sha256Hex(byte[] bytes) {
-    try {
-      MessageDigest sha = MessageDigest.getInstance("SHA-256");
-      sha.update(bytes);
-      return HexFormat.of().formatHex(sha.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("The JDK does not provide the required algorithm SHA-256", e);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.nyala.storage.merge;
 
+import io.nyala.spi.security.Sha256;
 import io.nyala.storage.partition.DataFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -69,7 +70,7 @@ final class ParquetConcatenator implements FileConcatenator {
     if (footer.isSetKey_value_metadata()) {
       footer.getKey_value_metadata().sort(Comparator.comparing(KeyValue::getKey));
     }
-    return Optional.of(List.of(MergeContext.sha256Hex(encode(footer))));
+    return Optional.of(List.of(Sha256.hex(encode(footer))));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.nyala.storage.merge;
 
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.security.Sha256;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.text.LineScanner;
 import io.nyala.storage.text.TextCompression;
@@ -89,7 +90,7 @@ final class TextConcatenator implements FileConcatenator {
           return Optional.empty();
         }
         if (i < headerLineCount) {
-          key.add(MergeContext.sha256Hex(copyOfLine(lines)));
+          key.add(Sha256.hex(copyOfLine(lines)));
         }
       }
     }

@@ -167,12 +167,7 @@ public final class TableDescription {
   public static TableSnapshot redactedForDisplay(TableSnapshot table, boolean mayReadAllData) {
     StorageFormat format = table.storage();
     return table.withProperties(
-        new StorageFormat(
-            format.kind(),
-            format.inputFormat(),
-            format.outputFormat(),
-            format.serdeLibrary(),
-            redactedForDisplay(format.serdeProperties(), mayReadAllData)),
+        format.withSerdeProperties(redactedForDisplay(format.serdeProperties(), mayReadAllData)),
         redactedForDisplay(table.parameters(), mayReadAllData));
   }
 

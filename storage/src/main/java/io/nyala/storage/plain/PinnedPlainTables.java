@@ -116,13 +116,7 @@ public class PinnedPlainTables implements PinnedTables {
     }
     Map<String, String> properties = new HashMap<>(storage.serdeProperties());
     properties.put(AvroTableSchema.SCHEMA_LITERAL_KEY, schema);
-    return partition.withStorage(
-        new StorageFormat(
-            storage.kind(),
-            storage.inputFormat(),
-            storage.outputFormat(),
-            storage.serdeLibrary(),
-            properties));
+    return partition.withStorage(storage.withSerdeProperties(properties));
   }
 
   protected static void requireReadable(TableSnapshot table, StorageFormat storage) {

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -468,16 +469,10 @@ public final class QuerySnapshot implements CatalogSnapshot {
                         new VersionedFilesKey(table.name(), partition.location(), readsRowIds)))
             .toList();
     catalog.metastore().tablesByLocation().requireOutsideExternalCatalogs(table, missing);
-    List<CompletableFuture<List<TransactionalDataFile>>> listings = new ArrayList<>();
-    for (PartitionSnapshot partition : missing) {
-      Supplier<List<TransactionalDataFile>> listing =
-          () -> versionedFiles(table, partition, visible, transaction, readsRowIds);
-      listings.add(
-          missing.size() > MAX_SEQUENTIAL_LISTINGS
-              ? CompletableFuture.supplyAsync(listing, catalog.executor())
-              : CompletableFuture.completedFuture(listing.get()));
-    }
-    List<List<TransactionalDataFile>> found = awaitAll(listings);
+    List<List<TransactionalDataFile>> found =
+        listAll(
+            missing,
+            partition -> versionedFiles(table, partition, visible, transaction, readsRowIds));
     for (int i = 0; i < found.size(); i++) {
       versionedFiles.put(
           new VersionedFilesKey(table.name(), missing.get(i).location(), readsRowIds),
@@ -604,7 +599,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
       requireCachedSecurityTagsUnchanged(table);
       return found;
     }
-    found = listDirectories(user, table, locations, before);
+    found = listAll(locations, location -> catalog.listings().files(user, table, location, before));
     // Without notifications, the cached tags may be much older than a listing.
     if (catalog.metastore().usesNotifications()
         && recent.wereUsedBefore(user, table, locations, found, before)) {
@@ -630,25 +625,19 @@ public final class QuerySnapshot implements CatalogSnapshot {
         table, () -> catalog.metastore().table(table).map(TableSnapshot::parameters).orElse(null));
   }
 
-  private List<List<DataFile>> listDirectories(
-      String user, TableName table, List<String> locations, PendingCommits commits) {
-    List<CompletableFuture<List<DataFile>>> listings = new ArrayList<>();
-    for (String location : locations) {
-      Supplier<List<DataFile>> listing =
-          () -> catalog.listings().files(user, table, location, commits);
-      listings.add(
-          locations.size() > MAX_SEQUENTIAL_LISTINGS
-              ? CompletableFuture.supplyAsync(listing, catalog.executor())
-              : CompletableFuture.completedFuture(listing.get()));
-    }
-    return awaitAll(listings);
-  }
-
   /**
-   * Waits for all listings. After an interrupt or an error, listings that have not started are
-   * cancelled.
+   * Lists directories, in parallel if there are many. After an interrupt or an error, listings that
+   * have not started are cancelled.
    */
-  private static <T> List<T> awaitAll(List<CompletableFuture<T>> listings) {
+  private <D, T> List<T> listAll(List<D> directories, Function<D, T> lister) {
+    if (directories.size() <= MAX_SEQUENTIAL_LISTINGS) {
+      return directories.stream().map(lister).toList();
+    }
+    List<CompletableFuture<T>> listings = new ArrayList<>();
+    for (D directory : directories) {
+      listings.add(
+          CompletableFuture.supplyAsync(() -> lister.apply(directory), catalog.executor()));
+    }
     List<T> found = new ArrayList<>(listings.size());
     try {
       for (CompletableFuture<T> listing : listings) {

@@ -4,11 +4,11 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.security.Sha256;
 import io.nyala.storage.metastore.model.ReadAffectingParameters;
 import io.nyala.storage.partition.DataFile;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -33,15 +33,9 @@ public final class TableDigest {
    */
   private static final String READ_RULES_VERSION = "3";
 
-  private final MessageDigest sha256;
+  private final MessageDigest sha256 = Sha256.newDigest();
 
   private TableDigest() {
-    try {
-      this.sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(
-          "SHA-256 is not available, although every JDK must provide it", e);
-    }
     add("values", READ_RULES_VERSION);
   }
 

@@ -75,12 +75,7 @@ final class InlineRowSplits {
         0,
         0,
         length,
-        new StorageFormat(
-            format.kind(),
-            format.inputFormat(),
-            format.outputFormat(),
-            format.serdeLibrary(),
-            properties),
+        format.withSerdeProperties(properties),
         List.of(),
         List.of(),
         partition.values(),

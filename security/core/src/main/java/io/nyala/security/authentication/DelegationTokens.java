@@ -2,6 +2,7 @@ package io.nyala.security.authentication;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.Sha256;
 import io.nyala.spi.security.UserIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.OptionalLong;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
@@ -247,19 +247,11 @@ public final class DelegationTokens {
   }
 
   private static String tokenId(TokenIdentifier identifier, byte[] bytes) {
-    return ownerId(identifier.owner()) + "/" + sha256Hex(bytes);
+    return ownerId(identifier.owner()) + "/" + Sha256.hex(bytes);
   }
 
   private static String ownerId(String user) {
-    return sha256Hex(user.getBytes(StandardCharsets.UTF_8)).substring(0, 16);
-  }
-
-  private static String sha256Hex(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("The Java runtime lacks SHA-256", e);
-    }
+    return Sha256.hex(user.getBytes(StandardCharsets.UTF_8)).substring(0, 16);
   }
 
   private byte[] computeMac(byte[] identifier) {

@@ -93,12 +93,7 @@ public final class AvroSchemaColumns {
   static StorageFormat withoutSchemaUrl(StorageFormat storage) {
     Map<String, String> properties = new HashMap<>(storage.serdeProperties());
     properties.remove(AvroTableSchema.SCHEMA_URL_KEY);
-    return new StorageFormat(
-        storage.kind(),
-        storage.inputFormat(),
-        storage.outputFormat(),
-        storage.serdeLibrary(),
-        properties);
+    return storage.withSerdeProperties(properties);
   }
 
   private static List<Column> parseColumns(TableName table, String schemaText) {

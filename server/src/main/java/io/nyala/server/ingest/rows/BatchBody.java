@@ -2,6 +2,7 @@ package io.nyala.server.ingest.rows;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nyala.spi.security.Sha256;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.zip.ZipException;
 import org.eclipse.jetty.http.HttpStatus;
@@ -34,7 +34,7 @@ public final class BatchBody extends Reader {
   private final boolean isGzip;
   private final long maxBytes;
   private final long deadlineNanos;
-  private final MessageDigest digest = newSha256Digest();
+  private final MessageDigest digest = Sha256.newDigest();
   private final CharsetDecoder decoder = UTF_8.newDecoder();
   private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES).flip();
   private final CharBuffer characters = CharBuffer.allocate(BUFFER_BYTES).flip();
@@ -58,14 +58,6 @@ public final class BatchBody extends Reader {
     this.maxBytes = maxBytes;
     this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     digest.update(format.canonicalText().getBytes(UTF_8));
-  }
-
-  public static MessageDigest newSha256Digest() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("The Java runtime lacks SHA-256", e);
-    }
   }
 
   /** Returns the error for a body that is larger than {@code maxBytes}. */

@@ -1,10 +1,9 @@
 package io.nyala.server.takeover.read;
 
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.spi.security.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Computes 64-bit digests with which a coordinator checks that a statement has the same result
@@ -16,13 +15,9 @@ final class Digests {
 
   /** Returns 64 bits of the SHA-256 digest of a text. The result is never 0. */
   static long of(String text) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return ByteBuffer.wrap(digest).getLong() | 1;
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("The Java runtime lacks SHA-256", e);
-    }
+    return ByteBuffer.wrap(Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)))
+            .getLong()
+        | 1;
   }
 
   static long of(ResultSchema schema) {

@@ -2,14 +2,12 @@ package io.nyala.server.web.connect;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.server.web.FileDownload;
+import io.nyala.spi.security.Sha256;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -82,14 +80,6 @@ public final class DriverJar {
             file.getFileName().toString(),
             "application/java-archive",
             ByteBuffer.wrap(content).asReadOnlyBuffer()),
-        sha256(content));
-  }
-
-  private static String sha256(byte[] content) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java runtime must have SHA-256", e);
-    }
+        Sha256.hex(content));
   }
 }

@@ -4,13 +4,10 @@ import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.AccessDecision;
+import io.nyala.spi.security.Sha256;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.session.QueryConstants;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,8 +48,8 @@ public final class AccessDecisions {
         analysisContext.plannerContext().constants().queryId(),
         table.toString(),
         columns.stream().sorted().toList(),
-        policy.rowFilter().map(AccessDecisions::sha256).orElse(""),
-        masks.isEmpty() ? "" : sha256(masks.toString()),
+        policy.rowFilter().map(Sha256::hex).orElse(""),
+        masks.isEmpty() ? "" : Sha256.hex(masks.toString()),
         policyScan,
         analysisContext.plannerContext().catalog().hdfsUser(table),
         policyScan
@@ -96,14 +93,5 @@ public final class AccessDecisions {
         hdfsUser,
         policyVersion,
         query.startTime().plus(LIFETIME).toEpochMilli());
-  }
-
-  private static String sha256(String text) {
-    try {
-      MessageDigest sha = MessageDigest.getInstance("SHA-256");
-      return HexFormat.of().formatHex(sha.digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("This JDK does not provide SHA-256", e);
-    }
   }
 }

@@ -1,9 +1,6 @@
 package io.nyala.security.ranger.policy;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.nyala.spi.security.Sha256;
 
 /**
  * Computes the digest that identifies a row filter in an {@link
@@ -17,16 +14,6 @@ public final class PolicyDigests {
    * empty, which means that there is no filter.
    */
   public static String digestOfRowFilter(String filter) {
-    return filter.isEmpty() ? "" : sha256Hex(filter);
-  }
-
-  private static String sha256Hex(String text) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("The Java runtime lacks SHA-256", e);
-    }
+    return filter.isEmpty() ? "" : Sha256.hex(filter);
   }
 }
