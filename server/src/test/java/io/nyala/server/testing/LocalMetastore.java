@@ -21,6 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsRequest;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsResult;
+import org.apache.hadoop.hive.metastore.api.AddPrimaryKeyRequest;
+import org.apache.hadoop.hive.metastore.api.AllTableConstraintsRequest;
 import org.apache.hadoop.hive.metastore.api.AllTableConstraintsResponse;
 import org.apache.hadoop.hive.metastore.api.AlreadyExistsException;
 import org.apache.hadoop.hive.metastore.api.AlterDataConnectorRequest;
@@ -34,6 +36,7 @@ import org.apache.hadoop.hive.metastore.api.CreateDataConnectorRequest;
 import org.apache.hadoop.hive.metastore.api.CreationMetadata;
 import org.apache.hadoop.hive.metastore.api.DataConnector;
 import org.apache.hadoop.hive.metastore.api.Database;
+import org.apache.hadoop.hive.metastore.api.DropConstraintRequest;
 import org.apache.hadoop.hive.metastore.api.DropDataConnectorRequest;
 import org.apache.hadoop.hive.metastore.api.DropPartitionsRequest;
 import org.apache.hadoop.hive.metastore.api.DropPartitionsResult;
@@ -61,6 +64,8 @@ import org.apache.hadoop.hive.metastore.api.Partition;
 import org.apache.hadoop.hive.metastore.api.PartitionsStatsRequest;
 import org.apache.hadoop.hive.metastore.api.PartitionsStatsResult;
 import org.apache.hadoop.hive.metastore.api.SQLAllTableConstraints;
+import org.apache.hadoop.hive.metastore.api.SQLPrimaryKey;
+import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.hadoop.hive.metastore.api.TableMeta;
 import org.apache.hadoop.hive.metastore.api.TableStatsRequest;
@@ -98,6 +103,7 @@ public final class LocalMetastore implements AutoCloseable {
   private final Map<String, Runnable> actionsBeforeCalls = new ConcurrentHashMap<>();
   private final TServerSocket socket;
   private final TThreadPoolServer server;
+  private final List<SQLPrimaryKey> primaryKeys = new ArrayList<>();
   private long lastTableId;
 
   /**
@@ -235,8 +241,17 @@ public final class LocalMetastore implements AutoCloseable {
               .filter(table -> table.getTableType().equals("MATERIALIZED_VIEW"))
               .toList();
       case "get_function" -> throw new NoSuchObjectException("no function " + arguments[1]);
-      case "get_all_table_constraints" ->
-          new AllTableConstraintsResponse(new SQLAllTableConstraints());
+      case "get_all_table_constraints" -> {
+        AllTableConstraintsRequest asked = (AllTableConstraintsRequest) arguments[0];
+        SQLAllTableConstraints all = new SQLAllTableConstraints();
+        primaryKeys.stream()
+            .filter(
+                key ->
+                    key.getTable_db().equals(asked.getDbName())
+                        && key.getTable_name().equals(asked.getTblName()))
+            .forEach(all::addToPrimaryKeys);
+        yield new AllTableConstraintsResponse(all);
+      }
       case "getMetaConf" -> arguments[0];
       case "get_all_tables" -> of((String) arguments[0]).stream().map(Table::getTableName).toList();
       case "get_table_meta" ->
@@ -322,6 +337,13 @@ public final class LocalMetastore implements AutoCloseable {
   private Object change(String call, Object... arguments) throws TException {
     switch (call) {
       case "create_function" -> functions.add((Function) arguments[0]);
+      case "add_primary_key" ->
+          primaryKeys.addAll(((AddPrimaryKeyRequest) arguments[0]).getPrimaryKeyCols());
+      case "drop_constraint" ->
+          primaryKeys.removeIf(
+              key ->
+                  key.getPk_name()
+                      .equals(((DropConstraintRequest) arguments[0]).getConstraintname()));
       case "create_table" -> create((Table) arguments[0]);
       case "drop_table_with_environment_context" -> {
         String name = arguments[0] + "." + arguments[1];
@@ -410,6 +432,25 @@ public final class LocalMetastore implements AutoCloseable {
         known.put(name(renamed), renamed);
         return null;
       }
+      case "exchange_partitions" -> {
+        Table target = table((String) arguments[3], (String) arguments[4]);
+        List<Partition> moved = new ArrayList<>();
+        Map<String, Partition> known = partitions((String) arguments[1], (String) arguments[2]);
+        for (String name : List.copyOf(known.keySet())) {
+          List<String> parts = List.of(name.split("/"));
+          if (((Map<?, ?>) arguments[0])
+              .entrySet().stream()
+                  .allMatch(value -> parts.contains(value.getKey() + "=" + value.getValue()))) {
+            Partition partition = known.remove(name);
+            move(partition.getSd(), target.getSd().getLocation() + "/" + name);
+            partition.setDbName(target.getDbName());
+            partition.setTableName(target.getTableName());
+            partitions(target.getDbName(), target.getTableName()).put(name, partition);
+            moved.add(partition);
+          }
+        }
+        return moved;
+      }
       case "get_partitions_statistics_req" -> {
         PartitionsStatsRequest asked = (PartitionsStatsRequest) arguments[0];
         Map<String, List<ColumnStatisticsObj>> found = new HashMap<>();
@@ -424,6 +465,18 @@ public final class LocalMetastore implements AutoCloseable {
       }
       default -> throw new TApplicationException(TApplicationException.UNKNOWN_METHOD, call);
     }
+  }
+
+  private static void move(StorageDescriptor storage, String location)
+      throws InvalidOperationException {
+    Path target = Path.of(URI.create(location));
+    try {
+      Files.createDirectories(target.getParent());
+      Files.move(Path.of(URI.create(storage.getLocation())), target);
+    } catch (IOException e) {
+      throw new InvalidOperationException(e.toString());
+    }
+    storage.setLocation(location);
   }
 
   private Database database(String name) throws NoSuchObjectException {
@@ -485,7 +538,14 @@ public final class LocalMetastore implements AutoCloseable {
         && !renamed.equals(name)
         && before.getSd().getLocation().equals(changed.getSd().getLocation())
         && before.getSd().getLocation().endsWith("/" + before.getTableName())) {
-      throw new InvalidOperationException("the metastore would move the files of " + name);
+      if (!before.getParameters().containsKey("transactional")
+          || !before.getPartitionKeys().isEmpty()) {
+        throw new InvalidOperationException("the metastore would move the files of " + name);
+      }
+      move(
+          changed.getSd(),
+          databases.get(changed.getDbName()).getLocationUri() + "/" + changed.getTableName());
+      transactions.renameTable(name, renamed);
     }
     if ("FALSE".equals(changed.getParameters().get("EXTERNAL"))) {
       changed.setTableType("MANAGED_TABLE");

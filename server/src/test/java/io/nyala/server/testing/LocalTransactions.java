@@ -82,6 +82,12 @@ final class LocalTransactions {
     writers.remove(table);
   }
 
+  void renameTable(String from, String to) {
+    if (writers.containsKey(from)) {
+      writers.put(to, writers.remove(from));
+    }
+  }
+
   void forgetEnded() {
     forgottenBelow = next;
   }

@@ -23,17 +23,18 @@ import java.util.stream.Collectors;
 import javax.crypto.spec.SecretKeySpec;
 
 /** A Nyala server that may use one database, and a direct connection to that database. */
-final class DatabaseLab implements AutoCloseable {
+public final class DatabaseLab implements AutoCloseable {
   static final String USER = "nyala";
   static final String PASSWORD = "only-for-tests";
 
   final String url;
   final Path store;
-  final LocalServer server;
-  final LocalServer.Client admin;
+  public final LocalServer server;
+  public final LocalServer.Client admin;
   final Connection database;
 
-  DatabaseLab(Path directory, String url) throws Exception {
+  /** Starts a server that may also use the given other remote servers. */
+  public DatabaseLab(Path directory, String url, String... otherServers) throws Exception {
     this.url = url;
     this.database = DriverManager.getConnection(url, USER, PASSWORD);
     this.store = directory.resolve("passwords.jceks");
@@ -48,9 +49,11 @@ final class DatabaseLab implements AutoCloseable {
     try (OutputStream out = Files.newOutputStream(store)) {
       keys.store(out, storePassword);
     }
+    List<String> servers = new ArrayList<>(List.of(otherServers));
+    servers.add(JdbcUrl.parse(url).serverNames().get(0));
     this.server =
         LocalServer.withSettings(
-            directory, Map.of("nyala.remote.servers", JdbcUrl.parse(url).serverNames().get(0)));
+            directory, Map.of("nyala.remote.servers", String.join(",", servers)));
     this.admin = server.client(TestAccessControl.ADMIN, new TestAccessControl());
   }
 
@@ -80,7 +83,7 @@ final class DatabaseLab implements AutoCloseable {
             .collect(Collectors.joining(", ", "(", ")"));
   }
 
-  void define(String name, String columns, String... properties) {
+  public void define(String name, String columns, String... properties) {
     run(definition(name, columns, properties));
   }
 
@@ -92,7 +95,7 @@ final class DatabaseLab implements AutoCloseable {
   }
 
   /** Runs statements directly in the database. */
-  void execute(String... statements) throws SQLException {
+  public void execute(String... statements) throws SQLException {
     try (Statement statement = database.createStatement()) {
       for (String sql : statements) {
         statement.execute(sql);
