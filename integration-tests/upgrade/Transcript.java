@@ -18,8 +18,8 @@ import java.util.StringJoiner;
  *
  * <p>A statement is a line of the form {@code user> SQL}. The indented lines below it are the rows
  * that it must return, with {@code |} between values. Instead of rows, one line can say {@code
- * error: text}, {@code contains: text} or {@code lacks: text}. Lines that begin with {@code --} are
- * comments.
+ * error: text}, {@code contains: text} or {@code lacks: text}; {@code print:} prints the answer.
+ * Lines that begin with {@code --} are comments.
  */
 public final class Transcript {
   private static final String ERROR = "error: ";
@@ -34,7 +34,9 @@ public final class Transcript {
         String[] userAndSql = lines.get(0).split("> ", 2);
         String expected = String.join("\n", lines.subList(1, lines.size()));
         String actual = answer(arguments[0].replace("{user}", userAndSql[0]), userAndSql[1]);
-        if (!matches(expected, actual)) {
+        if (expected.equals("print:")) {
+          System.out.println(actual);
+        } else if (!matches(expected, actual)) {
           System.out.printf("%s%nExpected:%n%s%nActual:%n%s%n", lines.get(0), expected, actual);
           failures++;
         }
