@@ -33,7 +33,6 @@ public final class CatalogStatements {
   private final InspectionStatements inspectionStatements;
   private final FunctionStatements functionStatements;
   private final DatabaseStatements databaseStatements;
-
   private final TableStatements tableStatements;
   private final ViewStatements viewStatements;
   private final MaterializedViewStatements materializedViewStatements;
@@ -63,7 +62,6 @@ public final class CatalogStatements {
     this.functionStatements = new FunctionStatements(builtInFunctions, userFunctions, jars);
     this.inspectionStatements = new InspectionStatements(storage, functionStatements);
     this.databaseStatements = new DatabaseStatements(storage);
-
     this.tableStatements = new TableStatements(storage, defaults);
     this.viewStatements = new ViewStatements(editor);
     this.materializedViewStatements = new MaterializedViewStatements(storage, tableStatements);
@@ -77,7 +75,6 @@ public final class CatalogStatements {
    * @param statements declares the kind's entries and handlers, once for each registry
    */
   public void addKind(BiConsumer<StatementRegistry, FileRewrites> statements) {
-
     kinds.add(statements);
   }
 
@@ -105,7 +102,6 @@ public final class CatalogStatements {
    */
   public void addTo(StatementRegistry table, ExpressionChecks expressions, FileRewrites rewrites) {
     databaseStatements.addTo(table);
-
     tableStatements.addTo(table, expressions);
     alterStatements.addTo(table, expressions);
     kinds.forEach(kind -> kind.accept(table, rewrites));

@@ -42,6 +42,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.KindHandlers;
 import io.nyala.server.statement.RequiredPrivilege;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementSection;
 import io.nyala.server.statement.TableChangeEntry;
@@ -93,11 +94,13 @@ public final class IcebergStatements {
   private final CoordinatorStorage storage;
   private final IcebergChangeCompiler changeCompiler;
   private final KindHandlers kind;
+  private final Section tables;
 
-  private IcebergStatements(CoordinatorStorage storage, KindHandlers kind) {
+  private IcebergStatements(CoordinatorStorage storage, StatementRegistry registry) {
     this.storage = storage;
     this.changeCompiler = new IcebergChangeCompiler(storage);
-    this.kind = kind;
+    this.kind = registry.kind(IcebergFormat.NAME);
+    this.tables = registry.section(StatementSection.TABLES);
   }
 
   /** Adds Iceberg tables to the statements about the catalog. */
@@ -106,9 +109,9 @@ public final class IcebergStatements {
     tables.addCreation(new IcebergCreation(storage, tables));
     statements.addKind(
         (registry, rewrites) -> {
-          var iceberg = new IcebergStatements(storage, registry.kind(IcebergFormat.NAME));
+          var iceberg = new IcebergStatements(storage, registry);
           iceberg.registerCommonStatements(new IcebergTableChanges(storage, tables), rewrites);
-          iceberg.registerOwnChanges(registry.section(StatementSection.TABLES));
+          iceberg.registerOwnChanges();
         });
   }
 
@@ -137,7 +140,7 @@ public final class IcebergStatements {
         });
   }
 
-  private void registerOwnChanges(Section tables) {
+  private void registerOwnChanges() {
     tables
         .change(
             ConvertToIceberg.class,
@@ -170,67 +173,56 @@ public final class IcebergStatements {
         (context, drop) ->
             edit ->
                 edit.snapshotEdits().dropReference(drop.name(), drop.isBranch(), drop.ifExists()));
-    registerSnapshotChanges(tables);
-    registerMaintenanceStatements(tables);
+    registerExecuteForms();
   }
 
-  private void registerSnapshotChanges(Section tables) {
-    registerUpdate(
-        tables.change(
-            Rollback.class,
-            "ALTER TABLE … EXECUTE ROLLBACK",
-            "alter table ice execute rollback(1)"),
-        IcebergStatements::prepareRollback);
-    registerUpdate(
-        tables.change(
-            SetCurrentSnapshot.class,
-            "ALTER TABLE … EXECUTE SET_CURRENT_SNAPSHOT",
-            "alter table ice execute set_current_snapshot(1)"),
+  private void registerExecuteForms() {
+    registerExecute(Rollback.class, "ROLLBACK", "rollback(1)", IcebergStatements::prepareRollback);
+    registerExecute(
+        SetCurrentSnapshot.class,
+        "SET_CURRENT_SNAPSHOT",
+        "set_current_snapshot(1)",
         (context, set) ->
             edit -> edit.snapshotEdits().setCurrentSnapshot(toVersion(context, set.snapshot())));
-    registerUpdate(
-        tables.change(
-            FastForward.class,
-            "ALTER TABLE … EXECUTE FAST-FORWARD",
-            "alter table ice execute fast-forward 'b'"),
+    registerExecute(
+        FastForward.class,
+        "FAST-FORWARD",
+        "fast-forward 'b'",
         (context, move) -> edit -> edit.snapshotEdits().fastForward(move.branch(), move.target()));
-    registerUpdate(
-        tables.change(
-            CherryPick.class,
-            "ALTER TABLE … EXECUTE CHERRY-PICK",
-            "alter table ice execute cherry-pick 1"),
+    registerExecute(
+        CherryPick.class,
+        "CHERRY-PICK",
+        "cherry-pick 1",
         (context, pick) -> edit -> edit.snapshotEdits().cherryPick(pick.snapshotId()));
-  }
 
-  private void registerMaintenanceStatements(Section tables) {
-    registerUpdate(
-        tables.change(
-            ExpireSnapshots.class,
-            "ALTER TABLE … EXECUTE EXPIRE_SNAPSHOTS",
-            "alter table ice execute expire_snapshots retain last 5"),
+    registerExecute(
+        ExpireSnapshots.class,
+        "EXPIRE_SNAPSHOTS",
+        "expire_snapshots retain last 5",
         (context, expire) -> edit -> expireSnapshots(context, expire.expiry(), edit.fileCleanup()));
-    registerUpdate(
-        tables.change(
-            DeleteOrphanFiles.class,
-            "ALTER TABLE … EXECUTE DELETE ORPHAN-FILES",
-            "alter table ice execute delete orphan-files"),
+    registerExecute(
+        DeleteOrphanFiles.class,
+        "DELETE ORPHAN-FILES",
+        "delete orphan-files",
         IcebergStatements::prepareOrphanFileDeletion);
-    registerUpdate(
-        tables.change(
-            RewriteManifests.class,
-            "ALTER TABLE … EXECUTE REWRITE_MANIFESTS",
-            "alter table ice execute rewrite_manifests"),
+    registerExecute(
+        RewriteManifests.class,
+        "REWRITE_MANIFESTS",
+        "rewrite_manifests",
         (context, rewrite) -> edit -> edit.snapshotEdits().rewriteManifests());
   }
 
   /**
-   * Registers the handler for a form of ALTER TABLE that only Iceberg tables support.
+   * Registers the handler for a form of ALTER TABLE that only Iceberg tables support. The handler
+   * checks the UPDATE privilege if the entry declares it.
    *
    * @param compiler validates the statement and returns the edit that is applied when the statement
    *     runs
    */
   private <C extends TableChange> void registerHandler(
       TableChangeEntry<C> entry, BiFunction<StatementContext, C, Consumer<IcebergEdit>> compiler) {
+    boolean requiresUpdate =
+        entry.requiredPrivileges().contains(new RequiredPrivilege(UPDATE, TableObject.class));
     entry
         .allowUnderImpersonation()
         .handle(
@@ -245,18 +237,21 @@ public final class IcebergStatements {
     kind.on(
         entry.type(),
         (context, table, change) -> {
-          if (entry
-              .requiredPrivileges()
-              .contains(new RequiredPrivilege(UPDATE, TableObject.class))) {
+          if (requiresUpdate) {
             context.require(UPDATE, table.name());
           }
           return changeCompiler.compile(context, table, compiler.apply(context, change));
         });
   }
 
-  /** Like {@link #registerHandler}, for a form that also requires UPDATE on the table. */
-  private <C extends TableChange> void registerUpdate(
-      TableChangeEntry<C> entry, BiFunction<StatementContext, C, Consumer<IcebergEdit>> compiler) {
+  /** Registers a form of ALTER TABLE … EXECUTE. These forms also require UPDATE on the table. */
+  private <C extends TableChange> void registerExecute(
+      Class<C> type,
+      String form,
+      String example,
+      BiFunction<StatementContext, C, Consumer<IcebergEdit>> compiler) {
+    var entry =
+        tables.change(type, "ALTER TABLE … EXECUTE " + form, "alter table ice execute " + example);
     registerHandler(entry.handlerRequires(UPDATE, TableObject.class), compiler);
   }
 

@@ -60,7 +60,6 @@ final class RemoteCreation implements TableCreation {
       CreateTable statement,
       List<Column> queryColumns,
       List<Column> queryPartitionColumns) {
-
     requireSupportedClauses(statement);
     context.require(AccessAction.CREATE, context.qualify(statement.name()));
     return tables

@@ -72,6 +72,7 @@ final class SharedMetastoreLab implements AutoCloseable {
             new TableName("default", name),
             "somebody",
             columns.stream().map(column -> new Column(column, DataType.INT, "")).toList(),
+            0,
             text,
             text,
             parameters,

@@ -106,7 +106,7 @@ final class DirectoryMovingRename {
   private boolean isNamedAfterTable(TableSnapshot table, Path directory) {
     return table.kind() == TableKind.MANAGED_TABLE
         ? directory.getName().equalsIgnoreCase(table.name().table())
-        : CatalogEditor.isDirectoryRenamedWithTable(table)
+        : CatalogEditor.isTranslatedToExternal(table)
             && directory.equals(new Path(catalogEditor.defaultLocation(table.name())));
   }
 }

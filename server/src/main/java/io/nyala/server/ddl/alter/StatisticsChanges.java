@@ -67,7 +67,7 @@ final class StatisticsChanges {
       SetStatistics change) {
     if (change.column().isEmpty()) {
       Map<String, @Nullable String> parameters = toParameters(change.values());
-      String partition = partitionName(context, table, keys);
+      String partition = PartitionSpecs.changedPartition(context, table, keys, "update stats");
       return changeCompiler.compileMetadataChange(
           context, table, () -> alterParameters(context, table, partition, parameters));
     }
@@ -82,48 +82,20 @@ final class StatisticsChanges {
     }
     Column column = requireColumn(table, change.column().get().name());
     ColumnSummary summary = new GivenColumnStatistics(column, change.values()).toColumnSummary();
-    String partition = partitionName(context, table, keys);
+    String partition = PartitionSpecs.changedPartition(context, table, keys, "update stats");
     StatisticsDelta delta =
         new StatisticsDelta(partition, 0, Set.of(), Map.of(column.name(), summary));
     return changeCompiler.compileMetadataChange(
         context,
         table,
         () -> {
-          alterParameters(
-              context,
-              table,
-              partition,
-              // Remove COLUMN_STATS_ACCURATE first, so that no reader treats the new statistics as
-              // accurate.
-              ACCURACY_PARAMETER_REMOVAL);
+          // Remove COLUMN_STATS_ACCURATE first, so that no reader treats the new statistics as
+          // accurate.
+          alterParameters(context, table, partition, ACCURACY_PARAMETER_REMOVAL);
           statisticsWriter.updateColumnStatistics(table, List.of(delta));
-          alterParameters(
-              context,
-              table,
-              partition,
-              // Remove COLUMN_STATS_ACCURATE again: the metastore sets this parameter whenever it
-              // stores statistics.
-              ACCURACY_PARAMETER_REMOVAL);
+          // Remove it again: the metastore sets this parameter whenever it stores statistics.
+          alterParameters(context, table, partition, ACCURACY_PARAMETER_REMOVAL);
         });
-  }
-
-  /**
-   * Returns the name of the partition in the PARTITION clause, or an empty string if there is no
-   * such clause.
-   */
-  private static String partitionName(
-      StatementContext context, TableSnapshot table, List<PartitionKey> keys) {
-    if (keys.isEmpty()) {
-      return "";
-    }
-    if (table.isPartitioned() && keys.size() < table.partitionColumns().size()) {
-      throw HiveErrors.semanticError(
-          ErrorCode.PARTIAL_PARTITION,
-          "Alter table partition type update stats does not allow partial partition spec"
-              + ". Give a value for every partition column of "
-              + table.name());
-    }
-    return PartitionSpecs.requirePartition(context, table, keys).name();
   }
 
   private void alterParameters(

@@ -100,7 +100,7 @@ public final class TableRename {
    */
   private boolean needsDirectoryMoveByNyala(TableSnapshot table) {
     return table.kind() == TableKind.EXTERNAL_TABLE
-        && CatalogEditor.isDirectoryRenamedWithTable(table)
+        && CatalogEditor.isTranslatedToExternal(table)
         && catalog.isHive3(table.name().database());
   }
 

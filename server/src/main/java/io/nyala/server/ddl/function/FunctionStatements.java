@@ -252,14 +252,11 @@ public final class FunctionStatements {
               .filter(function -> function.kind() != FunctionKind.REFUSED)
               .forEach(function -> names.add(function.name()));
           names.addAll(LibraryFunctions.names());
-          List<FunctionObject> permanentFunctions =
-              userFunctions.store().listAll().stream()
-                  .map(function -> new FunctionObject(function.database(), function.name()))
-                  .toList();
           context
-              .accessControl()
-              .filterVisible(context.access(), permanentFunctions)
-              .forEach(function -> names.add(function.database() + "." + function.function()));
+              .visibleOf(
+                  userFunctions.store().listAll(),
+                  function -> new FunctionObject(function.database(), function.name()))
+              .forEach(function -> names.add(function.database() + "." + function.name()));
           names.stream().filter(pattern::matches).forEach(rows::add);
         });
   }

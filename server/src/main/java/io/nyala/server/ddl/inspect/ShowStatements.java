@@ -133,7 +133,6 @@ final class ShowStatements {
           if (kindFilter.test(TableKind.MANAGED_TABLE)) {
             for (String temporary : context.session().temporaryTables().namesIn(name)) {
               if (namePattern.matches(temporary)) {
-
                 kindByTable.put(temporary, TableKind.MANAGED_TABLE);
               }
             }

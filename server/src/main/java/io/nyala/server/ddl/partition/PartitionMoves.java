@@ -75,29 +75,17 @@ public final class PartitionMoves {
     String location = context.authorizeLocation(declaredLocation);
     context.requireOnAllColumns(AccessAction.SELECT, table);
     Map<String, Set<String>> missingTags = TagPreservation.missingTags(context, location, table);
-    if (keys.isEmpty()) {
-      return changeCompiler.withExclusiveLock(
-          context,
-          table,
-          () -> {
-            tableEditor.addColumnTags(table.name(), context.user(), missingTags);
-            tableEditor.setLocation(table.name(), context.user(), location);
-          });
-    }
-    if (keys.size() < table.partitionColumns().size()) {
-      throw HiveErrors.semanticError(
-          ErrorCode.PARTIAL_PARTITION,
-          "Alter table partition type set location does not allow partial partition spec"
-              + ". Give a value for every partition column of "
-              + table.name());
-    }
-    String partition = PartitionSpecs.requirePartition(context, table, keys).name();
+    String partition = PartitionSpecs.changedPartition(context, table, keys, "set location");
     return changeCompiler.withExclusiveLock(
         context,
         table,
         () -> {
           tableEditor.addColumnTags(table.name(), context.user(), missingTags);
-          tableEditor.setPartitionLocation(table.name(), context.user(), partition, location);
+          if (keys.isEmpty()) {
+            tableEditor.setLocation(table.name(), context.user(), location);
+          } else {
+            tableEditor.setPartitionLocation(table.name(), context.user(), partition, location);
+          }
         });
   }
 

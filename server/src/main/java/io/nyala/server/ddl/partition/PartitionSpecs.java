@@ -133,6 +133,28 @@ public final class PartitionSpecs {
     return findPartition(context, table, keys).orElseThrow(() -> partitionNotFoundError(keys));
   }
 
+  /**
+   * Returns the name of the partition in the PARTITION clause of ALTER TABLE, or an empty string if
+   * there is no such clause.
+   *
+   * @param change Hive's name of the change, for the error about a partial specification
+   */
+  public static String changedPartition(
+      StatementContext context, TableSnapshot table, List<PartitionKey> keys, String change) {
+    if (keys.isEmpty()) {
+      return "";
+    }
+    if (keys.size() < table.partitionColumns().size()) {
+      throw HiveErrors.semanticError(
+          ErrorCode.PARTIAL_PARTITION,
+          "Alter table partition type "
+              + change
+              + " does not allow partial partition spec. Give a value for every partition column of "
+              + table.name());
+    }
+    return requirePartition(context, table, keys).name();
+  }
+
   public static NyalaException partitionNotFoundError(List<PartitionKey> keys) {
     return HiveErrors.semanticError(
         ErrorCode.INVALID_PARTITION, "Partition not found " + formatSpec(keys));

@@ -113,7 +113,6 @@ final class RepairStatement {
       HdfsAccess hdfs,
       CatalogEditor editor) {
     pendingDirectoryMoves.requireNoPendingMove(table.name());
-
     catalog.metastore().tablesByLocation().requireOutsideExternalCatalogs(table);
     List<PartitionSnapshot> registeredPartitions =
         TableChangeCompiler.readCurrent(catalog, table, "", snapshot -> snapshot.partitions(table));

@@ -54,10 +54,6 @@ public final class TextRows {
     rows.add(row);
   }
 
-  int size() {
-    return rows.size();
-  }
-
   void sendTo(ResultConsumer consumer) {
     for (int from = 0; from < rows.size(); from += ROWS_PER_BATCH) {
       List<@Nullable String[]> batchRows =

@@ -215,23 +215,6 @@ public final class CatalogEditor {
   /**
    * Creates or replaces a view.
    *
-   * @param originalText the query as written
-   * @param expandedText the query with all names qualified
-   */
-  public void createView(
-      TableName name,
-      String owner,
-      List<Column> columns,
-      String originalText,
-      String expandedText,
-      Map<String, String> parameters,
-      boolean replace) {
-    createView(name, owner, columns, 0, originalText, expandedText, parameters, replace);
-  }
-
-  /**
-   * Creates or replaces a view.
-   *
    * @param partitionColumnCount how many of the last columns are partition columns
    * @param originalText the query as written
    * @param expandedText the query with all names qualified
@@ -446,7 +429,7 @@ public final class CatalogEditor {
    *     user create a partition's directory
    */
   public void addPartitions(TableSnapshot table, List<NewPartition> added, boolean ifNotExists) {
-    Table metastoreTable = loadOrThrow(table.name());
+    Table metastoreTable = loadOrThrow(catalog, table.name());
     List<Partition> partitions = new ArrayList<>();
     for (NewPartition newPartition : added) {
       partitions.add(toMetastorePartition(table, metastoreTable, newPartition));
@@ -528,7 +511,7 @@ public final class CatalogEditor {
     return partition;
   }
 
-  private Table loadOrThrow(TableName name) {
+  static Table loadOrThrow(MetastoreCatalog catalog, TableName name) {
     Table table = catalog.loadTable(name);
     if (table == null) {
       throw HiveErrors.tableNotFound(name);
@@ -652,7 +635,7 @@ public final class CatalogEditor {
   public void alterPartitionsAndStampTable(
       TableName name, Map<String, Consumer<Partition>> edits, String stampParameter) {
     List<String> keys =
-        loadOrThrow(name).getPartitionKeys().stream().map(key -> key.getName()).toList();
+        loadOrThrow(catalog, name).getPartitionKeys().stream().map(key -> key.getName()).toList();
     List<String> names = List.copyOf(edits.keySet());
     for (int from = 0; from < names.size(); from += PARTITIONS_PER_CALL) {
       List<Partition> batch =
@@ -662,19 +645,24 @@ public final class CatalogEditor {
         Objects.requireNonNull(edits.get(PartitionNames.buildName(keys, partition.getValues())))
             .accept(partition);
       }
-      catalog
-          .router()
-          .callAtMostOnce(
-              name,
-              "alter partitions of " + name,
-              ChangeStep.REPEATABLE,
-              c -> {
-                c.alter_partitions_with_environment_context(
-                    name.database(), name.table(), batch, keepStatisticsContext());
-                return true;
-              });
+      storePartitions(name, batch);
     }
     alterTable(name, table -> table.putToParameters(stampParameter, UUID.randomUUID().toString()));
+  }
+
+  /** Stores changed partitions with one call, and leaves their statistics to the caller. */
+  void storePartitions(TableName name, List<Partition> partitions) {
+    catalog
+        .router()
+        .callAtMostOnce(
+            name,
+            "alter partitions of " + name,
+            ChangeStep.REPEATABLE,
+            c -> {
+              c.alter_partitions_with_environment_context(
+                  name.database(), name.table(), partitions, keepStatisticsContext());
+              return true;
+            });
   }
 
   /** Like {@link #alterTable}, but throws OUTCOME_UNKNOWN if the metastore's reply is lost. */
@@ -683,7 +671,7 @@ public final class CatalogEditor {
   }
 
   private void loadAndAlter(TableName name, Consumer<Table> change) {
-    Table table = loadOrThrow(name);
+    Table table = loadOrThrow(catalog, name);
     change.accept(table);
     EnvironmentContext environment = keepStatisticsContext();
     try {
@@ -719,14 +707,9 @@ public final class CatalogEditor {
   }
 
   /**
-   * Returns whether the metastore renames the directory of this external table together with the
-   * table.
+   * Returns whether this external table was created without the keyword EXTERNAL. The metastore
+   * renames the directory of such a table together with the table.
    */
-  public static boolean isDirectoryRenamedWithTable(TableSnapshot table) {
-    return isTranslatedToExternal(table);
-  }
-
-  /** Returns whether this external table was created without the keyword EXTERNAL. */
   public static boolean isTranslatedToExternal(TableSnapshot table) {
     return "true".equalsIgnoreCase(table.parameters().get(TRANSLATED_TO_EXTERNAL));
   }

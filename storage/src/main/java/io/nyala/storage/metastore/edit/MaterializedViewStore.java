@@ -3,7 +3,6 @@ package io.nyala.storage.metastore.edit;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
-import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.MetastoreCatalog;
@@ -102,10 +101,7 @@ public final class MaterializedViewStore {
     Set<String> sourceNames = new HashSet<>();
     List<SourceTable> sources = new ArrayList<>();
     for (TableName name : sourceTableNames) {
-      Table source = catalog.loadTable(name);
-      if (source == null) {
-        throw HiveErrors.tableNotFound(name);
-      }
+      Table source = CatalogEditor.loadOrThrow(catalog, name);
       sourceNames.add(name.toString());
       sources.add(new SourceTable(source, 0, 0, 0));
     }

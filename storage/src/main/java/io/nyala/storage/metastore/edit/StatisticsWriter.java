@@ -5,7 +5,6 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.hdfs.ParallelCalls;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.MetastoreClient;
@@ -27,7 +26,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.hadoop.hive.metastore.api.ColumnStatistics;
 import org.apache.hadoop.hive.metastore.api.ColumnStatisticsDesc;
 import org.apache.hadoop.hive.metastore.api.ColumnStatisticsObj;
-import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.MetaException;
 import org.apache.hadoop.hive.metastore.api.Partition;
@@ -184,7 +182,6 @@ public final class StatisticsWriter {
   }
 
   private void updatePartitions(TableName name, List<PartitionStatistics> statistics) {
-    EnvironmentContext environment = CatalogEditor.keepStatisticsContext();
     try {
       for (int from = 0; from < statistics.size(); from += PARTITIONS_PER_CALL) {
         Map<String, PartitionStatistics> batch = new HashMap<>();
@@ -205,17 +202,7 @@ public final class StatisticsWriter {
             altered.add(partition);
           }
         }
-        catalog
-            .router()
-            .callAtMostOnce(
-                name,
-                "alter partitions of " + name,
-                ChangeStep.REPEATABLE,
-                c -> {
-                  c.alter_partitions_with_environment_context(
-                      name.database(), name.table(), altered, environment);
-                  return true;
-                });
+        editor.storePartitions(name, altered);
       }
     } finally {
       catalog.invalidate(name);

@@ -116,10 +116,7 @@ public final class TableEditor {
   public void alterParameters(
       TableName name, String user, Map<String, ? extends @Nullable String> changes) {
     alterTable(
-        name,
-        user,
-        false,
-        table -> table.setParameters(withChanges(table.getParameters(), changes)));
+        name, user, table -> table.setParameters(withChanges(table.getParameters(), changes)));
   }
 
   /** Sets parameters of one partition, and removes those whose value is null. */
@@ -187,7 +184,6 @@ public final class TableEditor {
     alterTable(
         name,
         user,
-        false,
         table -> {
           SparkTableEntries.setLocation(table, location);
           table.setParameters(withoutAccuracyMark(table.getParameters()));
@@ -203,7 +199,6 @@ public final class TableEditor {
     alterTable(
         name,
         user,
-        false,
         table -> {
           table.setOwner(owner);
           table.setOwnerType(org.apache.hadoop.hive.metastore.api.PrincipalType.valueOf(ownerType));
@@ -247,10 +242,7 @@ public final class TableEditor {
   /** Changes the types of partition columns. Their names and order do not change. */
   public void setPartitionColumns(TableName name, String user, List<Column> columns) {
     alterTable(
-        name,
-        user,
-        false,
-        table -> table.setPartitionKeys(MetastoreObjects.toFieldSchemas(columns)));
+        name, user, table -> table.setPartitionKeys(MetastoreObjects.toFieldSchemas(columns)));
   }
 
   /**
@@ -262,7 +254,7 @@ public final class TableEditor {
   public void alterStorage(
       TableName name, String user, List<String> partitions, Consumer<StorageDescriptor> change) {
     if (partitions.isEmpty()) {
-      alterTable(name, user, false, table -> change.accept(table.getSd()));
+      alterTable(name, user, table -> change.accept(table.getSd()));
     } else {
       alterPartitions(name, user, partitions, partition -> change.accept(partition.getSd()));
     }
@@ -271,7 +263,7 @@ public final class TableEditor {
   /** Implements ALTER TABLE … TOUCH: records the time of a change and changes nothing else. */
   public void recordModificationTime(TableName name, String user, List<String> partitions) {
     if (partitions.isEmpty()) {
-      alterTable(name, user, false, table -> {});
+      alterTable(name, user, table -> {});
     } else {
       alterPartitions(name, user, partitions, partition -> {});
     }
@@ -287,7 +279,6 @@ public final class TableEditor {
       alterTable(
           from,
           user,
-          false,
           table -> {
             hasSparkPath.set(
                 SparkTableEntries.isDataSourceTable(table)
@@ -301,10 +292,7 @@ public final class TableEditor {
     if (hasSparkPath.get()) {
       // The new location is known only after the metastore has chosen it.
       alterTable(
-          to,
-          user,
-          false,
-          table -> SparkTableEntries.setLocation(table, table.getSd().getLocation()));
+          to, user, table -> SparkTableEntries.setLocation(table, table.getSd().getLocation()));
     }
   }
 
@@ -323,7 +311,6 @@ public final class TableEditor {
       alterTable(
           from,
           user,
-          false,
           table -> {
             hadTranslatedProperty.set(
                 "true"
@@ -354,12 +341,9 @@ public final class TableEditor {
       alterTable(
           name,
           user,
-          false,
           table -> {
             if (!TableKind.MANAGED_TABLE.name().equals(table.getTableType())) {
-              table.setParameters(
-                  withChanges(
-                      table.getParameters(), Map.of(CatalogEditor.TRANSLATED_TO_EXTERNAL, "TRUE")));
+              table.putToParameters(CatalogEditor.TRANSLATED_TO_EXTERNAL, "TRUE");
             }
           });
     } catch (NyalaException e) {
@@ -370,6 +354,10 @@ public final class TableEditor {
           name,
           e.getMessage());
     }
+  }
+
+  private void alterTable(TableName name, String user, Consumer<Table> change) {
+    alterTable(name, user, false, change);
   }
 
   private void alterTable(TableName name, String user, boolean cascade, Consumer<Table> change) {
@@ -384,10 +372,7 @@ public final class TableEditor {
       boolean cascade,
       Consumer<Table> change,
       BiFunction<Table, Table, ChangeStep> describe) {
-    Table table = catalog.loadTable(name);
-    if (table == null) {
-      throw HiveErrors.tableNotFound(name);
-    }
+    Table table = CatalogEditor.loadOrThrow(catalog, name);
     requireUnchangedSinceAuthorization(table);
     Table before = table.deepCopy();
     change.accept(table);
@@ -469,7 +454,6 @@ public final class TableEditor {
     alterTable(
         name,
         user,
-        false,
         table -> {
           Map<String, String> parameters =
               withoutAccuracyMark(withChanges(table.getParameters(), changes));

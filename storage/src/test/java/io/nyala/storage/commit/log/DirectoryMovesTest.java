@@ -148,7 +148,7 @@ class DirectoryMovesTest {
     assertThat(rename()).isTrue();
     assertIsAt(NEW, "u");
     assertThat(storage.catalog().metastore().table(NEW).orElseThrow())
-        .matches(CatalogEditor::isDirectoryRenamedWithTable);
+        .matches(CatalogEditor::isTranslatedToExternal);
   }
 
   @Test
@@ -157,7 +157,7 @@ class DirectoryMovesTest {
     assertThat(rename()).isTrue();
     assertIsAt(NEW, "u");
     assertThat(storage.catalog().metastore().table(NEW).orElseThrow())
-        .matches(CatalogEditor::isDirectoryRenamedWithTable);
+        .matches(CatalogEditor::isTranslatedToExternal);
   }
 
   @Test
@@ -182,7 +182,7 @@ class DirectoryMovesTest {
     storage.recover();
     assertIsAt(NEW, "u"); // only the answer was lost
     assertThat(storage.catalog().metastore().table(NEW).orElseThrow())
-        .matches(CatalogEditor::isDirectoryRenamedWithTable);
+        .matches(CatalogEditor::isTranslatedToExternal);
     assertSettled();
   }
 
