@@ -88,6 +88,13 @@ final class NewTableFormatTest {
           "alter table $ set fileformat orc",
           "alter table $ set location '/elsewhere'",
           "alter table $ unset tblproperties ('table_type')",
+          "alter table $ rename to other",
+          "alter table $ set owner user other",
+          "alter table $ add partition (p = 1)",
+          "alter table $ drop partition (p = 1)",
+          "alter table $ create branch b",
+          "show partitions $",
+          "drop table $",
           "msck repair table $",
           "analyze table $ compute statistics",
           "export table $ to '" + directory + "/export'");
