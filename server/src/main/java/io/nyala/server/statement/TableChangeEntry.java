@@ -72,21 +72,20 @@ public final class TableChangeEntry<C extends TableChange>
   /**
    * Declares a further capability that the handler needs.
    *
-   * @param reason text for the error message: why the change is refused, and what to do instead
+   * @param reason why the change is refused for a transactional table, and what to do instead
    */
   public TableChangeEntry<C> needs(TableCapability capability, String reason) {
     capabilityCheck =
         table -> {
-          if (!table.has(capability)) {
+          if (!table.has(capability) && table.has(METASTORE_TRANSACTIONS)) {
             throw new NyalaException(
                 ErrorCode.NOT_SUPPORTED,
-                "The "
-                    + (table.has(METASTORE_TRANSACTIONS) ? "transactional " : "")
-                    + "table "
+                "The transactional table "
                     + table.name()
                     + " cannot be changed this way: "
                     + reason);
           }
+          table.require(capability, NAME);
         };
     return this;
   }
