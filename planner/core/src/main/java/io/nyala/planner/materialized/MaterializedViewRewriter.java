@@ -146,14 +146,8 @@ public final class MaterializedViewRewriter {
   private RelNode rewrite(RelNode rel, boolean isInsideJoinBlock) {
     boolean isJoinBlockNode =
         rel instanceof Project || rel instanceof Filter || rel instanceof Join;
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : rel.getInputs()) {
-      RelNode rewritten = rewrite(input, isJoinBlockNode);
-      changed |= rewritten != input;
-      inputs.add(rewritten);
-    }
-    RelNode withoutReplacement = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
+    RelNode withoutReplacement =
+        RelNodes.rewriteInputs(rel, input -> rewrite(input, isJoinBlockNode));
     List<Replacement> replacements = new ArrayList<>();
     for (PreparedView view : views) {
       for (RelNode replacement : findReplacements(rel, view, isJoinBlockNode, isInsideJoinBlock)) {

@@ -7,6 +7,7 @@ import io.nyala.planner.rule.EmptyPropagation;
 import io.nyala.planner.rule.LimitPushDown;
 import io.nyala.planner.rule.NestedPruning;
 import io.nyala.planner.rule.PlanConstantFolding;
+import io.nyala.planner.rule.RelNodes;
 import io.nyala.planner.rule.ScanConditionCollection;
 import io.nyala.planner.rule.ScanPushDown;
 import io.nyala.planner.rule.SharedRowsFiltering;
@@ -23,7 +24,6 @@ import io.nyala.planner.rule.subquery.SubqueryToJoin;
 import io.nyala.planner.stats.Estimator;
 import io.nyala.planner.verify.PlanVerifier;
 import io.nyala.spi.session.CancellationToken;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
@@ -175,13 +175,6 @@ public final class Optimizer {
       RelNode inner = run(phases, ScanConditionCollection.concealedInnerTree(scan), true);
       return inner == scan.innerTree() ? scan : scan.withInner(inner);
     }
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : rel.getInputs()) {
-      RelNode rewritten = optimizeProtectedScans(input);
-      changed |= rewritten != input;
-      inputs.add(rewritten);
-    }
-    return changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
+    return RelNodes.rewriteInputs(rel, input -> optimizeProtectedScans(input));
   }
 }

@@ -1,7 +1,5 @@
 package io.nyala.planner.rule;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexNode;
@@ -21,14 +19,7 @@ public final class BottomUpRewriter {
    * @return the rewritten tree, or {@code rel} itself if nothing changed
    */
   public static RelNode rewrite(RelNode rel, UnaryOperator<RelNode> rewrite) {
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : rel.getInputs()) {
-      RelNode rewritten = rewrite(input, rewrite);
-      changed |= rewritten != input;
-      inputs.add(rewritten);
-    }
-    RelNode current = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
+    RelNode current = RelNodes.rewriteInputs(rel, input -> rewrite(input, rewrite));
     return rewrite.apply(
         current.accept(
             new RexShuttle() {

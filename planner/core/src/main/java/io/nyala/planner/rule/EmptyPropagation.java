@@ -27,14 +27,7 @@ public final class EmptyPropagation {
   private EmptyPropagation() {}
 
   public static RelNode apply(RelNode rel) {
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : rel.getInputs()) {
-      RelNode rewritten = apply(input);
-      changed |= rewritten != input;
-      inputs.add(rewritten);
-    }
-    RelNode current = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
+    RelNode current = RelNodes.rewriteInputs(rel, input -> apply(input));
     if (current instanceof Filter filter) {
       boolean isNeverTrue =
           RelOptUtil.conjunctions(filter.getCondition()).stream()

@@ -36,14 +36,7 @@ public final class LimitPushDown {
 
   public static RelNode apply(RelNode rel) {
     RelNode current = rel instanceof Sort sort ? pushLimit(sort) : rel;
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : current.getInputs()) {
-      RelNode rewritten = apply(input);
-      changed |= rewritten != input;
-      inputs.add(rewritten);
-    }
-    return changed ? current.copy(current.getTraitSet(), inputs) : current;
+    return RelNodes.rewriteInputs(current, input -> apply(input));
   }
 
   private static RelNode pushLimit(Sort sort) {

@@ -43,14 +43,7 @@ public final class PlanConstantFolding {
   }
 
   public RelNode apply(RelNode rel) {
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : rel.getInputs()) {
-      RelNode folded = apply(input);
-      changed |= folded != input;
-      inputs.add(folded);
-    }
-    RelNode current = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
+    RelNode current = RelNodes.rewriteInputs(rel, input -> apply(input));
     ConstantFolder folder = new ConstantFolder(RelClusters.rexBuilder(rel.getCluster()));
     if (current instanceof Project project) {
       return foldProjection(project, folder);

@@ -111,14 +111,8 @@ public final class PredicatePushDown {
    * still pushed down.
    */
   private static RelNode keepPredicatesAbove(RelNode rel, List<RexNode> predicates) {
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : rel.getInputs()) {
-      RelNode pushed = pushPredicates(input, List.of());
-      changed |= pushed != input;
-      inputs.add(pushed);
-    }
-    return RelNodes.filter(changed ? rel.copy(rel.getTraitSet(), inputs) : rel, predicates);
+    return RelNodes.filter(
+        RelNodes.rewriteInputs(rel, input -> pushPredicates(input, List.of())), predicates);
   }
 
   private static RelNode pushThroughFilter(Filter filter, List<RexNode> predicates) {

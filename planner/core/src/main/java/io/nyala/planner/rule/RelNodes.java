@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.calcite.plan.Contexts;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.CorrelationId;
@@ -143,6 +144,18 @@ public final class RelNodes {
 
   public static boolean isEmpty(RelNode rel) {
     return rel instanceof LogicalValues values && values.getTuples().isEmpty();
+  }
+
+  /** Applies a function to each input of a node. Returns the node itself if no input changes. */
+  public static RelNode rewriteInputs(RelNode rel, UnaryOperator<RelNode> rewrite) {
+    List<RelNode> inputs = new ArrayList<>();
+    boolean changed = false;
+    for (RelNode input : rel.getInputs()) {
+      RelNode rewritten = rewrite.apply(input);
+      changed |= rewritten != input;
+      inputs.add(rewritten);
+    }
+    return changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
   }
 
   public static RexNode updateFieldReferenceTypes(RexNode rex, RelDataType rowType) {

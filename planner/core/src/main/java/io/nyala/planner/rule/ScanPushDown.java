@@ -2,7 +2,6 @@ package io.nyala.planner.rule;
 
 import io.nyala.planner.logical.ReferencedFields;
 import io.nyala.planner.logical.SecureScan;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,14 +34,7 @@ public final class ScanPushDown {
     if (rel instanceof Filter filter && filter.getInput() instanceof SecureScan scan) {
       return pushIntoScan(filter, scan);
     }
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : rel.getInputs()) {
-      RelNode rewritten = push(input);
-      changed |= rewritten != input;
-      inputs.add(rewritten);
-    }
-    return changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
+    return RelNodes.rewriteInputs(rel, input -> push(input));
   }
 
   private static RelNode pushIntoScan(Filter filter, SecureScan scan) {

@@ -50,14 +50,7 @@ public final class JoinReorder {
     if (count > 2 && count <= JoinGraph.MAX_INPUTS) {
       return buildOrderedTree(flatten(rel), rel);
     }
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : rel.getInputs()) {
-      RelNode ordered = apply(input);
-      changed |= ordered != input;
-      inputs.add(ordered);
-    }
-    return changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
+    return RelNodes.rewriteInputs(rel, input -> apply(input));
   }
 
   private RelNode buildOrderedTree(FlatJoin flat, RelNode rel) {

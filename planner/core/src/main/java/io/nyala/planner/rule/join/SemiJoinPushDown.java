@@ -40,14 +40,7 @@ public final class SemiJoinPushDown {
   }
 
   public RelNode apply(RelNode rel) {
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : rel.getInputs()) {
-      RelNode rewritten = apply(input);
-      changed |= rewritten != input;
-      inputs.add(rewritten);
-    }
-    RelNode current = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
+    RelNode current = RelNodes.rewriteInputs(rel, input -> apply(input));
     if (current instanceof Join join
         && join.getJoinType() == JoinRelType.SEMI
         && estimator.estimate(join).rows()

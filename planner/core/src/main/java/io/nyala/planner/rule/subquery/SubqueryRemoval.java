@@ -2,7 +2,6 @@ package io.nyala.planner.rule.subquery;
 
 import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.RelNodes;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -120,14 +119,7 @@ public final class SubqueryRemoval {
     if (!SubquerySearch.in(rel).hasCorrelateNode()) {
       return rel;
     }
-    List<RelNode> inputs = new ArrayList<>();
-    boolean changed = false;
-    for (RelNode input : rel.getInputs()) {
-      RelNode unnested = decorrelateTopDown(input);
-      changed |= unnested != input;
-      inputs.add(unnested);
-    }
-    RelNode current = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
+    RelNode current = RelNodes.rewriteInputs(rel, input -> decorrelateTopDown(input));
     return current instanceof Correlate && RelOptUtil.getVariablesUsed(current).isEmpty()
         ? StableDecorrelation.apply(
             current,
