@@ -3,6 +3,8 @@ package io.nyala.planner.logical;
 import io.nyala.semantics.function.ResolvedFunction;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlKind;
@@ -17,6 +19,15 @@ import org.apache.calcite.util.Optionality;
  * operators have the result types that the registry declares.
  */
 public final class NyalaAggregate extends SqlAggFunction {
+  private static final Set<String> FUNCTIONS_NON_NULL_ON_EMPTY_INPUT =
+      Set.of(
+          "regr_count",
+          "approx_distinct",
+          "approx_count_distinct",
+          "ndv",
+          "collect_list",
+          "collect_set");
+
   private final ResolvedFunction function;
 
   /** The view, row filter or column mask that contains the call; empty for the user's own SQL. */
@@ -72,6 +83,15 @@ public final class NyalaAggregate extends SqlAggFunction {
       return value.origin();
     }
     return operator instanceof NyalaAggregate aggregate ? aggregate.origin : "";
+  }
+
+  /**
+   * Returns whether a call returns a non-NULL value for an empty input, and must be evaluated to
+   * get that value. False for COUNT, whose result for an empty input is known to be the constant 0.
+   */
+  public static boolean isNonNullOnEmptyInput(AggregateCall call) {
+    return FUNCTIONS_NON_NULL_ON_EMPTY_INPUT.contains(
+        call.getAggregation().getName().toLowerCase(Locale.ROOT));
   }
 
   public ResolvedFunction function() {

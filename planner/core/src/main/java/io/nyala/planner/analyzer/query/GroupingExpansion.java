@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import io.nyala.planner.analyzer.expression.CallBuilder;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.logical.HiveRexBuilder;
+import io.nyala.planner.logical.NyalaAggregate;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.RelClusters;
 import io.nyala.planner.logical.RelTypes;
@@ -50,20 +51,6 @@ import org.apache.calcite.util.ImmutableBitSet;
 final class GroupingExpansion {
   /** Maximum number of GROUP BY keys. The id of a grouping set is a BIGINT with one bit per key. */
   private static final int MAX_KEYS = 62;
-
-  /**
-   * Aggregate functions that return a non-NULL value for an empty input, and must be evaluated to
-   * get that value. COUNT is not listed, because its result for an empty input is known to be the
-   * constant 0.
-   */
-  private static final Set<String> FUNCTIONS_NON_NULL_ON_EMPTY_INPUT =
-      Set.of(
-          "regr_count",
-          "approx_distinct",
-          "approx_count_distinct",
-          "ndv",
-          "collect_list",
-          "collect_set");
 
   private final int keyCount;
   private final List<List<Integer>> groupingSets;
@@ -157,9 +144,7 @@ final class GroupingExpansion {
     List<AggregateCall> calls =
         grouped instanceof Aggregate aggregate ? aggregate.getAggCallList() : List.of();
     List<AggregateCall> nonNullOnEmptyCalls =
-        calls.stream()
-            .filter(call -> FUNCTIONS_NON_NULL_ON_EMPTY_INPUT.contains(functionName(call)))
-            .toList();
+        calls.stream().filter(call -> NyalaAggregate.isNonNullOnEmptyInput(call)).toList();
     RelNode grandTotal = grandTotalOfEmptyInput(grouped, nonNullOnEmptyCalls);
     int fieldCount = grouped.getRowType().getFieldCount();
     RexNode sameSet =

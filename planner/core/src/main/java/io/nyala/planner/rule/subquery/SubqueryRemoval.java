@@ -1,7 +1,9 @@
 package io.nyala.planner.rule.subquery;
 
+import io.nyala.planner.logical.NyalaAggregate;
 import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.RelNodes;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -10,9 +12,13 @@ import org.apache.calcite.plan.RelOptRule;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.plan.hep.HepPlanner;
 import org.apache.calcite.plan.hep.HepProgram;
+import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelHomogeneousShuttle;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Aggregate;
+import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.core.Correlate;
+import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.rules.CoreRules;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
@@ -22,6 +28,7 @@ import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql2rel.RelDecorrelator;
 import org.apache.calcite.sql2rel.TopDownGeneralDecorrelator;
 import org.apache.calcite.tools.RelBuilder;
@@ -52,7 +59,9 @@ public final class SubqueryRemoval {
     if (!SubquerySearch.in(rel).hasSubqueryOrCorrelation()) {
       return rel;
     }
-    RelNode filtered = BottomUpRewriter.rewrite(rel, StableDecorrelation::filterBeforeSubqueries);
+    RelNode filtered =
+        BottomUpRewriter.rewrite(
+            rel, node -> withResultsOfEmptyInput(StableDecorrelation.filterBeforeSubqueries(node)));
     RelNode prepared =
         CorrelatedEqualities.apply(CorrelatedOperands.apply(withoutNullComparisons(filtered)));
     RelNode withMarkJoins = decorrelateTopDown(applyRules(prepared, subqueryToMarkJoinRules()));
@@ -65,6 +74,57 @@ public final class SubqueryRemoval {
         StableDecorrelation.apply(
             applyRules(prepared, subqueryToPlainJoinRules()),
             tree -> RelDecorrelator.decorrelateQuery(tree, builder)));
+  }
+
+  /**
+   * Protects the results that a correlated aggregate without GROUP BY has for an empty input. If an
+   * outer row has no match, Calcite's decorrelation yields NULL for every function except COUNT.
+   * The NULL is therefore replaced by the result of the same call over no rows.
+   */
+  private static RelNode withResultsOfEmptyInput(RelNode rel) {
+    if (!(rel instanceof Aggregate aggregate)
+        || aggregate.getGroupCount() > 0
+        || aggregate.getAggCallList().stream().noneMatch(NyalaAggregate::isNonNullOnEmptyInput)
+        || RelOptUtil.getVariablesUsed(rel).isEmpty()) {
+      return rel;
+    }
+    List<AggregateCall> calls = aggregate.getAggCallList();
+    RelNode ofNoRows =
+        rel.copy(rel.getTraitSet(), List.of(RelNodes.emptyValuesLike(aggregate.getInput())));
+    // Calcite keeps the row of an empty input only if the aggregate has a COUNT.
+    List<AggregateCall> withCount = new ArrayList<>(calls);
+    withCount.add(
+        AggregateCall.create(
+            SqlStdOperatorTable.COUNT,
+            false,
+            false,
+            false,
+            List.of(),
+            List.of(),
+            -1,
+            null,
+            RelCollations.EMPTY,
+            true,
+            aggregate.getInput(),
+            null,
+            null));
+    RelNode counted =
+        aggregate.copy(
+            rel.getTraitSet(), aggregate.getInput(), aggregate.getGroupSet(), null, withCount);
+    RelNode joined = RelNodes.join(counted, ofNoRows, List.of(), JoinRelType.INNER);
+    RexBuilder builder = rel.getCluster().getRexBuilder();
+    List<RexNode> results = new ArrayList<>();
+    for (int i = 0; i < calls.size(); i++) {
+      RexNode result = RelNodes.fieldReference(joined, i);
+      results.add(
+          NyalaAggregate.isNonNullOnEmptyInput(calls.get(i))
+              ? builder.makeCall(
+                  SqlStdOperatorTable.COALESCE,
+                  result,
+                  RelNodes.fieldReference(joined, withCount.size() + i))
+              : result);
+    }
+    return RelNodes.project(joined, results, rel.getRowType().getFieldNames());
   }
 
   /**
