@@ -1,5 +1,7 @@
 package io.nyala.server.history;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.server.history.HistoryDirectory.ListedSegment;
 import io.nyala.server.history.HistoryDirectory.QueryFileContent;
@@ -9,7 +11,6 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,10 +80,14 @@ final class HistoryReader {
   @GuardedBy("listingLock")
   private final Map<LocalDate, DayListing> listings = new HashMap<>();
 
-  /** The statements of closed segments, with the least recently used segment first. */
-  @GuardedBy("queriesOfClosedSegments")
-  private final Map<HistorySegment, QueryFileContent> queriesOfClosedSegments =
-      new LinkedHashMap<>(16, 0.75f, true);
+  private final Cache<HistorySegment, QueryFileContent> queriesOfClosedSegments =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .maximumWeight(MAX_CACHED_BYTES)
+          .weigher(
+              (HistorySegment segment, QueryFileContent content) ->
+                  (int) Math.min(Integer.MAX_VALUE, content.endOffset()))
+          .build();
 
   /**
    * @param queriesOfOwnSegment returns the statements of the segment that this coordinator is
@@ -230,27 +235,11 @@ final class HistoryReader {
     if (state.openQueries() != null) {
       return state.openQueries();
     }
-    synchronized (queriesOfClosedSegments) {
-      QueryFileContent cached = queriesOfClosedSegments.get(state.segment());
-      if (cached != null && cached.endOffset() == state.index().queryBytes()) {
-        return cached.queries();
-      }
-    }
-    QueryFileContent content = directory.readQueries(state.segment(), 0);
-    synchronized (queriesOfClosedSegments) {
+    QueryFileContent content = queriesOfClosedSegments.getIfPresent(state.segment());
+    if (content == null || content.endOffset() != state.index().queryBytes()) {
+      content = directory.readQueries(state.segment(), 0);
       queriesOfClosedSegments.put(state.segment(), content);
-      evictCachedQueries();
     }
     return content.queries();
-  }
-
-  @GuardedBy("queriesOfClosedSegments")
-  private void evictCachedQueries() {
-    long bytes =
-        queriesOfClosedSegments.values().stream().mapToLong(QueryFileContent::endOffset).sum();
-    for (var oldest = queriesOfClosedSegments.values().iterator(); bytes > MAX_CACHED_BYTES; ) {
-      bytes -= oldest.next().endOffset();
-      oldest.remove();
-    }
   }
 }

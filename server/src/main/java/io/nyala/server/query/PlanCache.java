@@ -1,5 +1,7 @@
 package io.nyala.server.query;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.nyala.planner.analyzer.table.AccessDecisions;
 import io.nyala.planner.authorization.GrantedAccess;
 import io.nyala.planner.context.MaterializedViewTrust;
@@ -14,8 +16,6 @@ import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.QueryConstants;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +35,7 @@ import java.util.function.Predicate;
  * A plan contains access decisions: signed permissions that executors verify before they read a
  * table. A decision is valid for one query only, so the decisions are signed again for each run.
  *
- * <p>The cache is bounded in bytes and evicts the least recently used plans. Thread-safe.
+ * <p>The cache is bounded in bytes and evicts rarely used plans first. Thread-safe.
  */
 final class PlanCache {
   /**
@@ -111,15 +111,21 @@ final class PlanCache {
 
   private final long limitBytes;
 
-  // guarded by this
-  private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
-  private long usedBytes;
+  private final Cache<Key, Entry> entries;
 
   /**
    * @param limitBytes size of the cache in bytes; 0 disables it
    */
   PlanCache(long limitBytes) {
     this.limitBytes = limitBytes;
+    this.entries =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumWeight(limitBytes)
+            .weigher(
+                (Key key, Entry entry) ->
+                    (int) Math.min(Integer.MAX_VALUE, entry.estimatedBytes(key)))
+            .build();
   }
 
   /**
@@ -132,10 +138,7 @@ final class PlanCache {
    */
   Optional<Entry> lookUp(
       Key key, PlannerContext plannerContext, Predicate<Map<TableName, Long>> areTablesUnchanged) {
-    Entry entry;
-    synchronized (this) {
-      entry = entries.get(key);
-    }
+    Entry entry = entries.getIfPresent(key);
     if (entry == null) {
       return Optional.empty();
     }
@@ -152,7 +155,7 @@ final class PlanCache {
         || plannedAt.plus(MAX_PLAN_AGE).isBefore(constants.startTime())
         || !areTablesUnchanged.test(entry.tableSnapshotIds())
         || !areBucketsAndViewsStillValid(entry, plannerContext)) {
-      remove(key);
+      entries.invalidate(key);
       return Optional.empty();
     }
     PlannedQuery planned =
@@ -214,28 +217,11 @@ final class PlanCache {
    * Adds a plan. Ignores plans that are valid for one run only, plans of very long statements, and
    * plans that would fill more than a quarter of the cache.
    */
-  synchronized void put(Key key, Entry entry) {
-    long bytes = entry.estimatedBytes(key);
-    if (!entry.planned().isReusable()
-        || key.text().length() > MAX_TEXT_LENGTH
-        || bytes > limitBytes / 4) {
-      return;
-    }
-    remove(key);
-    entries.put(key, entry);
-    usedBytes += bytes;
-    Iterator<Map.Entry<Key, Entry>> eldestFirst = entries.entrySet().iterator();
-    while (usedBytes > limitBytes) {
-      Map.Entry<Key, Entry> evictedEntry = eldestFirst.next();
-      usedBytes -= evictedEntry.getValue().estimatedBytes(evictedEntry.getKey());
-      eldestFirst.remove();
-    }
-  }
-
-  private synchronized void remove(Key key) {
-    Entry removed = entries.remove(key);
-    if (removed != null) {
-      usedBytes -= removed.estimatedBytes(key);
+  void put(Key key, Entry entry) {
+    if (entry.planned().isReusable()
+        && key.text().length() <= MAX_TEXT_LENGTH
+        && entry.estimatedBytes(key) <= limitBytes / 4) {
+      entries.put(key, entry);
     }
   }
 }

@@ -1,13 +1,13 @@
 package io.nyala.server.query;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.nyala.planner.parser.Query;
 import io.nyala.planner.template.PlanTemplate;
 import io.nyala.planner.template.ReplaceableConstants;
 import io.nyala.planner.template.StatementConstants;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -43,16 +43,8 @@ final class PlanTemplates {
 
   private final PlanCache planCache;
 
-  // Guarded by this object's monitor. The least recently used shape comes first.
-  private final Map<PlanCache.Key, ShapeState> shapes =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<PlanCache.Key, ShapeState> eldest) {
-          return size() > MAX_SHAPES;
-        }
-      };
+  private final Cache<PlanCache.Key, ShapeState> shapes =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_SHAPES).build();
 
   PlanTemplates(PlanCache planCache) {
     this.planCache = planCache;
@@ -71,10 +63,8 @@ final class PlanTemplates {
     if (statementConstants.isEmpty()) {
       return Optional.empty();
     }
-    ShapeState shape;
-    synchronized (this) {
-      shape = shapes.get(key.withText(statementConstants.get().textWithMarkers()));
-    }
+    ShapeState shape =
+        shapes.getIfPresent(key.withText(statementConstants.get().textWithMarkers()));
     BitSet parameterizableConstants = shape == null ? null : shape.parameterPositions();
     return parameterizableConstants == null
         ? Optional.empty()
@@ -115,16 +105,13 @@ final class PlanTemplates {
       return;
     }
     PlanCache.Key shapeKey = key.withText(statementConstants.textWithMarkers());
-    ShapeState previousShape;
-    synchronized (this) {
-      previousShape = shapes.get(shapeKey);
-      shapes.put(
-          shapeKey,
-          new ShapeState(
-              previousShape == null ? null : previousShape.parameterPositions(),
-              statementConstants.values(),
-              entry));
-    }
+    ShapeState previousShape = shapes.getIfPresent(shapeKey);
+    shapes.put(
+        shapeKey,
+        new ShapeState(
+            previousShape == null ? null : previousShape.parameterPositions(),
+            statementConstants.values(),
+            entry));
     if (previousShape == null) {
       return;
     }
@@ -146,11 +133,8 @@ final class PlanTemplates {
               planCache.put(
                   key.withText(statementConstants.cacheKeyIgnoring(differingConstants)),
                   entry.withPlan(template));
-              synchronized (this) {
-                shapes.put(
-                    shapeKey,
-                    new ShapeState(differingConstants, statementConstants.values(), entry));
-              }
+              shapes.put(
+                  shapeKey, new ShapeState(differingConstants, statementConstants.values(), entry));
             });
   }
 

@@ -1,5 +1,7 @@
 package io.nyala.storage.iceberg;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -32,7 +34,8 @@ final class FileStatusCache {
   private static final int MIN_FILES_TO_LIST_DIRECTORY = 32;
 
   private final ParallelCalls parallelCalls;
-  private final WeightedLruCache<String, DataFile> cache = new WeightedLruCache<>(MAX_CACHED_FILES);
+  private final Cache<String, DataFile> cache =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_CACHED_FILES).build();
 
   FileStatusCache(ParallelCalls parallelCalls) {
     this.parallelCalls = parallelCalls;
@@ -52,7 +55,7 @@ final class FileStatusCache {
     Map<String, List<String>> byDirectory = new HashMap<>();
     recordedLengthsByPath.forEach(
         (path, length) -> {
-          DataFile file = usesCache ? cache.get(path) : null;
+          DataFile file = usesCache ? cache.getIfPresent(path) : null;
           if (file != null && file.length() == length) {
             found.put(path, file);
           } else {
@@ -93,7 +96,7 @@ final class FileStatusCache {
                   + " bytes. Restore the original file");
         }
         if (usesCache) {
-          cache.put(path, file, 1);
+          cache.put(path, file);
         }
       }
     }
@@ -132,6 +135,6 @@ final class FileStatusCache {
   }
 
   void clear() {
-    cache.clear();
+    cache.invalidateAll();
   }
 }

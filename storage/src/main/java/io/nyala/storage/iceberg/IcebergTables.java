@@ -1,5 +1,7 @@
 package io.nyala.storage.iceberg;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -52,6 +54,8 @@ public final class IcebergTables {
   private static final int MAX_CACHED_SCANNED_FILES = 200_000;
   private static final int MAX_PARALLEL_NAMENODE_CALLS = 8;
 
+  private record ParsedMetadata(TableMetadata metadata, int textLength) {}
+
   /**
    * Cache key of a parsed metadata file. Length and modification time identify the file's version.
    * The user and the table's permitted directories are part of the key because they determine what
@@ -86,10 +90,20 @@ public final class IcebergTables {
   private final FileStatusCache fileStatuses;
   private final CommitTimeGuard commitTimeGuard =
       new CommitTimeGuard(InstantSource.system(), SuspendAwareTicker.ofThisHost());
-  private final WeightedLruCache<MetadataKey, TableMetadata> metadataCache =
-      new WeightedLruCache<>(MAX_METADATA_BYTES);
-  private final WeightedLruCache<ScanKey, List<ScannedFile>> scannedFilesCache =
-      new WeightedLruCache<>(MAX_CACHED_SCANNED_FILES);
+  private final Cache<MetadataKey, ParsedMetadata> metadataCache =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .maximumWeight(MAX_METADATA_BYTES)
+          .weigher((MetadataKey key, ParsedMetadata parsed) -> parsed.textLength())
+          .build();
+  private final Cache<ScanKey, List<ScannedFile>> scannedFilesCache =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .maximumWeight(MAX_CACHED_SCANNED_FILES)
+          .weigher(
+              (ScanKey key, List<ScannedFile> files) ->
+                  (int) Math.min(Integer.MAX_VALUE, cacheWeight(files)))
+          .build();
 
   /**
    * Creates the reader with empty caches.
@@ -166,12 +180,13 @@ public final class IcebergTables {
         checkAccessAndCreateKey(
             user, directories, new Path(directories.requirePermitted(location)));
     try {
-      TableMetadata read = metadataCache.get(key);
-      if (read == null) {
+      ParsedMetadata parsed = metadataCache.getIfPresent(key);
+      if (parsed == null) {
         String text = readMetadataJson(key);
-        read = TableMetadataParser.fromJson(key.path(), text);
-        metadataCache.put(key, read, text.length());
+        parsed = new ParsedMetadata(TableMetadataParser.fromJson(key.path(), text), text.length());
+        metadataCache.put(key, parsed);
       }
+      TableMetadata read = parsed.metadata();
       if (read.formatVersion() > MAX_FORMAT_VERSION) {
         throw IcebergErrors.unsupportedTableError(
             table.name(),
@@ -263,7 +278,7 @@ public final class IcebergTables {
             scan.outputColumns(),
             scan.pushedConditions(),
             selection.cacheKey());
-    List<ScannedFile> files = scannedFilesCache.get(key);
+    List<ScannedFile> files = scannedFilesCache.getIfPresent(key);
     if (files == null) {
       files =
           toScannedFiles(
@@ -271,7 +286,7 @@ public final class IcebergTables {
               scan,
               planFileScanTasks(snapshot, filterOf(snapshot, List.of(scan)), selection::select));
       if (source.user().isEmpty()) {
-        scannedFilesCache.put(key, files, cacheWeight(files));
+        scannedFilesCache.put(key, files);
       }
     }
     return files;
@@ -399,7 +414,7 @@ public final class IcebergTables {
    * for a REFRESH statement, and before it plans a query again.
    */
   public void clearFileCaches() {
-    scannedFilesCache.clear();
+    scannedFilesCache.invalidateAll();
     fileStatuses.clear();
   }
 

@@ -1,11 +1,11 @@
 package io.nyala.storage.orc;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.nyala.spi.source.FileReference;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.partition.DataFile;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.apache.hadoop.fs.Path;
 import org.apache.orc.OrcFile;
 import org.apache.orc.Reader;
@@ -14,25 +14,15 @@ import org.apache.orc.Reader;
 public final class OrcRowCounts {
   private static final int MAX_CACHED_FILES = 100_000;
 
-  // guarded by this; ordered from the least to the most recently used
-  private final Map<FileReference, Long> rowCountsByFile =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<FileReference, Long> eldest) {
-          return size() > MAX_CACHED_FILES;
-        }
-      };
+  private final Cache<FileReference, Long> rowCountsByFile =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_CACHED_FILES).build();
 
   /** Returns the number of rows of a file. */
   public long rowCount(HdfsAccess hdfs, DataFile file) {
     FileReference cacheKey = file.reference();
-    synchronized (this) {
-      Long cachedCount = rowCountsByFile.get(cacheKey);
-      if (cachedCount != null) {
-        return cachedCount;
-      }
+    Long cachedCount = rowCountsByFile.getIfPresent(cacheKey);
+    if (cachedCount != null) {
+      return cachedCount;
     }
     Path path = new Path(file.path());
     OrcFile.ReaderOptions options =
@@ -41,9 +31,7 @@ public final class OrcRowCounts {
             .maxLength(file.length());
     try (Reader reader = OrcFile.createReader(path, options)) {
       long rows = reader.getNumberOfRows();
-      synchronized (this) {
-        rowCountsByFile.put(cacheKey, rows);
-      }
+      rowCountsByFile.put(cacheKey, rows);
       return rows;
     } catch (IOException e) {
       throw HdfsAccess.storageError("read", path, e);
