@@ -254,8 +254,11 @@ public final class QuantileSketch {
       }
       out.putFloat(minimum).putFloat(maximum);
       for (int level = 0; level < levels.length; level++) {
-        for (int i = 0; i < levelSizes[level]; i++) {
-          out.putFloat(levels[level][i]);
+        // DataSketches merges the levels without sorting them.
+        float[] items = Arrays.copyOf(levels[level], levelSizes[level]);
+        Arrays.sort(items);
+        for (float item : items) {
+          out.putFloat(item);
         }
       }
     }

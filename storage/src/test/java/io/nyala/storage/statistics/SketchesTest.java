@@ -12,6 +12,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Random;
+import org.apache.datasketches.kll.KllFloatsSketch;
+import org.apache.datasketches.memory.Memory;
 import org.apache.hive.common.util.Murmur3;
 import org.junit.jupiter.api.Test;
 
@@ -117,6 +119,22 @@ class SketchesTest {
     assertThat(merged.bucketBoundaries(2)[1]).isCloseTo(0, within(400.0));
     byte[] bytes = merged.encode();
     assertThat(Objects.requireNonNull(QuantileSketch.decode(bytes)).encode()).isEqualTo(bytes);
+  }
+
+  @Test
+  void dataSketchesFindsTheSameQuantiles() {
+    QuantileSketch sketch = new QuantileSketch(QuantileSketch.DEFAULT_K);
+    Random random = new Random(7);
+    for (int i = 1; i <= 50_000; i++) {
+      sketch.add(random.nextFloat());
+      if (i % 5_000 == 0) {
+        KllFloatsSketch read = KllFloatsSketch.heapify(Memory.wrap(sketch.encode()));
+        double[] quarters = sketch.bucketBoundaries(4);
+        for (int quarter = 1; quarter < 4; quarter++) {
+          assertThat((double) read.getQuantile(quarter / 4.0)).isEqualTo(quarters[quarter]);
+        }
+      }
+    }
   }
 
   @Test
