@@ -3,11 +3,11 @@ package io.nyala.storage.compaction;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.Backoff;
 import io.nyala.storage.metastore.VisibleWrites;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.hive.common.ValidReadTxnList;
 import org.apache.hadoop.hive.common.ValidTxnList;
 import org.apache.hadoop.hive.metastore.api.AbortTxnRequest;
@@ -79,15 +79,9 @@ final class CompactionTransaction {
     LockResponse response = client.callAtMostOnce("lock of " + table, c -> c.lock(request));
     CheckLockRequest check = new CheckLockRequest(response.getLockid());
     check.setTxnid(id);
-    for (long pause = 50;
-        response.getState() == LockState.WAITING;
-        pause = Math.min(2 * pause, MAX_LOCK_POLL_INTERVAL_MILLIS)) {
-      try {
-        TimeUnit.MILLISECONDS.sleep(pause);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new NyalaException(ErrorCode.CANCELED, "Interrupted while waiting for a lock", e);
-      }
+    Backoff backoff = new Backoff(50, MAX_LOCK_POLL_INTERVAL_MILLIS);
+    while (response.getState() == LockState.WAITING) {
+      backoff.pause("a lock");
       response = client.callIdempotent("lock of " + table, c -> c.check_lock(check));
     }
     if (response.getState() != LockState.ACQUIRED) {

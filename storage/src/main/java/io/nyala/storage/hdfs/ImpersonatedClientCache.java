@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.Backoff;
 import io.nyala.storage.cost.StorageCounters;
 import java.io.IOException;
 import java.net.URI;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
@@ -179,7 +179,7 @@ final class ImpersonatedClientCache {
         if (e instanceof AccessControlException) {
           return;
         }
-        if (System.nanoTime() > deadline || !pauseBeforeRetry()) {
+        if (System.nanoTime() > deadline || !Backoff.tryPause(RETRY_PAUSE_MILLIS)) {
           throw HdfsAccess.storageError(
               "check impersonation of user " + probeUser + " by reading the status of", root, e);
         }
@@ -187,17 +187,6 @@ final class ImpersonatedClientCache {
             "Waiting for HDFS to answer, in order to check that impersonation is allowed: {}",
             HdfsAccess.firstLineOfMessage(e));
       }
-    }
-  }
-
-  /** Waits before the next attempt. Returns false if the thread was interrupted. */
-  private static boolean pauseBeforeRetry() {
-    try {
-      TimeUnit.MILLISECONDS.sleep(RETRY_PAUSE_MILLIS);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 

@@ -3,6 +3,7 @@ package io.nyala.storage.iceberg;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.Backoff;
 import io.nyala.spi.session.CancellationToken;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,20 +30,11 @@ public final class ClockErrorRetries {
         return;
       } catch (RuntimeException e) {
         NyalaException clockError = explain(table, e).orElseThrow(() -> e);
-        if (pauses == MAX_PAUSES || !cancellation.runInterruptibly(ClockErrorRetries::pause)) {
+        if (pauses == MAX_PAUSES
+            || !cancellation.runInterruptibly(() -> Backoff.tryPause(PAUSE.toMillis()))) {
           throw cancellation.reason().orElse(clockError);
         }
       }
-    }
-  }
-
-  private static boolean pause() {
-    try {
-      Thread.sleep(PAUSE.toMillis());
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 

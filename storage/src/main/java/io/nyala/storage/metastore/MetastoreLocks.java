@@ -5,6 +5,7 @@ import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
+import io.nyala.spi.session.Backoff;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.util.ArrayList;
@@ -452,7 +453,7 @@ public final class MetastoreLocks implements AutoCloseable {
       LockState initialState,
       CancellationToken cancellation,
       LockWait wait) {
-    long pause = FIRST_POLL_DELAY_MILLIS;
+    Backoff backoff = new Backoff(FIRST_POLL_DELAY_MILLIS, MAX_POLL_DELAY_MILLIS);
     LockState state = initialState;
     CheckLockRequest check = new CheckLockRequest(lock);
     while (state == LockState.WAITING) {
@@ -466,23 +467,13 @@ public final class MetastoreLocks implements AutoCloseable {
                 + wait.timeoutMillis()
                 + " ms; SHOW LOCKS shows that statement");
       }
-      pause(pause);
-      pause = Math.min(2 * pause, MAX_POLL_DELAY_MILLIS);
+      backoff.pause("a lock");
       state = client.callIdempotent("check lock of " + tables, c -> c.check_lock(check).getState());
     }
     if (state != LockState.ACQUIRED) {
       throw new NyalaException(
           ErrorCode.METASTORE_ERROR,
           "The metastore refused a lock on " + tables + "; the state of the lock is " + state);
-    }
-  }
-
-  private static void pause(long millis) {
-    try {
-      TimeUnit.MILLISECONDS.sleep(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "Interrupted while waiting for a lock", e);
     }
   }
 

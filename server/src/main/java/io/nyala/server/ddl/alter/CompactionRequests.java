@@ -16,6 +16,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.Backoff;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.compaction.CompactionQueue;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hive.metastore.api.CompactionResponse;
 import org.apache.hadoop.hive.metastore.api.ShowCompactResponseElement;
@@ -224,9 +224,8 @@ public final class CompactionRequests {
 
   /** Waits until a request is neither queued nor running, or until the thread is interrupted. */
   private ShowCompactResponseElement awaitCompaction(long id) {
-    for (long pauseMillis = 50;
-        ;
-        pauseMillis = Math.min(pauseMillis + pauseMillis / 2, MAX_POLL_INTERVAL_MILLIS)) {
+    Backoff backoff = new Backoff(50, MAX_POLL_INTERVAL_MILLIS);
+    while (true) {
       ShowCompactResponseElement request =
           compactionWorkers
               .queue()
@@ -243,13 +242,7 @@ public final class CompactionRequests {
           && !request.getState().equals(CompactionQueue.STATE_WORKING)) {
         return request;
       }
-      try {
-        TimeUnit.MILLISECONDS.sleep(pauseMillis);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new NyalaException(
-            ErrorCode.CANCELED, "Interrupted while waiting for compaction " + id, e);
-      }
+      backoff.pause("compaction " + id);
     }
   }
 

@@ -4,11 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.server.session.CallOrder;
 import io.nyala.server.takeover.SharedStore;
-import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.Backoff;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -221,7 +220,7 @@ final class OwnershipLease {
       return false;
     }
     while (System.nanoTime() - deadline < 0) {
-      pauseBeforeNextCheck();
+      Backoff.pause(REPLY_CHECK_MILLIS, "the takeover");
       if (store.read(name).isEmpty()) {
         return true;
       }
@@ -239,15 +238,6 @@ final class OwnershipLease {
           .orElse(CallOrder.UNKNOWN);
     } catch (NyalaException unreadable) {
       return CallOrder.UNKNOWN;
-    }
-  }
-
-  private static void pauseBeforeNextCheck() {
-    try {
-      TimeUnit.MILLISECONDS.sleep(REPLY_CHECK_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "The takeover was interrupted", e);
     }
   }
 }

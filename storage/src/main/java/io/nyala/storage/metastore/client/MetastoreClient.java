@@ -4,6 +4,7 @@ import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.TicketTimeErrors;
+import io.nyala.spi.session.Backoff;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.session.ChangeStep;
@@ -168,7 +169,8 @@ public final class MetastoreClient implements AutoCloseable {
   private void sendUntilServerReachesHdfs(
       String description, ChangeStep step, MetastoreCall<?> call) {
     long deadline = newRetryDeadline();
-    for (long pause = FIRST_RETRY_DELAY_MILLIS; ; pause = sleepAndDoubleDelay(description, pause)) {
+    Backoff backoff = new Backoff(FIRST_RETRY_DELAY_MILLIS, MAX_RETRY_DELAY_MILLIS);
+    for (; ; backoff.pause("the metastore (" + description + ")")) {
       try {
         Object unused = sendChange(description, step, call);
         return;
@@ -224,7 +226,7 @@ public final class MetastoreClient implements AutoCloseable {
       if (lookUpEffect(step) == Effect.APPLIED) {
         return Effect.APPLIED;
       }
-      long unused = sleepAndDoubleDelay("look up a change", LOOKUP_DELAY_MILLIS);
+      Backoff.pause(LOOKUP_DELAY_MILLIS, "the metastore (look up a change)");
       return lookUpEffect(step);
     } catch (NyalaException e) {
       return Effect.UNKNOWN;
@@ -294,7 +296,7 @@ public final class MetastoreClient implements AutoCloseable {
     try {
       awaitPermit(permit, description);
       long deadline = newRetryDeadline();
-      long pause = FIRST_RETRY_DELAY_MILLIS;
+      Backoff backoff = new Backoff(FIRST_RETRY_DELAY_MILLIS, MAX_RETRY_DELAY_MILLIS);
       for (int attempt = 1; ; attempt++) {
         boolean isChangeSent = false;
         MetastoreConnection connection = null;
@@ -327,7 +329,7 @@ public final class MetastoreClient implements AutoCloseable {
           if (!shouldRetry) {
             throw unreachableError(description, isChangeSent, e);
           }
-          pause = sleepAndDoubleDelay(description, pause);
+          backoff.pause("the metastore (" + description + ")");
         } catch (TApplicationException e) {
           discard(connection);
           throw MetastoreErrors.translate(description, e);
@@ -383,19 +385,6 @@ public final class MetastoreClient implements AutoCloseable {
       throw new NyalaException(
           ErrorCode.CANCELED, "Interrupted while waiting for the metastore", e);
     }
-  }
-
-  private static long sleepAndDoubleDelay(String description, long millis) {
-    try {
-      TimeUnit.MILLISECONDS.sleep(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(
-          ErrorCode.CANCELED,
-          "Interrupted while waiting for the metastore (" + description + ")",
-          e);
-    }
-    return Math.min(2 * millis, MAX_RETRY_DELAY_MILLIS);
   }
 
   private static void discard(@Nullable MetastoreConnection connection) {
