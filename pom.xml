@@ -133,7 +133,7 @@
     <zookeeper.version>3.9.6</zookeeper.version>
     <curator.version>5.9.0</curator.version>
     <jetty.version>12.1.15</jetty.version>
-    <jersey.version>3.1.11</jersey.version>
+    <jersey.version>4.0.2</jersey.version>
     <jackson.version>2.23.0</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -406,9 +406,9 @@
 
       <!-- HTTP -->
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
-      <dependency><groupId>org.eclipse.jetty.ee10</groupId><artifactId>jetty-ee10-servlet</artifactId><version>${jetty.version}</version></dependency>
+      <dependency><groupId>org.eclipse.jetty.ee11</groupId><artifactId>jetty-ee11-servlet</artifactId><version>${jetty.version}</version></dependency>
       <dependency><groupId>org.glassfish.jersey.core</groupId><artifactId>jersey-server</artifactId><version>${jersey.version}</version></dependency>
-      <dependency><groupId>org.glassfish.jersey.containers</groupId><artifactId>jersey-container-servlet-core</artifactId><version>${jersey.version}</version></dependency>
+      <dependency><groupId>org.glassfish.jersey.containers</groupId><artifactId>jersey-container-servlet</artifactId><version>${jersey.version}</version></dependency>
       <dependency><groupId>org.glassfish.jersey.inject</groupId><artifactId>jersey-hk2</artifactId><version>${jersey.version}</version></dependency>
 
       <!-- Kafka: the client for tables, and the broker of the sandbox and of tests -->

@@ -16,6 +16,7 @@
     <dependencies>
       <dependency><groupId>org.glassfish.jersey.core</groupId><artifactId>jersey-server</artifactId><version>${hadoop.jersey.version}</version></dependency>
       <dependency><groupId>org.glassfish.jersey.containers</groupId><artifactId>jersey-container-servlet-core</artifactId><version>${hadoop.jersey.version}</version></dependency>
+      <dependency><groupId>org.glassfish.jersey.containers</groupId><artifactId>jersey-container-servlet</artifactId><version>${hadoop.jersey.version}</version></dependency>
       <dependency><groupId>org.glassfish.jersey.inject</groupId><artifactId>jersey-hk2</artifactId><version>${hadoop.jersey.version}</version></dependency>
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${hadoop.jetty.version}</version></dependency>
       <dependency><groupId>org.apache.kerby</groupId><artifactId>kerb-core</artifactId><version>${kerby.version}</version></dependency>
