@@ -91,7 +91,7 @@ public final class ActivityTables {
    */
   public boolean isNameFree(String name) {
     TableName table = new TableName(SystemDatabase.NAME, name);
-    if (!metastore.exists(table)) {
+    if (metastore.loadForReference(table).isEmpty()) {
       return true;
     }
     LOG.warn(

@@ -103,7 +103,7 @@ final class CatalogTable {
           metastore.table(summary.name()).ifPresent(t -> addDetails(context, t, needsSizes, row));
         }
       } catch (NyalaException e) {
-        if (metastore.exists(summary.name())) {
+        if (metastore.loadForReference(summary.name()).isPresent()) {
           throw e;
         }
         continue; // the table was dropped while it was being read

@@ -488,9 +488,11 @@ public final class MetastoreCatalog implements AutoCloseable {
     return router.sourceOf(name).table(name).orElse(null);
   }
 
-  /** Returns whether a table exists, bypassing the cache. */
-  public boolean exists(TableName name) {
-    return definedTable(name).isPresent() || loadTable(name) != null;
+  /** Like {@link #loadTable}, but for callers that change nothing. Also finds system tables. */
+  public Optional<Table> loadForReference(TableName name) {
+    return definedTable(name)
+        .map(MetastoreObjects::forDisplay)
+        .or(() -> Optional.ofNullable(loadTable(name)));
   }
 
   List<PartitionSnapshot> loadPartitions(TableSnapshot table, List<String> names) {

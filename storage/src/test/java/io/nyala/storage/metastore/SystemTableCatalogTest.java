@@ -72,7 +72,7 @@ class SystemTableCatalogTest {
     assertThat(new ConstraintStore(router).tablesReferencing(UNLISTED)).isEmpty();
     assertThat(catalog.parametersNotOlderThan(LOG, System.nanoTime()))
         .containsEntry("comment", "A log");
-    assertThat(catalog.exists(UNLISTED)).isTrue();
+    assertThat(catalog.loadForReference(UNLISTED)).isPresent();
     assertThat(metastore.calls()).isZero();
   }
 

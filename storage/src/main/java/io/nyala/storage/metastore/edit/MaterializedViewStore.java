@@ -3,6 +3,7 @@ package io.nyala.storage.metastore.edit;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.MetastoreCatalog;
@@ -101,7 +102,8 @@ public final class MaterializedViewStore {
     Set<String> sourceNames = new HashSet<>();
     List<SourceTable> sources = new ArrayList<>();
     for (TableName name : sourceTableNames) {
-      Table source = CatalogEditor.loadOrThrow(catalog, name);
+      Table source =
+          catalog.loadForReference(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
       sourceNames.add(name.toString());
       sources.add(new SourceTable(source, 0, 0, 0));
     }
