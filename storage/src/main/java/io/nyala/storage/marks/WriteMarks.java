@@ -104,7 +104,7 @@ public record WriteMarks(List<Change> changes) {
         ErrorCode.NOT_SUPPORTED,
         "Cannot write exactly once to "
             + table.table()
-            + ": it is a view, a temporary table or a table of another server. Write to a"
-            + " permanent table that is stored in files");
+            + ": it is a view, a temporary table, a system table, or a table of another server or"
+            + " engine. Write to a permanent table that is stored in files");
   }
 }
