@@ -3,14 +3,12 @@ package io.nyala.storage;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.source.AcidRowVisibility;
 import io.nyala.spi.source.IcebergFile;
-import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.RemoteWork;
 import io.nyala.storage.acid.table.AcidIo;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.IoPools;
 import io.nyala.storage.iceberg.table.IcebergIo;
-import io.nyala.storage.plain.PlainIo;
 import io.nyala.storage.remote.RemoteIo;
 import io.nyala.storage.remote.RemoteTables;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
@@ -35,7 +33,6 @@ public final class ExecutorStorage {
         new TableIoRegistry(
             new HdfsBatchSourceFactory(hdfs, config, pools, memory),
             new HdfsBatchSinkFactory(hdfs, config, pools.executorForHost("")));
-    kinds.register(KindDetails.PLAIN.kind(), new PlainIo());
     kinds.register(AcidRowVisibility.KIND, new AcidIo());
     kinds.register(IcebergFile.KIND, new IcebergIo());
     kinds.register(RemoteWork.KIND, new RemoteIo(remoteTables, pools));

@@ -42,17 +42,6 @@ public record IcebergFile(
     deletes = List.copyOf(deletes);
   }
 
-  /** Describes a file without partition values. */
-  public IcebergFile(
-      String recordedPath,
-      List<FieldId> columns,
-      boolean hasNameMapping,
-      Map<Integer, Literal> constants,
-      List<Delete> deletes,
-      Optional<Lineage> lineage) {
-    this(recordedPath, columns, hasNameMapping, constants, deletes, lineage, Map.of());
-  }
-
   @Override
   public String kind() {
     return KIND;

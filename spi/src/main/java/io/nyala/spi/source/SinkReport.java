@@ -25,16 +25,8 @@ public record SinkReport(
     remoteReports = List.copyOf(remoteReports);
   }
 
-  /** Creates the report for a write to files. */
-  public SinkReport(
-      List<WrittenFile> files,
-      List<GatheredStatistics> statistics,
-      List<ByteString> commitRecords) {
-    this(files, statistics, commitRecords, List.of());
-  }
-
   /** Creates the report for a write whose commit needs only the files. */
   public SinkReport(List<WrittenFile> files, List<GatheredStatistics> statistics) {
-    this(files, statistics, List.of());
+    this(files, statistics, List.of(), List.of());
   }
 }

@@ -158,7 +158,8 @@ final class StagingSink implements BatchSink {
                 new SinkReport(
                     runTranslatingErrors(backgroundFileCloser::completedFiles),
                     collectStatistics(),
-                    layout.commitRecords()))
+                    layout.commitRecords(),
+                    List.of()))
         .whenComplete(
             (report, failure) -> {
               if (failure == null) {

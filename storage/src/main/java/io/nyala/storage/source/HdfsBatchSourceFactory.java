@@ -115,7 +115,6 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     this.hdfs = hdfs;
     this.config = config;
     this.executorForHost = executorForHost;
-
     long configuredCacheBytes = config.read().fileCacheBytes();
     this.fileCache =
         new FileCache(

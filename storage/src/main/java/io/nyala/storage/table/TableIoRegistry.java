@@ -7,6 +7,7 @@ import io.nyala.spi.source.BatchSink;
 import io.nyala.spi.source.BatchSinkFactory;
 import io.nyala.spi.source.BatchSource;
 import io.nyala.spi.source.BatchSourceFactory;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
 import io.nyala.spi.source.Split;
@@ -16,7 +17,10 @@ import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Passes each split and each write to the {@link TableIo} of its kind. Thread-safe. */
+/**
+ * Passes each split and each write to the {@link TableIo} of its kind. Plain files go directly to
+ * the factories for files. Thread-safe.
+ */
 public final class TableIoRegistry implements BatchSourceFactory, BatchSinkFactory {
   private final Map<String, TableIo> kinds;
   private final HdfsBatchSourceFactory sources;
@@ -45,12 +49,16 @@ public final class TableIoRegistry implements BatchSourceFactory, BatchSinkFacto
 
   @Override
   public BatchSource open(ScanSpec scan, Split split, SourceContext context) {
-    return find(split.details().kind()).openSource(scan, split, context, sources);
+    return split.details().equals(KindDetails.PLAIN)
+        ? sources.open(scan, split, context)
+        : find(split.details().kind()).openSource(scan, split, context, sources);
   }
 
   @Override
   public BatchSink open(WriteSpec write, String taskAttempt, SourceContext context) {
-    return find(write.details().kind()).openSink(write, taskAttempt, context, sinks);
+    return write.details().equals(KindDetails.PLAIN)
+        ? sinks.open(write, taskAttempt, context)
+        : find(write.details().kind()).openSink(write, taskAttempt, context, sinks);
   }
 
   private TableIo find(String kind) {

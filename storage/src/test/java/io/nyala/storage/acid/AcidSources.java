@@ -2,10 +2,8 @@ package io.nyala.storage.acid;
 
 import io.nyala.spi.source.AcidRowVisibility;
 import io.nyala.spi.source.BatchSourceFactory;
-import io.nyala.spi.source.KindDetails;
 import io.nyala.storage.acid.table.AcidIo;
 import io.nyala.storage.format.testing.StorageFixture;
-import io.nyala.storage.plain.PlainIo;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
 import io.nyala.storage.source.HdfsBatchSourceFactory;
 import io.nyala.storage.table.TableIoRegistry;
@@ -20,7 +18,6 @@ public final class AcidSources {
         new TableIoRegistry(
             new HdfsBatchSourceFactory(hadoop, StorageFixture.config(), Runnable::run),
             new HdfsBatchSinkFactory(hadoop, StorageFixture.config(), Runnable::run));
-    kinds.register(KindDetails.PLAIN.kind(), new PlainIo());
     kinds.register(AcidRowVisibility.KIND, new AcidIo());
     return kinds;
   }

@@ -408,7 +408,9 @@ public final class IcebergReaders {
             file.length(),
             file.modificationTime(),
             new StorageFormat(format, "", "", "", Map.of()))
-        .with(new IcebergFile(file.path(), List.of(), true, Map.of(), List.of(), Optional.empty()));
+        .with(
+            new IcebergFile(
+                file.path(), List.of(), true, Map.of(), List.of(), Optional.empty(), Map.of()));
   }
 
   private static NyalaException corruptDeleteFileError(FileReference file, String reason) {
