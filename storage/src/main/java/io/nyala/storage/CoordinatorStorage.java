@@ -1,5 +1,7 @@
 package io.nyala.storage;
 
+import io.nyala.storage.service.InterruptedChanges;
+import io.nyala.storage.remote.table.RemoteStorage;
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.storage.acid.table.AcidFormat;
 import io.nyala.storage.acid.table.AcidWrites;

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.engine.cluster.VersionedRecords.StoredRecord;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.semantics.json.JsonWriter;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

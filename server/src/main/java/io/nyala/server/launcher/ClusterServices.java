@@ -15,7 +15,7 @@ import io.nyala.server.cluster.ClusterStatus;
 import io.nyala.server.cluster.StartCheck;
 import io.nyala.server.history.SharedQueries;
 import io.nyala.server.statement.RunningQueries;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.web.connect.ClusterAddresses.CoordinatorNames;
 import io.nyala.server.web.route.ClusterRoutes.ClusterSources;
 import io.nyala.spi.config.ClusterKeys;

@@ -13,7 +13,7 @@ import io.nyala.server.workload.admission.PoolQueues;
 import io.nyala.server.workload.control.PoolAudit;
 import io.nyala.server.workload.control.PoolFile;
 import io.nyala.server.workload.control.PoolReport;
-import io.nyala.server.workload.control.PoolRoutes;
+import io.nyala.server.web.route.PoolRoutes;
 import io.nyala.server.workload.control.PoolStore;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.spi.config.SiteConfiguration;

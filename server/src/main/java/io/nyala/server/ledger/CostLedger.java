@@ -4,7 +4,7 @@ import io.nyala.engine.cost.CostReport;
 import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.cost.LedgerAmount;
 import io.nyala.server.cost.LedgerKey;
-import io.nyala.server.takeover.read.SharedFiles;
+import io.nyala.server.store.SharedFiles;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;

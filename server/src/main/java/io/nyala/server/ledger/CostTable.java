@@ -3,6 +3,7 @@ package io.nyala.server.ledger;
 import static io.nyala.spi.catalog.SystemDatabase.column;
 import static java.util.Comparator.comparing;
 
+import io.nyala.server.web.route.CostRoutes;
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.server.access.OwnRowsAccess;
 import io.nyala.server.cost.LedgerAmount;

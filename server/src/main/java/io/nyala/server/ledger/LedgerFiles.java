@@ -4,7 +4,7 @@ import static java.util.Comparator.comparingLong;
 
 import io.nyala.server.cost.LedgerAmount;
 import io.nyala.server.cost.LedgerKey;
-import io.nyala.server.takeover.read.SharedFiles;
+import io.nyala.server.store.SharedFiles;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;

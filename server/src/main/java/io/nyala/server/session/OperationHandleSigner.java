@@ -1,6 +1,6 @@
 package io.nyala.server.session;
 
-import io.nyala.server.takeover.MessageCipher;
+import io.nyala.server.store.MessageCipher;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.takeover.InMemoryRecords;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.watch.QueryIds;
 import io.nyala.server.watch.StatementWatch;
 import io.nyala.server.watch.WatchedStatement;

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.server.web.route.CostRoutes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nyala.engine.cost.CostReport;
@@ -13,7 +14,7 @@ import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.cost.LedgerKey.Category;
-import io.nyala.server.takeover.read.SharedFiles;
+import io.nyala.server.store.SharedFiles;
 import io.nyala.server.web.TestWebServer;
 import io.nyala.server.workload.StatementWorkload;
 import io.nyala.spi.catalog.Column;

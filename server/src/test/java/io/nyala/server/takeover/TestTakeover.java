@@ -1,5 +1,6 @@
 package io.nyala.server.takeover;
 
+import io.nyala.server.store.SharedStore;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.takeover.SessionStorage;

@@ -20,7 +20,7 @@ import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.session.takeover.SessionTakeover;
 import io.nyala.server.session.takeover.TakeoverLogin;
 import io.nyala.server.takeover.InMemoryRecords;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.TestTakeover;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;

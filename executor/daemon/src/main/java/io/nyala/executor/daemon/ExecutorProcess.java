@@ -33,7 +33,7 @@ import io.nyala.spi.process.DrainSocket;
 import io.nyala.spi.process.SteadyClock;
 import io.nyala.spi.rpc.RpcAddress;
 import io.nyala.storage.ExecutorStorage;
-import io.nyala.storage.RemoteStorage;
+import io.nyala.storage.remote.table.RemoteStorage;
 import io.nyala.storage.cost.CountingRpcEngine;
 import io.nyala.storage.cost.StorageCounters;
 import io.nyala.storage.hdfs.HdfsAccess;

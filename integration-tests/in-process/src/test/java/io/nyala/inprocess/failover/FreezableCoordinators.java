@@ -13,7 +13,7 @@ import io.nyala.server.query.QueryDriver;
 import io.nyala.server.session.Session;
 import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.takeover.MovingClient;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.change.ChangeHousekeeping;
 import io.nyala.server.takeover.change.ChangeTakeover;
 import io.nyala.server.takeover.change.TakeoverTimeLimits;

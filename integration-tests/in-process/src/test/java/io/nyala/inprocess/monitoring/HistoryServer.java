@@ -24,7 +24,7 @@ import io.nyala.server.replay.ReplayStatement;
 import io.nyala.server.session.Session;
 import io.nyala.server.system.ActivityTables;
 import io.nyala.server.takeover.InMemoryRecords;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.spi.security.UserIdentity;
 import java.nio.file.Path;
 import java.time.Clock;

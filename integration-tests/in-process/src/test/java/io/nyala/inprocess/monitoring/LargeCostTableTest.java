@@ -7,7 +7,7 @@ import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.ledger.CostLedger;
 import io.nyala.server.ledger.CostTable;
 import io.nyala.server.ledger.LedgerConfig;
-import io.nyala.server.takeover.read.HdfsSharedFiles;
+import io.nyala.server.store.HdfsSharedFiles;
 import io.nyala.server.workload.StatementWorkload;
 import io.nyala.spi.cost.Cost;
 import io.nyala.spi.session.CancellationToken;

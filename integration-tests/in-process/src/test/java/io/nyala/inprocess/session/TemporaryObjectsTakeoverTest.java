@@ -9,7 +9,7 @@ import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.session.takeover.HdfsSessionStorage;
 import io.nyala.server.takeover.MovingClient;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.TestTakeover;
 import io.nyala.server.takeover.TwoCoordinators;
 import io.nyala.server.thrift.TestEndpoint;

@@ -2,7 +2,7 @@ package io.nyala.server.session.takeover;
 
 import io.nyala.engine.cluster.VersionedRecords.StoredRecord;
 import io.nyala.server.session.takeover.OwnershipLease.ReleaseRequest;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.spi.error.NyalaException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.nyala.server.session.takeover;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.server.session.CallOrder;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.Backoff;
 import java.nio.ByteBuffer;

@@ -8,7 +8,7 @@ import io.nyala.server.session.OperationHandleSigner;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionSharing;
 import io.nyala.server.session.takeover.OwnershipLease.ReleaseRequest;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.spi.error.NyalaException;
 import java.time.Duration;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package io.nyala.server.session.takeover;
 
 import io.nyala.planner.Planner;
 import io.nyala.server.operation.TakeoverDispatcher;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 
 /**
  * The services that one coordinator uses for session takeover, that is, to store its sessions in

@@ -1,7 +1,7 @@
 package io.nyala.server.takeover.change;
 
 import io.nyala.engine.cluster.StoreUnavailableException;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.AbandonedLockSweeper;

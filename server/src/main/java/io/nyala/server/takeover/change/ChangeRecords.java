@@ -4,7 +4,7 @@ import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.server.session.HandleId;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionSharing;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.change.ChangeRecord.Outcome;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep.Effect;

@@ -8,7 +8,7 @@ import io.nyala.spi.session.ChangeStep;
 import io.nyala.spi.session.ChangeStep.Effect;
 import io.nyala.spi.session.ChangeStep.Kind;
 import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.InterruptedChanges;
+import io.nyala.storage.service.InterruptedChanges;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import java.time.Duration;
 import java.util.List;

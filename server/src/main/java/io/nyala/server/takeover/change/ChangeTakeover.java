@@ -11,7 +11,7 @@ import io.nyala.server.query.SqlCompiler;
 import io.nyala.server.session.CallOrder;
 import io.nyala.server.session.HandleId;
 import io.nyala.server.session.Session;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.change.ChangeRecord.Attempt;
 import io.nyala.server.takeover.change.ChangeRecord.Outcome;
 import io.nyala.server.takeover.change.ChangeRecord.Progress;

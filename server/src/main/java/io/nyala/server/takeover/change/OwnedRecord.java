@@ -2,7 +2,7 @@ package io.nyala.server.takeover.change;
 
 import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.engine.cluster.VersionedRecords.StoredRecord;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.change.ChangeRecord.Attempt;
 import io.nyala.storage.commit.log.OutcomeNotes;
 import java.time.Duration;

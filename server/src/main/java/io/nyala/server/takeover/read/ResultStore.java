@@ -1,8 +1,9 @@
 package io.nyala.server.takeover.read;
 
+import io.nyala.server.store.SharedFiles;
 import io.nyala.server.session.HandleId;
-import io.nyala.server.takeover.MessageCipher;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.MessageCipher;
+import io.nyala.server.store.SharedStore;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.process.DaemonThreads;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import io.nyala.server.operation.TakeoverData;
 import io.nyala.server.session.HandleId;
 import io.nyala.server.session.Session;
 import io.nyala.server.takeover.MovingClient;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.storage.metastore.StoredFunction;
 import java.io.IOException;

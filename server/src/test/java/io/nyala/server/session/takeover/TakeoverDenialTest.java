@@ -11,7 +11,7 @@ import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.ProxyRules;
 import io.nyala.security.kerberos.StaticGroupProvider;
 import io.nyala.server.takeover.MovingClient;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.spi.error.ErrorCode;
 import java.io.IOException;

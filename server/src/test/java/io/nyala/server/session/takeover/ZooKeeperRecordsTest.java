@@ -9,7 +9,7 @@ import io.nyala.engine.cluster.VersionedRecords;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperConnection;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperRecords;
 import io.nyala.server.takeover.MovingClient;
-import io.nyala.server.takeover.SharedStore;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.testing.KerberosZooKeeper;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.transport.testing.LoopbackProxy;

@@ -1,5 +1,6 @@
 package io.nyala.server.takeover.read;
 
+import io.nyala.server.store.SharedFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;

@@ -25,7 +25,6 @@ import io.nyala.server.workload.admission.InMemoryQueue;
 import io.nyala.server.workload.admission.PoolQueues;
 import io.nyala.server.workload.control.PoolAudit;
 import io.nyala.server.workload.control.PoolReport;
-import io.nyala.server.workload.control.PoolRoutes;
 import io.nyala.server.workload.control.PoolStore;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.server.workload.pool.PoolDocumentReader;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.server.web.route.PoolRoutes;
 import io.nyala.engine.config.Pools;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;

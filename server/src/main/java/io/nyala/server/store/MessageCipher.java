@@ -1,4 +1,4 @@
-package io.nyala.server.takeover;
+package io.nyala.server.store;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

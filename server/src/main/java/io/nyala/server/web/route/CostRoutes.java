@@ -1,5 +1,7 @@
-package io.nyala.server.ledger;
+package io.nyala.server.web.route;
 
+import io.nyala.server.ledger.CostLedger;
+import io.nyala.server.ledger.CostTable;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.cost.LedgerAmount;
 import io.nyala.server.cost.LedgerKey;

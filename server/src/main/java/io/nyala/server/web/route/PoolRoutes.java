@@ -1,5 +1,8 @@
-package io.nyala.server.workload.control;
+package io.nyala.server.web.route;
 
+import io.nyala.server.workload.control.PoolAudit;
+import io.nyala.server.workload.control.PoolStore;
+import io.nyala.server.workload.control.PoolReport;
 import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.security.audit.AuditRecord.Requester;
 import io.nyala.server.access.MonitoringAccess;

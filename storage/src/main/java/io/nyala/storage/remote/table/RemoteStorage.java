@@ -1,4 +1,4 @@
-package io.nyala.storage;
+package io.nyala.storage.remote.table;
 
 import io.nyala.spi.process.SteadyClock;
 import io.nyala.storage.config.StorageConfig;

@@ -1,5 +1,6 @@
-package io.nyala.storage;
+package io.nyala.storage.service;
 
+import io.nyala.storage.CoordinatorStorage;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.spi.session.ChangeStep.Effect;
 import io.nyala.storage.commit.InterruptedWrites;
@@ -30,7 +31,7 @@ public final class InterruptedChanges {
   private final InterruptedCommits icebergCommits;
   private final OutcomeNotes outcomeNoteFiles;
 
-  InterruptedChanges(
+  public InterruptedChanges(
       CoordinatorStorage storage,
       MetastoreClient metastoreClient,
       WriterTransactions transactions,

@@ -1,4 +1,4 @@
-package io.nyala.server.takeover.read;
+package io.nyala.server.store;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.nyala.server.takeover.read;
+package io.nyala.server.store;
 
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.HdfsOutput;
