@@ -1,7 +1,5 @@
 package io.nyala.storage;
 
-import io.nyala.storage.service.InterruptedChanges;
-import io.nyala.storage.remote.table.RemoteStorage;
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.storage.acid.table.AcidFormat;
 import io.nyala.storage.acid.table.AcidWrites;
@@ -10,6 +8,7 @@ import io.nyala.storage.commit.CommitSteps;
 import io.nyala.storage.commit.DeferredDeletions;
 import io.nyala.storage.commit.DirectoryMoves;
 import io.nyala.storage.commit.HdfsDenialTracker;
+import io.nyala.storage.commit.InterruptedWrites;
 import io.nyala.storage.commit.MarkClaimResolver;
 import io.nyala.storage.commit.MetastoreCommitCatalog;
 import io.nyala.storage.commit.RunningWorkTracker;
@@ -25,14 +24,7 @@ import io.nyala.storage.hdfs.IoPools;
 import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.hdfs.ParallelCalls;
 import io.nyala.storage.hdfs.TemporaryDirectories;
-import io.nyala.storage.iceberg.CommitTimeGuard;
-import io.nyala.storage.iceberg.IcebergCatalog;
-import io.nyala.storage.iceberg.IcebergTables;
-import io.nyala.storage.iceberg.MetastoreCommits;
 import io.nyala.storage.iceberg.rest.RestCatalogs;
-import io.nyala.storage.iceberg.rest.RestTables;
-import io.nyala.storage.iceberg.table.IcebergFormat;
-import io.nyala.storage.iceberg.write.IcebergWriter;
 import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.load.UploadDirectories;
 import io.nyala.storage.merge.SmallFileMerger;
@@ -61,11 +53,15 @@ import io.nyala.storage.metastore.edit.WriteEvents;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.plain.PlainFormat;
 import io.nyala.storage.plain.PlainWrites;
-import io.nyala.storage.remote.table.RemoteFormat;
-import io.nyala.storage.remote.table.RemoteWrites;
+import io.nyala.storage.service.CatalogEditors;
+import io.nyala.storage.service.CommitServices;
+import io.nyala.storage.service.FileServices;
+import io.nyala.storage.service.InterruptedChanges;
+import io.nyala.storage.service.TableProvider;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.FileListings;
 import io.nyala.storage.split.SplitPlanner;
+import io.nyala.storage.table.TableFormat;
 import io.nyala.storage.table.TableFormats;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -79,46 +75,27 @@ import org.apache.hadoop.fs.Path;
  * when first used. The process closes this object once, when it shuts down.
  */
 public final class CoordinatorStorage implements AutoCloseable {
-  private static final int CONCURRENT_COMMIT_CALLS = 8;
 
-  private final HdfsAccess hdfs;
-  private final Locations locations;
   private final Optional<Path> auditDirectory;
   private final IoPools ioPools;
   private final MetastoreClient metastoreClient;
   private final TemporaryMetastore temporaryMetastore;
 
   private final TableFormats formats = new TableFormats();
-  private final MetastoreLocks locks;
-  private final MetastoreTransactions metastoreTransactions;
   private final Catalog catalog;
-  private final CatalogEditor catalogEditor;
-  private final DatabaseEditor databaseEditor;
-  private final TableEditor tableEditor;
-  private final CommitTimeGuard icebergCommitTimes;
-  private final IcebergCatalog icebergCatalog;
   private final RestCatalogs restCatalogs;
-  private final RestTables restTables;
-  private final ConstraintStore constraints;
   private final FunctionStore functions;
   private final ConnectorStore connectors;
-  private final MaterializedViewStore materializedViews;
-  private final StatisticsWriter statisticsWriter;
   private final SplitPlanner splitPlanner;
-  private final CompactionWorkers compactionWorkers;
-  private final CommitLog commitLog;
   private final WriteTransactionService writeTransactions;
   private final WriterTransactions acidWriterTransactions;
-  private final AcidStatisticsWriter acidStatisticsWriter;
   private final AcidWriter acidWriter;
-  private final TableMarks tableMarks;
-  private final DirectoryMoves directoryMoves;
   private final DeferredDeletions deferredDeletions;
-  private final SourceFiles sourceFiles;
-  private final UploadDirectories uploads;
-  private final SmallFileMerger smallFileMerger;
-  private final RemoteStorage remoteTableStorage;
   private final InterruptedChanges interruptedChanges;
+  private final CatalogEditors editors;
+  private final CommitServices commits;
+  private final FileServices files;
+  private final TableProvider.Services providerServices;
 
   /**
    * Creates all parts.
@@ -135,14 +112,14 @@ public final class CoordinatorStorage implements AutoCloseable {
       String coordinator,
       String user,
       FaultPoints faults) {
-    this.hdfs = new HdfsAccess(hadoop, config.fileSystems());
+    HdfsAccess hdfs = new HdfsAccess(hadoop, config.fileSystems());
     this.auditDirectory =
         Optional.of(config.auditDirectory())
             .filter(path -> !path.isBlank())
             .map(hdfs::serverDirectory);
     this.ioPools = new IoPools(config.ioThreads(), config.ioThreadsPerHost());
-    this.commitLog = new CommitLog(hdfs, config);
-    this.locations =
+    CommitLog commitLog = new CommitLog(hdfs, config);
+    Locations locations =
         new Locations(
             hadoop,
             config.fileSystems(),
@@ -161,18 +138,9 @@ public final class CoordinatorStorage implements AutoCloseable {
     this.metastoreClient = new MetastoreClient(MetastoreAddress.from(hadoop), config);
     CatalogRouter router =
         new CatalogRouter(metastoreClient, config, temporaryMetastore, restCatalogs);
-    this.locks =
+    MetastoreLocks locks =
         new MetastoreLocks(
             metastoreClient, config.metastore().takesLocks(), user, coordinator, System::nanoTime);
-    this.metastoreTransactions = new MetastoreTransactions(metastoreClient, user, coordinator);
-    IcebergTables iceberg =
-        new IcebergTables(
-            hdfs,
-            locations,
-            config,
-            restCatalogs::directoriesForbiddenFor,
-            ioPools.executorForHost(""));
-    this.icebergCommitTimes = iceberg.commitTimeGuard();
     this.catalog =
         new Catalog(
             new MetastoreCatalog(router, config, formats, locations::namesAtAndBelow),
@@ -186,39 +154,29 @@ public final class CoordinatorStorage implements AutoCloseable {
         new HdfsDenialTracker(
             config.impersonation().permissionDeniedTimeoutMillis(), System::nanoTime);
     this.deferredDeletions = new DeferredDeletions(hdfs, commitLog, refusals);
-    this.catalogEditor =
+    CatalogEditor catalogEditor =
         new CatalogEditor(
             metastoreClient,
             catalog.metastore(),
             hdfs,
             catalog.listings()::invalidate,
             deferredDeletions::defer);
-    this.databaseEditor =
+    DatabaseEditor databaseEditor =
         new DatabaseEditor(
             metastoreClient,
             catalog.metastore(),
             hdfs,
             catalogEditor,
             catalog.listings()::invalidate);
-    this.tableEditor = new TableEditor(catalog.metastore(), InstantSource.system());
-    this.restTables = new RestTables(restCatalogs, catalog.metastore(), iceberg, hdfs);
-    this.icebergCatalog =
-        new IcebergCatalog(
-            catalog.metastore(),
-            new MetastoreCommits(catalog.metastore(), locks, config.conditionalIcebergCommits()),
-            catalogEditor,
-            iceberg,
-            restTables);
-    this.constraints = new ConstraintStore(router);
+    TableEditor tableEditor = new TableEditor(catalog.metastore(), InstantSource.system());
     this.connectors = new ConnectorStore(metastoreClient, catalog.metastore());
     this.functions = new FunctionStore(router, InstantSource.system());
-    this.materializedViews =
-        new MaterializedViewStore(metastoreClient, catalog.metastore(), catalogEditor);
     ParallelCalls parallel =
-        new ParallelCalls(ioPools.executorForHost(""), CONCURRENT_COMMIT_CALLS);
-    this.statisticsWriter = new StatisticsWriter(catalog.metastore(), catalogEditor, parallel);
+        new ParallelCalls(ioPools.executorForHost(""), CommitSteps.CONCURRENT_CALLS);
+    StatisticsWriter statisticsWriter =
+        new StatisticsWriter(catalog.metastore(), catalogEditor, parallel);
     this.splitPlanner = new SplitPlanner(config);
-    this.compactionWorkers =
+    CompactionWorkers compactionWorkers =
         new CompactionWorkers(
             new CompactionServices(
                 metastoreClient,
@@ -241,7 +199,8 @@ public final class CoordinatorStorage implements AutoCloseable {
     this.writeTransactions =
         new WriteTransactionService(hdfs, commitLog, steps, locks, work, refusals, faults);
     this.acidWriterTransactions = new WriterTransactions(metastoreClient, locks, user, coordinator);
-    this.acidStatisticsWriter = new AcidStatisticsWriter(catalog.metastore(), statisticsWriter);
+    AcidStatisticsWriter acidStatisticsWriter =
+        new AcidStatisticsWriter(catalog.metastore(), statisticsWriter);
     this.acidWriter =
         new AcidWriter(
             acidWriterTransactions,
@@ -256,38 +215,68 @@ public final class CoordinatorStorage implements AutoCloseable {
     MarkClaimResolver outcomes =
         new MarkClaimResolver(
             commitLog, writeTransactions, acidWriterTransactions, work, catalog.metastore());
-    this.tableMarks = new TableMarks(steps, outcomes, catalog.metastore(), tableEditor, faults);
-    this.directoryMoves =
+    TableMarks tableMarks =
+        new TableMarks(steps, outcomes, catalog.metastore(), tableEditor, faults);
+    DirectoryMoves directoryMoves =
         new DirectoryMoves(hdfs, commitLog, catalog.metastore(), tableEditor, locks, work, faults);
-    this.smallFileMerger = new SmallFileMerger(catalog, writeTransactions, hdfs, config, ioPools);
-    this.sourceFiles = new SourceFiles(hdfs, commitLog, parallel);
-    this.uploads = new UploadDirectories(hdfs, commitLog.directory(), coordinator, config);
-    this.remoteTableStorage = new RemoteStorage(hdfs, config);
+    this.editors =
+        new CatalogEditors(
+            databaseEditor,
+            catalogEditor,
+            tableEditor,
+            new ConstraintStore(router),
+            new MaterializedViewStore(metastoreClient, catalog.metastore(), catalogEditor),
+            directoryMoves,
+            statisticsWriter,
+            acidStatisticsWriter);
+    this.commits =
+        new CommitServices(
+            formats,
+            locks,
+            new MetastoreTransactions(metastoreClient, user, coordinator),
+            tableMarks,
+            new TableCreationRollback.Factory(catalog, catalogEditor, hdfs));
+    this.files =
+        new FileServices(
+            hdfs,
+            locations,
+            new SourceFiles(hdfs, commitLog, parallel),
+            new UploadDirectories(hdfs, commitLog.directory(), coordinator, config),
+            new SmallFileMerger(catalog, writeTransactions, hdfs, config, ioPools),
+            compactionWorkers);
     this.interruptedChanges =
         new InterruptedChanges(
-            this,
+            catalog,
+            commits,
+            directoryMoves,
             metastoreClient,
             acidWriterTransactions,
             new AbandonedLockSweeper(metastoreClient, locks, user, coordinator),
-            commitLog);
+            new InterruptedWrites(commitLog, writeTransactions));
+    this.providerServices =
+        new TableProvider.Services(
+            config, catalog, catalogEditor, hdfs, locations, ioPools, locks, tableMarks);
     formats.register(
         new PlainFormat(splitPlanner, new PlainWrites(writeTransactions, catalog, tableMarks)));
     formats.register(new AcidFormat(splitPlanner, new AcidWrites(acidWriter, catalog, tableMarks)));
-    formats.register(
-        new RemoteFormat(
-            remoteTableStorage.tables(), new RemoteWrites(remoteTableStorage.tables())));
-    formats.register(
-        new IcebergFormat(
-            iceberg,
-            splitPlanner,
-            new IcebergWriter(
-                icebergCatalog,
-                new IcebergWriter.Services(iceberg, hdfs, config, parallel, tableMarks))));
+    TableProviders.ALL.forEach(this::addKind);
   }
 
-  /** Returns the registry of the kinds of tables. */
-  public TableFormats formats() {
-    return formats;
+  /** Registers the format of a kind of table. */
+  public void addKind(TableProvider provider) {
+    formats.register(provider.createFormat(providerServices));
+  }
+
+  public CatalogEditors editors() {
+    return editors;
+  }
+
+  public CommitServices commits() {
+    return commits;
+  }
+
+  public FileServices files() {
+    return files;
   }
 
   /**
@@ -299,19 +288,6 @@ public final class CoordinatorStorage implements AutoCloseable {
   }
 
   /**
-   * Returns the access to remote tables, whose rows are stored in other servers such as Kafka or a
-   * JDBC database.
-   */
-  public RemoteStorage remoteStorage() {
-    return remoteTableStorage;
-  }
-
-  /** Returns the converter that normalizes the locations given in statements. */
-  public Locations locations() {
-    return locations;
-  }
-
-  /**
    * Returns the directory with the audit files of all coordinators; empty if audit files are not
    * stored in HDFS.
    */
@@ -320,7 +296,7 @@ public final class CoordinatorStorage implements AutoCloseable {
   }
 
   public HdfsAccess hdfs() {
-    return hdfs;
+    return files.hdfs();
   }
 
   /** Returns the catalog of tables and files. Each query opens one snapshot of the catalog. */
@@ -338,59 +314,6 @@ public final class CoordinatorStorage implements AutoCloseable {
     return catalog.metastore().systemTables();
   }
 
-  /** Returns the editor for CREATE, ALTER and DROP DATABASE. */
-  public DatabaseEditor databaseEditor() {
-    return databaseEditor;
-  }
-
-  /** Returns the editor that creates and drops tables, views and partitions. */
-  public CatalogEditor catalogEditor() {
-    return catalogEditor;
-  }
-
-  /**
-   * Returns the rollback action for a CREATE TABLE statement. The action removes the new table if
-   * the statement fails after creating the table in the metastore.
-   *
-   * @param hdfsUser the HDFS user who creates the table; empty for Nyala's own user, see {@link
-   *     HdfsAccess#asUser}
-   */
-  public TableCreationRollback creationRollback(String hdfsUser, String queryId) {
-    return new TableCreationRollback(
-        catalog, catalogEditor.asUser(hdfsUser), hdfs.asUser(hdfsUser), queryId);
-  }
-
-  /**
-   * Returns the service that lists and aborts metastore transactions, including the transactions of
-   * other query engines.
-   */
-  public MetastoreTransactions metastoreTransactions() {
-    return metastoreTransactions;
-  }
-
-  /** Returns the editor for ALTER TABLE. */
-  public TableEditor tableEditor() {
-    return tableEditor;
-  }
-
-  /** Returns the catalog through which Iceberg tables are created and changed. */
-  public IcebergCatalog icebergCatalog() {
-    return icebergCatalog;
-  }
-
-  /** Returns the service that renames and drops the tables of Iceberg REST catalogs. */
-  public RestTables restTables() {
-    return restTables;
-  }
-
-  public ConstraintStore constraints() {
-    return constraints;
-  }
-
-  public MaterializedViewStore materializedViews() {
-    return materializedViews;
-  }
-
   public ConnectorStore connectors() {
     return connectors;
   }
@@ -403,21 +326,6 @@ public final class CoordinatorStorage implements AutoCloseable {
   /** Returns the scheduled queries of one namespace of the metastore. */
   public ScheduledQueryStore scheduledQueries(String namespace) {
     return new ScheduledQueryStore(metastoreClient, namespace);
-  }
-
-  /** Returns the writer for statistics, which stores the results of ANALYZE. */
-  public StatisticsWriter statisticsWriter() {
-    return statisticsWriter;
-  }
-
-  /** Returns the workers that compact transactional tables, and their queue. */
-  public CompactionWorkers compactionWorkers() {
-    return compactionWorkers;
-  }
-
-  /** Returns the service that merges the small files of non-transactional Hive tables. */
-  public SmallFileMerger smallFileMerger() {
-    return smallFileMerger;
   }
 
   public SplitPlanner splitPlanner() {
@@ -435,53 +343,21 @@ public final class CoordinatorStorage implements AutoCloseable {
   }
 
   /**
-   * Returns the service for write marks: named values that are committed together with a table's
-   * rows.
-   */
-  public TableMarks tableMarks() {
-    return tableMarks;
-  }
-
-  /** Returns the writer for the statistics of transactional tables. */
-  public AcidStatisticsWriter acidStatisticsWriter() {
-    return acidStatisticsWriter;
-  }
-
-  /** Returns the service that moves the directories of renamed tables and partitions. */
-  public DirectoryMoves directoryMoves() {
-    return directoryMoves;
-  }
-
-  /**
    * Completes or undoes the unfinished writes, directory moves and deletions of dead coordinators.
    * The coordinator calls this method at startup and then periodically.
    */
   public void recover() {
-    icebergCommitTimes.observeClock();
-    locks.releaseLocksOfPreviousRun();
+    formats.all().forEach(TableFormat::recover);
+    commits.locks().releaseLocksOfPreviousRun();
     // Recover directory moves before writes, because a write may need a directory that is being
     // moved.
-    directoryMoves.recover();
+    editors.directoryMoves().recover();
     int unused = writeTransactions.recover();
-    commitLog.deleteAbandonedTemporaryFiles();
+    catalog.commitLog().deleteAbandonedTemporaryFiles();
     deferredDeletions.retryDeletions();
     temporaryMetastore.removeUnusedDirectories();
-    uploads.removeUnused();
+    files.uploads().removeUnused();
     interruptedChanges.outcomeNoteFiles().purgeOldNotes();
-  }
-
-  /** Returns the service that finds the source files of a LOAD DATA statement. */
-  public SourceFiles sourceFiles() {
-    return sourceFiles;
-  }
-
-  /** Returns the directories that hold the files which clients upload. */
-  public UploadDirectories uploads() {
-    return uploads;
-  }
-
-  public MetastoreLocks locks() {
-    return locks;
   }
 
   /** Returns the bounded thread pools for blocking I/O. */
@@ -491,14 +367,14 @@ public final class CoordinatorStorage implements AutoCloseable {
 
   @Override
   public void close() {
-    compactionWorkers.close();
+    files.compactionWorkers().close();
     acidWriterTransactions.close();
-    locks.close();
+    commits.locks().close();
     catalog.readerTransactions().close();
     catalog.metastore().close();
     metastoreClient.close();
     restCatalogs.close();
-    remoteTableStorage.close();
+    formats.all().forEach(TableFormat::close);
     ioPools.close();
   }
 }

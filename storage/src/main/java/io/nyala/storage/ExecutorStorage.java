@@ -2,15 +2,10 @@ package io.nyala.storage;
 
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.source.AcidRowVisibility;
-import io.nyala.spi.source.IcebergFile;
-import io.nyala.spi.source.RemoteWork;
 import io.nyala.storage.acid.table.AcidIo;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.IoPools;
-import io.nyala.storage.iceberg.table.IcebergIo;
-import io.nyala.storage.remote.RemoteIo;
-import io.nyala.storage.remote.RemoteTables;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
 import io.nyala.storage.source.HdfsBatchSourceFactory;
 import io.nyala.storage.table.TableIoRegistry;
@@ -24,18 +19,14 @@ public final class ExecutorStorage {
    * {@code memory}.
    */
   public static TableIoRegistry create(
-      HdfsAccess hdfs,
-      StorageConfig config,
-      IoPools pools,
-      MemoryContext memory,
-      RemoteTables remoteTables) {
+      HdfsAccess hdfs, StorageConfig config, IoPools pools, MemoryContext memory) {
     TableIoRegistry kinds =
         new TableIoRegistry(
             new HdfsBatchSourceFactory(hdfs, config, pools, memory),
             new HdfsBatchSinkFactory(hdfs, config, pools.executorForHost("")));
     kinds.register(AcidRowVisibility.KIND, new AcidIo());
-    kinds.register(IcebergFile.KIND, new IcebergIo());
-    kinds.register(RemoteWork.KIND, new RemoteIo(remoteTables, pools));
+    TableProviders.ALL.forEach(
+        provider -> kinds.register(provider.kind(), provider.createIo(hdfs, config, pools)));
     return kinds;
   }
 }

@@ -84,16 +84,17 @@ class LiveMetastoreTest {
         System.getProperty("nyala.live.principal"), System.getProperty("nyala.live.keytab"));
     storage = new CoordinatorStorage(hadoop, config(), "live-test", "nyala", FaultPoints.NONE);
     if (storage.catalog().metastore().database(DATABASE).isPresent()) {
-      storage.databaseEditor().drop(DATABASE, true);
+      storage.editors().databaseEditor().drop(DATABASE, true);
     }
     storage
+        .editors()
         .databaseEditor()
         .create(new DatabaseInfo(DATABASE, "test", "", "", "nyala", "USER", Map.of()));
   }
 
   @AfterEach
   void dropAll() {
-    storage.databaseEditor().drop(DATABASE, true);
+    storage.editors().databaseEditor().drop(DATABASE, true);
     assertThat(storage.catalog().metastore().database(DATABASE)).isEmpty();
     storage.close();
   }
@@ -101,6 +102,7 @@ class LiveMetastoreTest {
   private void createFlights() {
     boolean created =
         storage
+            .editors()
             .catalogEditor()
             .createTable(
                 new NewTable(
@@ -236,12 +238,12 @@ class LiveMetastoreTest {
             .findFirst()
             .orElseThrow();
     assertThat(first.parameters()).containsEntry("numRows", "1").containsEntry("numFiles", "1");
-    storage.catalogEditor().dropPartitions(table, List.of(first.name()));
+    storage.editors().catalogEditor().dropPartitions(table, List.of(first.name()));
     assertThat(storage.catalog().metastore().partitionNames(FLIGHTS))
         .hasSize(partitions.size() - 1);
 
     Path location = new Path(table.location());
-    storage.catalogEditor().dropTable(FLIGHTS, true);
+    storage.editors().catalogEditor().dropTable(FLIGHTS, true);
     assertThat(storage.catalog().metastore().table(FLIGHTS)).isEmpty();
     assertThat(storage.hdfs().statusOrNull(location)).isNull();
   }

@@ -11,15 +11,19 @@ import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.UserIdentity;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.connector.ConnectorTables;
 import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.jdbc.JdbcTranslator;
+import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.RemoteDatabases;
+import io.nyala.storage.metastore.edit.ConnectorStore;
 import io.nyala.storage.remote.CredentialStores;
 import io.nyala.storage.remote.RemoteHandler;
 import io.nyala.storage.remote.RemoteResources;
 import io.nyala.storage.remote.RemoteTables;
+import io.nyala.storage.remote.table.RemoteFormat;
+import io.nyala.storage.remote.table.RemoteStorage;
+import io.nyala.storage.table.TableFormats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,10 +44,11 @@ public final class RemoteTableAccess {
   private final CredentialStores credentialStores;
   private final Locations locations;
 
-  public RemoteTableAccess(CoordinatorStorage storage) {
-    this.remoteTables = storage.remoteStorage().tables();
-    this.credentialStores = storage.remoteStorage().credentialStores();
-    this.locations = storage.locations();
+  public RemoteTableAccess(TableFormats formats, Locations locations) {
+    RemoteStorage remote = formats.get(RemoteFormat.class).remoteStorage();
+    this.remoteTables = remote.tables();
+    this.credentialStores = remote.credentialStores();
+    this.locations = locations;
   }
 
   /**
@@ -85,17 +90,15 @@ public final class RemoteTableAccess {
    * checks the READ privileges of each table's owner against {@code policies}, by calling {@link
    * #authorizeUse}.
    */
-  public static void installRemoteTableSource(CoordinatorStorage storage, AccessControl policies) {
-    RemoteTableAccess access = new RemoteTableAccess(storage);
-    storage
-        .catalog()
-        .metastore()
+  public void installRemoteTableSource(
+      MetastoreCatalog metastore, ConnectorStore connectors, AccessControl policies) {
+
+    metastore
         .router()
         .remoteDatabases()
         .setTableSource(
             new ConnectorTables(
-                storage.connectors(),
-                table -> access.authorizeUse(policies, "", table, AccessAction.READ)));
+                connectors, table -> authorizeUse(policies, "", table, AccessAction.READ)));
   }
 
   /**

@@ -16,7 +16,6 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.WrittenFile;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.compaction.CompactionWorkers;
 import io.nyala.storage.partition.DataFile;
 import java.util.List;
@@ -58,9 +57,10 @@ public final class BatchFileMerger {
   private final CompactionWorkers compactionWorkers;
   private final BatchCompiler compiler;
 
-  public BatchFileMerger(CoordinatorStorage storage, BatchCompiler compiler) {
-    this.fileMerges = new FileMerges(storage);
-    this.compactionWorkers = storage.compactionWorkers();
+  public BatchFileMerger(
+      CompactionWorkers compactionWorkers, FileMerges fileMerges, BatchCompiler compiler) {
+    this.fileMerges = fileMerges;
+    this.compactionWorkers = compactionWorkers;
     this.compiler = compiler;
   }
 

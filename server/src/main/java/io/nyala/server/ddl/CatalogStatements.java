@@ -9,14 +9,19 @@ import io.nyala.server.ddl.partition.PartitionStatements;
 import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.ddl.task.FileRewrites;
+import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.ddl.view.MaterializedViewStatements;
 import io.nyala.server.ddl.view.ViewStatements;
 import io.nyala.server.function.UserFunctions;
+import io.nyala.server.merge.FileMerges;
 import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementRegistry;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.edit.CatalogEditor;
+import io.nyala.storage.service.CatalogEditors;
+import io.nyala.storage.service.CommitServices;
+import io.nyala.storage.service.FileServices;
+import io.nyala.storage.snapshot.Catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -28,6 +33,7 @@ import java.util.function.Supplier;
  * handlers in the {@link StatementRegistry}.
  */
 public final class CatalogStatements {
+  private final TableChangeCompiler changeCompiler;
   private final AccessStatements accessStatements;
   private final SessionStatements sessionStatements;
   private final InspectionStatements inspectionStatements;
@@ -48,25 +54,63 @@ public final class CatalogStatements {
    *     coordinator has started to serve clients
    */
   public CatalogStatements(
-      CoordinatorStorage storage,
+      Catalog catalog,
+      CatalogEditors editors,
+      CommitServices commits,
+      FileServices fileServices,
       FunctionRegistry builtInFunctions,
       UserFunctions userFunctions,
       AccessStatements accessStatements,
       Supplier<RunningQueries> runningQueries) {
+    this.changeCompiler = new TableChangeCompiler(catalog, commits);
+    FileMerges fileMerges = new FileMerges(fileServices.hdfs(), fileServices.smallFileMerger());
     this.accessStatements = accessStatements;
-    CatalogEditor editor = storage.catalogEditor();
-    JarAccessCheck jars = new JarAccessCheck(storage.hdfs());
-    SiteDefaults defaults = new SiteDefaults(storage.hdfs().configuration()::get);
+    CatalogEditor editor = editors.catalogEditor();
+    JarAccessCheck jars = new JarAccessCheck(fileServices.hdfs());
+    SiteDefaults defaults = new SiteDefaults(fileServices.hdfs().configuration()::get);
     this.sessionStatements =
         new SessionStatements(jars, new KillStatement(runningQueries), defaults);
     this.functionStatements = new FunctionStatements(builtInFunctions, userFunctions, jars);
-    this.inspectionStatements = new InspectionStatements(storage, functionStatements);
-    this.databaseStatements = new DatabaseStatements(storage);
-    this.tableStatements = new TableStatements(storage, defaults);
+    this.inspectionStatements =
+        new InspectionStatements(
+            catalog,
+            editors.constraints(),
+            commits,
+            fileServices.hdfs(),
+            fileServices.compactionWorkers(),
+            fileMerges,
+            functionStatements);
+    this.databaseStatements =
+        new DatabaseStatements(
+            catalog, editors.databaseEditor(), commits.locks(), userFunctions.store());
+    this.tableStatements =
+        new TableStatements(
+            catalog,
+            editors.catalogEditor(),
+            editors.constraints(),
+            commits.tableMarks(),
+            commits.rollbacks(),
+            changeCompiler,
+            defaults);
     this.viewStatements = new ViewStatements(editor);
-    this.materializedViewStatements = new MaterializedViewStatements(storage, tableStatements);
-    this.alterStatements = new AlterStatements(storage);
-    this.partitionStatements = new PartitionStatements(storage);
+    this.materializedViewStatements =
+        new MaterializedViewStatements(
+            catalog.metastore(),
+            editors.catalogEditor(),
+            editors.materializedViews(),
+            changeCompiler,
+            tableStatements);
+    this.alterStatements =
+        new AlterStatements(
+            catalog,
+            editors,
+            commits.formats(),
+            fileServices.hdfs(),
+            fileServices.compactionWorkers(),
+            changeCompiler,
+            fileMerges);
+    this.partitionStatements =
+        new PartitionStatements(catalog, editors, fileServices.hdfs(), changeCompiler);
   }
 
   /**
@@ -76,6 +120,10 @@ public final class CatalogStatements {
    */
   public void addKind(BiConsumer<StatementRegistry, FileRewrites> statements) {
     kinds.add(statements);
+  }
+
+  public TableChangeCompiler changeCompiler() {
+    return changeCompiler;
   }
 
   public DatabaseStatements databaseStatements() {

@@ -31,7 +31,6 @@ import io.nyala.spi.security.SecurableObject.FunctionObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.FunctionStore;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.MetastoreLocks;
@@ -39,6 +38,7 @@ import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.DatabaseEditor;
 import io.nyala.storage.metastore.model.DatabaseInfo;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.ForeignDirectories;
 import java.util.HashMap;
 import java.util.Map;
@@ -67,12 +67,16 @@ public final class DatabaseStatements {
   private final MetastoreLocks locks;
   private final ForeignDirectories foreignDirectories;
 
-  DatabaseStatements(CoordinatorStorage storage) {
-    this.metastore = storage.catalog().metastore();
-    this.editor = storage.databaseEditor();
-    this.functionStore = storage.functions();
-    this.locks = storage.locks();
-    this.foreignDirectories = storage.catalog().listings().foreignDirectories();
+  DatabaseStatements(
+      Catalog catalog,
+      DatabaseEditor databaseEditor,
+      MetastoreLocks locks,
+      FunctionStore functionStore) {
+    this.metastore = catalog.metastore();
+    this.editor = databaseEditor;
+    this.functionStore = functionStore;
+    this.locks = locks;
+    this.foreignDirectories = catalog.listings().foreignDirectories();
   }
 
   void addTo(StatementRegistry table) {

@@ -26,9 +26,14 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.TableObject;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.commit.TableCreationRollback;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.load.SourceFiles;
+import io.nyala.storage.metastore.MetastoreLocks;
+import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.snapshot.Catalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +45,12 @@ import java.util.Optional;
 final class ImportCompiler {
   private static final String BUCKETING_VERSION = "bucketing_version";
 
-  private final CoordinatorStorage storage;
+  private final Catalog catalog;
+  private final HdfsAccess hdfs;
+  private final SourceFiles sourceFiles;
+  private final CatalogEditor catalogEditor;
+  private final MetastoreLocks locks;
+  private final TableCreationRollback.Factory rollbacks;
   private final TableStatements tableStatements;
   private final WriteRunner runner;
   private final RowRewriter rewriter;
@@ -49,13 +59,23 @@ final class ImportCompiler {
   private final ImportTable statement;
 
   ImportCompiler(
-      CoordinatorStorage storage,
+      Catalog catalog,
+      CatalogEditor catalogEditor,
+      MetastoreLocks locks,
+      TableCreationRollback.Factory rollbacks,
+      HdfsAccess hdfs,
+      SourceFiles sourceFiles,
       TableStatements tableStatements,
       WriteRunner runner,
       RowRewriter rewriter,
       StatementScope scope,
       ImportTable statement) {
-    this.storage = storage;
+    this.catalog = catalog;
+    this.hdfs = hdfs;
+    this.sourceFiles = sourceFiles;
+    this.catalogEditor = catalogEditor;
+    this.locks = locks;
+    this.rollbacks = rollbacks;
     this.tableStatements = tableStatements;
     this.runner = runner;
     this.rewriter = rewriter;
@@ -67,7 +87,7 @@ final class ImportCompiler {
   CompiledStatement compile() {
     String location = context.locations().normalize(statement.path());
     statement.table().ifPresent(this::requireCreateOrUpdate);
-    ImportSource source = new ImportSource(storage, scope, statement, location);
+    ImportSource source = new ImportSource(catalog, hdfs, sourceFiles, scope, statement, location);
     QualifiedName name = statement.table().orElseGet(() -> authorizeExportedTableName(source));
     return context.snapshot().table(context.resolve(name)).isPresent()
         ? compileImportIntoExistingTable(source, name)
@@ -146,7 +166,11 @@ final class ImportCompiler {
             : "2");
     TableImport tableImport =
         new TableImport(
-            storage,
+            catalog,
+            catalogEditor,
+            locks,
+            rollbacks,
+            hdfs,
             runner,
             scope,
             source,
@@ -188,7 +212,11 @@ final class ImportCompiler {
                 table.storage().withTableParameters(table.parameters()));
     String insert = "INSERT INTO " + quoteName(context.qualify(name)) + " ";
     return new TableImport(
-            storage,
+            catalog,
+            catalogEditor,
+            locks,
+            rollbacks,
+            hdfs,
             runner,
             scope,
             source,

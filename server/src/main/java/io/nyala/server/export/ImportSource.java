@@ -17,15 +17,16 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.export.ExportDirectory;
 import io.nyala.storage.export.ExportedTable;
 import io.nyala.storage.export.PortableProperties;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
+import io.nyala.storage.snapshot.Catalog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,18 +50,23 @@ final class ImportSource {
    * @param location the normalized directory of the export
    */
   ImportSource(
-      CoordinatorStorage storage, StatementScope scope, ImportTable statement, String location) {
+      Catalog catalog,
+      HdfsAccess hdfs,
+      SourceFiles serviceFiles,
+      StatementScope scope,
+      ImportTable statement,
+      String location) {
     this.context = scope.context();
     this.location = location;
     context.requireLocationAccess(AccessAction.READ, location);
     TableName pseudoName = DirectoryTarget.pseudoTableName(location);
     String hdfsUser = context.hdfsUser(pseudoName);
-    ExportDirectory directory = new ExportDirectory(storage.hdfs().asUser(hdfsUser), location);
+    ExportDirectory directory = new ExportDirectory(hdfs.asUser(hdfsUser), location);
     this.export = directory.readMetadata();
     this.partitions = selectPartitions(statement);
-    storage.catalog().listings().invalidate(location);
+    catalog.listings().invalidate(location);
     this.files = scope.snapshot().files(asTable(pseudoName), partitions);
-    SourceFiles sourceFiles = storage.sourceFiles().asUser(hdfsUser);
+    SourceFiles sourceFiles = serviceFiles.asUser(hdfsUser);
     for (int i = 0; i < partitions.size(); i++) {
       directory.requireImportablePartition(partitions.get(i), files.get(i));
       rowCountsByPath.putAll(

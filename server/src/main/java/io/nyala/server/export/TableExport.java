@@ -29,7 +29,6 @@ import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.WrittenFile;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.export.ExportDirectory;
 import io.nyala.storage.export.ExportedTable;
@@ -44,6 +43,8 @@ import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
+import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.table.TableFormats;
 import io.nyala.storage.write.TableWrite;
 import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
@@ -77,7 +78,8 @@ final class TableExport implements CompiledStatement {
    */
   private static final int MAX_LOCATION_LOOKUPS = 100;
 
-  private final CoordinatorStorage storage;
+  private final TableFormats formats;
+  private final Catalog catalog;
   private final StatementScope scope;
   private final StatementContext context;
   private final TableSnapshot table;
@@ -90,12 +92,15 @@ final class TableExport implements CompiledStatement {
 
   /** Checks the table and the directory. The caller has checked the privileges on the table. */
   TableExport(
-      CoordinatorStorage storage,
+      Catalog catalog,
+      TableFormats formats,
+      HdfsAccess serviceHdfs,
       RowRewriter rewriter,
       StatementScope scope,
       TableSnapshot table,
       ExportTable statement) {
-    this.storage = storage;
+    this.formats = formats;
+    this.catalog = catalog;
     this.scope = scope;
     this.context = scope.context();
     this.table = table;
@@ -103,7 +108,7 @@ final class TableExport implements CompiledStatement {
     this.location = context.locations().normalize(statement.path());
     context.requireLocationAccess(AccessAction.WRITE, location);
     requireExportable();
-    this.hdfs = storage.hdfs().asUser(context.hdfsUser(table.name()));
+    this.hdfs = serviceHdfs.asUser(context.hdfsUser(table.name()));
     this.directory = new ExportDirectory(hdfs, location);
     requireUnusedDirectory();
     this.partitions =
@@ -257,11 +262,7 @@ final class TableExport implements CompiledStatement {
     // after a crash. The transaction is never committed, because a commit could publish the
     // metadata file before the data files.
     try (TableWrite write =
-        storage
-            .formats()
-            .of(files)
-            .writes()
-            .begin(List.of(target), scope.snapshot(), cancellation)) {
+        formats.of(files).writes().begin(List.of(target), scope.snapshot(), cancellation)) {
       OpenTarget open = new OpenTarget(target, write, 0, () -> {});
       rewriteQuery.ifPresent(query -> query.fill(open, partitions.size(), cancellation));
       List<WrittenFile> written =
@@ -276,7 +277,7 @@ final class TableExport implements CompiledStatement {
       scope.listener().log("Exported " + written.size() + " files of " + nameInStatement);
       return 0;
     } finally {
-      storage.catalog().listings().invalidate(location);
+      catalog.listings().invalidate(location);
     }
   }
 
@@ -307,8 +308,7 @@ final class TableExport implements CompiledStatement {
     return new ExportedTable(
         tableOverExportedFiles(nameInStatement, table.location()),
         table.transactionalType(),
-        storage
-            .catalog()
+        catalog
             .metastore()
             .cachedTable(table.name())
             .map(cached -> cached.description().skew())

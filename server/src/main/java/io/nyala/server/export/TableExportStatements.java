@@ -14,21 +14,37 @@ import io.nyala.server.statement.StatementSection;
 import io.nyala.server.write.WriteRunner;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.load.SourceFiles;
+import io.nyala.storage.metastore.edit.CatalogEditor;
+import io.nyala.storage.service.CommitServices;
+import io.nyala.storage.snapshot.Catalog;
 
 /** Registers the handlers of EXPORT TABLE and IMPORT. */
 public final class TableExportStatements {
-  private final CoordinatorStorage storage;
+  private final Catalog catalog;
+  private final CatalogEditor catalogEditor;
+  private final CommitServices commits;
+  private final HdfsAccess hdfs;
+  private final SourceFiles sourceFiles;
   private final TableStatements tableStatements;
   private final WriteRunner runner;
   private final RowRewriter rewriter;
 
   public TableExportStatements(
-      CoordinatorStorage storage,
+      Catalog catalog,
+      CatalogEditor catalogEditor,
+      CommitServices commits,
+      HdfsAccess hdfs,
+      SourceFiles sourceFiles,
       TableStatements tableStatements,
       WriteRunner runner,
       RowRewriter rewriter) {
-    this.storage = storage;
+    this.catalog = catalog;
+    this.catalogEditor = catalogEditor;
+    this.commits = commits;
+    this.hdfs = hdfs;
+    this.sourceFiles = sourceFiles;
     this.tableStatements = tableStatements;
     this.runner = runner;
     this.rewriter = rewriter;
@@ -44,7 +60,8 @@ public final class TableExportStatements {
         .requiresSelectOnAllColumns()
         .requiresNoRowFilterOrMask()
         .handleInScope(
-            (scope, source, export) -> new TableExport(storage, rewriter, scope, source, export));
+            (scope, source, export) ->
+                new TableExport(catalog, commits.formats(), hdfs, rewriter, scope, source, export));
     section
         .on(
             ImportTable.class,
@@ -57,7 +74,18 @@ public final class TableExportStatements {
         .handlerRequires(WRITE, UrlObject.class)
         .handleInScope(
             (scope, statement) ->
-                new ImportCompiler(storage, tableStatements, runner, rewriter, scope, statement)
+                new ImportCompiler(
+                        catalog,
+                        catalogEditor,
+                        commits.locks(),
+                        commits.rollbacks(),
+                        hdfs,
+                        sourceFiles,
+                        tableStatements,
+                        runner,
+                        rewriter,
+                        scope,
+                        statement)
                     .compile());
   }
 }

@@ -20,8 +20,9 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.export.StagingFileCopier;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
@@ -30,6 +31,7 @@ import io.nyala.storage.metastore.edit.CatalogEditor.NewPartition;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.partition.PartitionNames;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
 import io.nyala.storage.write.WriteTarget;
@@ -50,7 +52,11 @@ final class TableImport {
    */
   private static final int MAX_LOCK_PREFIX_LENGTH = 100;
 
-  private final CoordinatorStorage storage;
+  private final Catalog catalog;
+  private final TableCreationRollback.Factory rollbacks;
+  private final HdfsAccess hdfs;
+  private final CatalogEditor catalogEditor;
+  private final MetastoreLocks locks;
   private final WriteRunner runner;
   private final StatementScope scope;
   private final StatementContext context;
@@ -74,12 +80,20 @@ final class TableImport {
    * @param rewriteQuery the query that reads the export; empty if its files are used unchanged
    */
   TableImport(
-      CoordinatorStorage storage,
+      Catalog catalog,
+      CatalogEditor catalogEditor,
+      MetastoreLocks locks,
+      TableCreationRollback.Factory rollbacks,
+      HdfsAccess hdfs,
       WriteRunner runner,
       StatementScope scope,
       ImportSource source,
       Optional<RowRewriter.AnalyzedRewriteQuery> rewriteQuery) {
-    this.storage = storage;
+    this.catalog = catalog;
+    this.rollbacks = rollbacks;
+    this.hdfs = hdfs;
+    this.catalogEditor = catalogEditor;
+    this.locks = locks;
     this.runner = runner;
     this.scope = scope;
     this.context = scope.context();
@@ -91,9 +105,9 @@ final class TableImport {
     return statementWithImportLock(
         table.name(),
         cancellation -> {
-          storage.catalog().invalidate(table.name());
+          catalog.invalidate(table.name());
           if (!TemporaryMetastore.isTemporary(table.name())
-              && storage.catalog().metastore().table(table.name()).isEmpty()) {
+              && catalog.metastore().table(table.name()).isEmpty()) {
             // The table was dropped, for example by the rollback of another import. This error
             // makes the server plan the statement again, and the new plan creates the table.
             throw new NyalaException(
@@ -122,11 +136,7 @@ final class TableImport {
           boolean succeeded = false;
           try {
             TableSnapshot table =
-                storage
-                    .catalog()
-                    .metastore()
-                    .table(name)
-                    .orElseThrow(() -> HiveErrors.tableNotFound(name));
+                catalog.metastore().table(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
             if (!isInPlace) {
               loadRowsInto(table, cancellation);
             } else if (table.isPartitioned()) {
@@ -137,8 +147,8 @@ final class TableImport {
             mayHaveLeftChanges =
                 succeeded
                     || hasRowsOfOtherWriters
-                    || !storage
-                        .creationRollback(context.hdfsUser(name), context.access().queryId())
+                    || !rollbacks
+                        .create(context.hdfsUser(name), context.access().queryId())
                         .undo(name, definition.location().isPresent());
           }
         });
@@ -186,9 +196,9 @@ final class TableImport {
    * @return the partitions to fill, whether they exist or not
    */
   private List<PartitionSnapshot> requireEmptyTargetPartitions(TableSnapshot table) {
-    storage.catalog().invalidate(table);
+    catalog.invalidate(table);
     QuerySnapshot current =
-        storage.catalog().openSnapshot(TemporaryNames.INTERNAL, context.hdfsUser(table.name()));
+        catalog.openSnapshot(TemporaryNames.INTERNAL, context.hdfsUser(table.name()));
     try {
       Map<String, PartitionSnapshot> targets = new LinkedHashMap<>();
       for (PartitionSnapshot partition : source.partitions()) {
@@ -237,7 +247,7 @@ final class TableImport {
       TableSnapshot table, String stagingLocation, CancellationToken cancellation) {
     StagingFileCopier copies =
         new StagingFileCopier(
-            storage.hdfs().asUser(context.hdfsUser(table.name())),
+            hdfs.asUser(context.hdfsUser(table.name())),
             stagingLocation,
             context.access().queryId());
     for (int i = 0; i < source.partitions().size(); i++) {
@@ -280,7 +290,7 @@ final class TableImport {
   }
 
   private CatalogEditor editorFor(TableName table) {
-    return storage.catalogEditor().asUser(context.hdfsUser(table));
+    return catalogEditor.asUser(context.hdfsUser(table));
   }
 
   /**
@@ -292,13 +302,11 @@ final class TableImport {
   private long acquireImportLock(TableName table, CancellationToken cancellation) {
     String prefix =
         table.table().substring(0, Math.min(table.table().length(), MAX_LOCK_PREFIX_LENGTH));
-    return storage
-        .locks()
-        .acquire(
-            Map.of(new TableName(table.database(), prefix + "__import__"), TableLock.EXCLUSIVE),
-            context.access().queryId(),
-            cancellation,
-            MetastoreLocks.LOCK_TIMEOUT_MILLIS);
+    return locks.acquire(
+        Map.of(new TableName(table.database(), prefix + "__import__"), TableLock.EXCLUSIVE),
+        context.access().queryId(),
+        cancellation,
+        MetastoreLocks.LOCK_TIMEOUT_MILLIS);
   }
 
   private CompiledStatement statementWithImportLock(
@@ -320,7 +328,7 @@ final class TableImport {
         try {
           action.accept(cancellation);
         } finally {
-          storage.locks().release(lock);
+          locks.release(lock);
         }
         return 0;
       }

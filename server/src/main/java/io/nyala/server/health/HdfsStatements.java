@@ -11,6 +11,7 @@ import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.health.TableHealth.Finding;
 import io.nyala.server.health.TableHealth.Kind;
 import io.nyala.server.health.TableHealth.Totals;
+import io.nyala.server.merge.FileMerges;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.ResultSchema.ResultColumn;
@@ -22,8 +23,9 @@ import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.health.HdfsCapacity;
+import io.nyala.storage.metastore.MetastoreCatalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -59,10 +61,14 @@ public final class HdfsStatements {
               .map(HdfsStatements::bigintColumn)
               .toList());
 
-  private final CoordinatorStorage storage;
+  private final HdfsAccess hdfs;
+  private final MetastoreCatalog metastore;
+  private final FileMerges fileMerges;
 
-  public HdfsStatements(CoordinatorStorage storage) {
-    this.storage = storage;
+  public HdfsStatements(MetastoreCatalog metastore, HdfsAccess hdfs, FileMerges fileMerges) {
+    this.hdfs = hdfs;
+    this.metastore = metastore;
+    this.fileMerges = fileMerges;
   }
 
   private static ResultColumn textColumn(String label) {
@@ -92,7 +98,7 @@ public final class HdfsStatements {
 
   private CompiledStatement compileShowHealth(StatementScope scope, ShowHdfsHealth statement) {
     StatementContext context = scope.context();
-    HealthCheck check = new HealthCheck(storage, scope);
+    HealthCheck check = new HealthCheck(metastore, hdfs, fileMerges, scope);
     if (statement.table().isPresent()) {
       TableName name =
           context.authorizedTable(ANY, context.resolve(statement.table().get())).name();
@@ -154,7 +160,7 @@ public final class HdfsStatements {
     return CatalogStatementFactory.rows(
         CAPACITY_SCHEMA,
         rows -> {
-          HdfsCapacity capacity = HdfsCapacity.read(storage.hdfs());
+          HdfsCapacity capacity = HdfsCapacity.read(hdfs);
           rows.add(
               Long.toString(capacity.capacityBytes()),
               Long.toString(capacity.usedBytes()),

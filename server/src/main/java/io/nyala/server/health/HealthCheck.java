@@ -18,8 +18,9 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.health.BlockSurvey;
+import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.ArrayList;
@@ -45,33 +46,32 @@ public final class HealthCheck {
   private static final Set<ErrorCode> FATAL_ERRORS =
       Set.of(ErrorCode.CANCELED, ErrorCode.TIMED_OUT, ErrorCode.POLICY_UNAVAILABLE);
 
-  private final CoordinatorStorage storage;
+  private final MetastoreCatalog metastore;
+  private final HdfsAccess hdfs;
   private final StatementContext context;
   private final QuerySnapshot snapshot;
   private final long smallFileBytes;
 
-  public HealthCheck(CoordinatorStorage storage, StatementScope scope) {
-    this.storage = storage;
+  public HealthCheck(
+      MetastoreCatalog metastore, HdfsAccess hdfs, FileMerges fileMerges, StatementScope scope) {
+    this.metastore = metastore;
+    this.hdfs = hdfs;
     this.context = scope.context();
     this.snapshot = scope.snapshot();
-    this.smallFileBytes = new FileMerges(storage).smallFileBytes(context.session().settings());
+    this.smallFileBytes = fileMerges.smallFileBytes(context.session().settings());
   }
 
   /** Returns the databases that the user may see. */
   public List<String> visibleDatabases() {
-    return context
-        .visibleOf(storage.catalog().metastore().databases(), DatabaseObject::new)
-        .stream()
-        .sorted()
-        .toList();
+    return context.visibleOf(metastore.databases(), DatabaseObject::new).stream().sorted().toList();
   }
 
   /** Checks the tables of a database that the user may see. Omits tables that have no files. */
   public List<TableHealth> checkDatabase(String database) {
-    if (storage.catalog().metastore().router().sourceOf(database).isMirror()) {
+    if (metastore.router().sourceOf(database).isMirror()) {
       return List.of();
     }
-    List<String> tables = storage.catalog().metastore().tableNames(database);
+    List<String> tables = metastore.tableNames(database);
     return context.visibleOf(tables, table -> new TableObject(database, table)).stream()
         .sorted()
         .flatMap(table -> checkTable(new TableName(database, table)).stream())
@@ -100,7 +100,7 @@ public final class HealthCheck {
                   "The check needs the right to read all rows and columns without a mask."));
     } catch (NyalaException e) {
       CancellationToken.checkThreadInterrupt();
-      if (FATAL_ERRORS.contains(e.code()) || !storage.catalog().metastore().isReachable()) {
+      if (FATAL_ERRORS.contains(e.code()) || !metastore.isReachable()) {
         throw e;
       }
       LOG.info("Query {} cannot check table {}: {}", context.access().queryId(), name, e.code());
@@ -121,7 +121,7 @@ public final class HealthCheck {
     if (table.location().isEmpty()) {
       return TableHealth.notChecked(shownName, "The table has no directory that Nyala may list.");
     }
-    BlockSurvey survey = new BlockSurvey(storage.hdfs().asUser(snapshot.hdfsUser(table.name())));
+    BlockSurvey survey = new BlockSurvey(hdfs.asUser(snapshot.hdfsUser(table.name())));
     SmallFiles smallFiles = new SmallFiles(table, smallFileBytes);
     List<Finding> failures = new ArrayList<>();
     int partitionCount = 1;
@@ -131,11 +131,7 @@ public final class HealthCheck {
     } else {
       List<PartitionSnapshot> partitions = snapshot.partitions(table);
       partitionCount = partitions.size();
-      storage
-          .catalog()
-          .metastore()
-          .tablesByLocation()
-          .requireOutsideExternalCatalogs(table, partitions);
+      metastore.tablesByLocation().requireOutsideExternalCatalogs(table, partitions);
       boolean isTransactional = table.has(METASTORE_TRANSACTIONS);
       for (PartitionSnapshot partition : partitions) {
         survey.add(

@@ -9,11 +9,12 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableVersion;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.iceberg.IcebergCaller;
+import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.iceberg.IcebergEdit;
 import io.nyala.storage.iceberg.IcebergSnapshot;
+import io.nyala.storage.snapshot.Catalog;
 import java.util.function.Consumer;
 
 /**
@@ -22,10 +23,12 @@ import java.util.function.Consumer;
  * each Iceberg commit acquires its own lock.
  */
 final class IcebergChangeCompiler {
-  private final CoordinatorStorage storage;
+  private final IcebergCatalog icebergCatalog;
+  private final Catalog catalog;
 
-  IcebergChangeCompiler(CoordinatorStorage storage) {
-    this.storage = storage;
+  IcebergChangeCompiler(Catalog catalog, IcebergCatalog icebergCatalog) {
+    this.icebergCatalog = icebergCatalog;
+    this.catalog = catalog;
   }
 
   /**
@@ -46,7 +49,7 @@ final class IcebergChangeCompiler {
     return compileWithCaller(
         context,
         table,
-        caller -> change.accept(new IcebergEdit(storage.icebergCatalog(), caller, table.name())));
+        caller -> change.accept(new IcebergEdit(icebergCatalog, caller, table.name())));
   }
 
   CompiledStatement compileWithCaller(
@@ -56,15 +59,14 @@ final class IcebergChangeCompiler {
           try {
             change.accept(createIcebergCaller(context, table.name(), cancellation));
           } finally {
-            storage.catalog().invalidate(table);
+            catalog.invalidate(table);
           }
         });
   }
 
   /** Reads the current snapshot of a table as the statement's user. Blocks on HDFS. */
   IcebergSnapshot readCurrentSnapshot(StatementContext context, TableSnapshot table) {
-    return storage
-        .icebergCatalog()
+    return icebergCatalog
         .tables()
         .openSnapshot(context.hdfsUser(table.name()), table, TableVersion.CURRENT);
   }

@@ -18,13 +18,16 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.iceberg.IcebergProperties;
 import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
+import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.table.TableFormats;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,11 +38,22 @@ import org.apache.hadoop.fs.Path;
 
 /** Implements the parts of CREATE TABLE that differ for tables that are STORED BY ICEBERG. */
 final class IcebergCreation implements TableCreation {
-  private final CoordinatorStorage storage;
+  private final Catalog catalog;
+  private final CatalogEditor catalogEditor;
+  private final TableFormats formats;
+  private final IcebergCatalog icebergCatalog;
   private final TableStatements tables;
 
-  IcebergCreation(CoordinatorStorage storage, TableStatements tables) {
-    this.storage = storage;
+  IcebergCreation(
+      Catalog catalog,
+      CatalogEditor catalogEditor,
+      TableFormats formats,
+      IcebergCatalog icebergCatalog,
+      TableStatements tables) {
+    this.catalog = catalog;
+    this.catalogEditor = catalogEditor;
+    this.formats = formats;
+    this.icebergCatalog = icebergCatalog;
     this.tables = tables;
   }
 
@@ -168,7 +182,7 @@ final class IcebergCreation implements TableCreation {
    */
   private Optional<String> chooseLocation(
       StatementContext context, TableName table, Optional<String> declaredLocation) {
-    ExternalCatalogs externalCatalogs = storage.catalog().metastore().externalCatalogs();
+    ExternalCatalogs externalCatalogs = catalog.metastore().externalCatalogs();
     if (declaredLocation.isPresent()) {
       externalCatalogs.requireInMetastore(table.database(), "CREATE TABLE with LOCATION");
     }
@@ -179,8 +193,7 @@ final class IcebergCreation implements TableCreation {
 
   private String chooseLocationOfMetastoreTable(
       StatementContext context, TableName table, Optional<String> declaredLocation) {
-    String location =
-        declaredLocation.orElseGet(() -> storage.catalogEditor().defaultLocation(table));
+    String location = declaredLocation.orElseGet(() -> catalogEditor.defaultLocation(table));
     boolean hasTable = containsTable(context, location);
     if (declaredLocation.isPresent() && !context.overlappingTables().apply(location).isEmpty()) {
       throw DdlErrors.failed(
@@ -192,8 +205,7 @@ final class IcebergCreation implements TableCreation {
               + " LOCATION");
     }
     // DELETE ORPHAN-FILES would delete the files of the other format.
-    storage
-        .catalog()
+    catalog
         .listings()
         .foreignDirectories()
         .requireUntracked(
@@ -245,7 +257,7 @@ final class IcebergCreation implements TableCreation {
             Optional.empty(),
             validatedProperties(name, statement.properties(), statement.fileFormat()));
     List<PartitionTransform> partitioning =
-        storage.formats().of(source).partitioning(source, context.hdfsUser(source.name()));
+        formats.of(source).partitioning(source, context.hdfsUser(source.name()));
     return Optional.of(compile(context, table, partitioning, statement.ifNotExists()));
   }
 
@@ -257,12 +269,10 @@ final class IcebergCreation implements TableCreation {
     return CatalogStatementFactory.cancellableAction(
         cancellation -> {
           try {
-            storage
-                .icebergCatalog()
-                .create(
-                    IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation),
-                    table,
-                    partitioning);
+            icebergCatalog.create(
+                IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation),
+                table,
+                partitioning);
           } catch (NyalaException e) {
             if (!ifNotExists || e.code() != ErrorCode.TABLE_EXISTS) {
               throw e;

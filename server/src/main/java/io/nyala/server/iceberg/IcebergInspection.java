@@ -13,13 +13,13 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.config.PropertySecrets;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.iceberg.IcebergPartitions;
 import io.nyala.storage.iceberg.IcebergProperties;
 import io.nyala.storage.iceberg.IcebergSnapshot;
+import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
 import java.net.URLDecoder;
@@ -34,10 +34,11 @@ final class IcebergInspection {
   private final HdfsAccess hdfs;
   private final ExternalCatalogs externalCatalogs;
 
-  IcebergInspection(CoordinatorStorage storage) {
-    this.icebergChangeCompiler = new IcebergChangeCompiler(storage);
-    this.hdfs = storage.hdfs();
-    this.externalCatalogs = storage.catalog().metastore().externalCatalogs();
+  IcebergInspection(
+      MetastoreCatalog metastore, HdfsAccess hdfs, IcebergChangeCompiler icebergChanges) {
+    this.icebergChangeCompiler = icebergChanges;
+    this.hdfs = hdfs;
+    this.externalCatalogs = metastore.externalCatalogs();
   }
 
   /**

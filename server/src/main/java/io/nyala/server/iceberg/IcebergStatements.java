@@ -53,17 +53,22 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.TableObject;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.commit.DirectoryMoves;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.iceberg.FileCleanup;
 import io.nyala.storage.iceberg.IcebergCaller;
+import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergConversion;
 import io.nyala.storage.iceberg.IcebergEdit;
 import io.nyala.storage.iceberg.IcebergProperties;
 import io.nyala.storage.iceberg.SnapshotEdits.Retention;
 import io.nyala.storage.iceberg.table.IcebergFormat;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
+import io.nyala.storage.service.CatalogEditors;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
+import io.nyala.storage.table.TableFormats;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -91,33 +96,69 @@ public final class IcebergStatements {
    */
   private static final Duration MIN_ORPHAN_AGE_THRESHOLD = Duration.ofDays(1);
 
-  private final CoordinatorStorage storage;
+  private final IcebergCatalog icebergCatalog;
+  private final Catalog catalog;
+  private final DirectoryMoves directoryMoves;
+  private final HdfsAccess hdfs;
   private final IcebergChangeCompiler changeCompiler;
   private final KindHandlers kind;
   private final Section tables;
 
-  private IcebergStatements(CoordinatorStorage storage, StatementRegistry registry) {
-    this.storage = storage;
-    this.changeCompiler = new IcebergChangeCompiler(storage);
+  private IcebergStatements(
+      Catalog catalog,
+      DirectoryMoves directoryMoves,
+      HdfsAccess hdfs,
+      IcebergCatalog icebergCatalog,
+      IcebergChangeCompiler icebergChanges,
+      StatementRegistry registry) {
+    this.icebergCatalog = icebergCatalog;
+    this.catalog = catalog;
+    this.directoryMoves = directoryMoves;
+    this.hdfs = hdfs;
+    this.changeCompiler = icebergChanges;
     this.kind = registry.kind(IcebergFormat.NAME);
     this.tables = registry.section(StatementSection.TABLES);
   }
 
   /** Adds Iceberg tables to the statements about the catalog. */
-  public static void register(CoordinatorStorage storage, CatalogStatements statements) {
+  public static void register(
+      Catalog catalog,
+      CatalogEditors editors,
+      TableFormats formats,
+      HdfsAccess hdfs,
+      CatalogStatements statements) {
+    IcebergFormat format = formats.get(IcebergFormat.class);
+    IcebergChangeCompiler icebergChanges = new IcebergChangeCompiler(catalog, format.catalog());
     TableStatements tables = statements.tableStatements();
-    tables.addCreation(new IcebergCreation(storage, tables));
+    tables.addCreation(
+        new IcebergCreation(catalog, editors.catalogEditor(), formats, format.catalog(), tables));
     statements.addKind(
         (registry, rewrites) -> {
-          var iceberg = new IcebergStatements(storage, registry);
-          iceberg.registerCommonStatements(new IcebergTableChanges(storage, tables), rewrites);
+          var iceberg =
+              new IcebergStatements(
+                  catalog,
+                  editors.directoryMoves(),
+                  hdfs,
+                  format.catalog(),
+                  icebergChanges,
+                  registry);
+          iceberg.registerCommonStatements(
+              new IcebergTableChanges(
+                  catalog.metastore(),
+                  editors.tableEditor(),
+                  format.catalog(),
+                  format.restTables(),
+                  statements.changeCompiler(),
+                  icebergChanges,
+                  tables),
+              rewrites);
           iceberg.registerOwnChanges();
         });
   }
 
   private void registerCommonStatements(IcebergTableChanges changes, FileRewrites rewrites) {
     IcebergColumnChanges columns = new IcebergColumnChanges(changeCompiler);
-    IcebergInspection inspection = new IcebergInspection(storage);
+    IcebergInspection inspection = new IcebergInspection(catalog.metastore(), hdfs, changeCompiler);
     kind.useCommonHandlers(Set.of(SetOwner.class));
     kind.on(DropTable.class, changes::compileDrop);
     kind.on(Rename.class, changes::compileRename);
@@ -358,7 +399,7 @@ public final class IcebergStatements {
         context,
         table,
         caller ->
-            new IcebergConversion(storage.icebergCatalog(), caller, table.name())
+            new IcebergConversion(icebergCatalog, caller, table.name())
                 .convert(() -> readConversionSource(table, caller), convert.properties()));
   }
 
@@ -367,13 +408,12 @@ public final class IcebergStatements {
    */
   private IcebergConversion.Source readConversionSource(
       TableSnapshot tableAtCompileTime, IcebergCaller caller) {
-    storage.catalog().invalidate(tableAtCompileTime);
+    catalog.invalidate(tableAtCompileTime);
     TableSnapshot table =
-        TableChangeCompiler.reloadTable(storage.catalog().metastore(), tableAtCompileTime.name());
+        TableChangeCompiler.reloadTable(catalog.metastore(), tableAtCompileTime.name());
     IcebergConversion.requireConvertible(table);
-    storage.directoryMoves().requireNoPendingChange(table);
-    QuerySnapshot snapshot =
-        storage.catalog().openSnapshot(TemporaryNames.INTERNAL, caller.hdfsUser());
+    directoryMoves.requireNoPendingChange(table);
+    QuerySnapshot snapshot = catalog.openSnapshot(TemporaryNames.INTERNAL, caller.hdfsUser());
     try {
       List<PartitionSnapshot> partitions = snapshot.partitions(table);
       return new IcebergConversion.Source(table, partitions, snapshot.files(table, partitions));

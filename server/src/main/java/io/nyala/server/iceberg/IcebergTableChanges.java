@@ -33,7 +33,6 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.source.GatheredStatistics;
 import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.iceberg.IcebergCaller;
 import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergProperties;
@@ -61,14 +60,21 @@ final class IcebergTableChanges {
   private final TableChangeCompiler metastoreChanges;
   private final TableStatements tables;
 
-  IcebergTableChanges(CoordinatorStorage storage, TableStatements tables) {
+  IcebergTableChanges(
+      MetastoreCatalog metastore,
+      TableEditor tableEditor,
+      IcebergCatalog icebergCatalog,
+      RestTables restTables,
+      TableChangeCompiler changeCompiler,
+      IcebergChangeCompiler icebergChanges,
+      TableStatements tables) {
     this.tables = tables;
-    this.metastore = storage.catalog().metastore();
-    this.editor = storage.tableEditor();
-    this.icebergCatalog = storage.icebergCatalog();
-    this.restTables = storage.restTables();
-    this.changeCompiler = new IcebergChangeCompiler(storage);
-    this.metastoreChanges = new TableChangeCompiler(storage);
+    this.metastore = metastore;
+    this.editor = tableEditor;
+    this.icebergCatalog = icebergCatalog;
+    this.restTables = restTables;
+    this.changeCompiler = icebergChanges;
+    this.metastoreChanges = changeCompiler;
   }
 
   /**

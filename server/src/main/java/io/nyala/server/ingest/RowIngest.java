@@ -18,10 +18,11 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.WrittenFile;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.load.UploadDirectories;
 import io.nyala.storage.load.UploadDirectory;
 import io.nyala.storage.load.UploadSlots;
 import io.nyala.storage.marks.WriteMarks;
+import io.nyala.storage.table.TableFormats;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
@@ -71,7 +72,8 @@ public final class RowIngest {
   private final IngestConfig config;
   private final QueryDriver driver;
   private final OperationService operations;
-  private final CoordinatorStorage storage;
+  private final UploadDirectories uploads;
+  private final TableFormats formats;
   private final Clock clock;
   private final UploadSlots uploadSlots;
 
@@ -84,12 +86,14 @@ public final class RowIngest {
       IngestConfig config,
       QueryDriver driver,
       OperationService operations,
-      CoordinatorStorage storage,
+      TableFormats formats,
+      UploadDirectories uploads,
       Clock clock) {
     this.config = config;
     this.driver = driver;
     this.operations = operations;
-    this.storage = storage;
+    this.uploads = uploads;
+    this.formats = formats;
     this.clock = clock;
     this.uploadSlots =
         new UploadSlots(
@@ -153,7 +157,7 @@ public final class RowIngest {
           earlier.get(), IdempotencyKeys.encodeDigest(body.readToEndAndDigest()));
     }
     BatchTarget target = state.target();
-    try (UploadDirectory directory = storage.uploads().beginWithoutLimits(batch.user().user())) {
+    try (UploadDirectory directory = uploads.beginWithoutLimits(batch.user().user())) {
       directory.beginFile("rows.json");
       PostedRowValidator rows =
           new PostedRowValidator(
@@ -192,8 +196,7 @@ public final class RowIngest {
           BatchTarget target = BatchTarget.authorize(context, batch.table());
           Map<String, String> marks =
               batch.isKeyed()
-                  ? storage
-                      .formats()
+                  ? formats
                       .of(target.table())
                       .writes()
                       .readMarks(

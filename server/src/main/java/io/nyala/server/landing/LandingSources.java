@@ -17,7 +17,6 @@ import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.kafka.KafkaHandler;
 import io.nyala.storage.kafka.TopicOffsets;
@@ -47,9 +46,9 @@ final class LandingSources {
   private final TableFormats formats;
   private final RemoteTableAccess remoteAccess;
 
-  LandingSources(CoordinatorStorage storage) {
-    this.formats = storage.formats();
-    this.remoteAccess = new RemoteTableAccess(storage);
+  LandingSources(TableFormats formats, RemoteTableAccess remoteAccess) {
+    this.formats = formats;
+    this.remoteAccess = remoteAccess;
   }
 
   /** Returns the target, after checking that the user may write it and that it supports marks. */

@@ -9,6 +9,7 @@ import io.nyala.planner.parser.LandingStatement.DropLanding;
 import io.nyala.planner.parser.LandingStatement.Land;
 import io.nyala.planner.parser.LandingStatement.ShowLanding;
 import io.nyala.planner.parser.LandingStatement.StartAtTime;
+import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.batch.BatchCompiler;
 import io.nyala.server.batch.BatchFileMerger;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
@@ -28,7 +29,6 @@ import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.marks.WriteMarks;
 import io.nyala.storage.table.TableFormats;
@@ -65,9 +65,12 @@ public final class LandingStatements {
   private final BatchFileMerger fileMerger;
 
   public LandingStatements(
-      CoordinatorStorage storage, BatchCompiler insertCompiler, BatchFileMerger fileMerger) {
-    this.formats = storage.formats();
-    this.sources = new LandingSources(storage);
+      TableFormats formats,
+      RemoteTableAccess remoteAccess,
+      BatchCompiler insertCompiler,
+      BatchFileMerger fileMerger) {
+    this.formats = formats;
+    this.sources = new LandingSources(formats, remoteAccess);
     this.insertCompiler = insertCompiler;
     this.fileMerger = fileMerger;
   }

@@ -62,13 +62,13 @@ import io.nyala.server.session.takeover.SessionTakeover;
 import io.nyala.server.session.takeover.TakeoverConfig;
 import io.nyala.server.session.takeover.TakeoverLogin;
 import io.nyala.server.statement.RunningQueries;
+import io.nyala.server.store.HdfsSharedFiles;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.system.SystemCatalog;
 import io.nyala.server.system.SystemFormat;
-import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.change.ChangeHousekeeping;
 import io.nyala.server.takeover.change.ChangeTakeover;
 import io.nyala.server.takeover.change.TakeoverTimeLimits;
-import io.nyala.server.store.HdfsSharedFiles;
 import io.nyala.server.takeover.read.ReadTakeover;
 import io.nyala.server.takeover.read.ResultStore;
 import io.nyala.server.thrift.ThriftEndpoint;
@@ -245,7 +245,10 @@ public final class Coordinator implements AutoCloseable {
                 name,
                 ServicePrincipal.parse(login.principal()).primary(),
                 FaultConfig.from(configuration)));
-    storage.formats().register(new SystemFormat(storage.systemTables(), storage.splitPlanner()));
+    storage
+        .commits()
+        .formats()
+        .register(new SystemFormat(storage.systemTables(), storage.splitPlanner()));
     impersonatesHdfsUsers = storage.hdfs().isImpersonating();
     Optional<HdfsAuditCopier> audit =
         storage
@@ -281,7 +284,9 @@ public final class Coordinator implements AutoCloseable {
 
     OwnerLookup owners = storage.catalog().metastore().owners();
     AccessControl accessControl = new OwnerAwareAccess(policies.accessControl(), owners);
-    RemoteTableAccess.installRemoteTableSource(storage, accessControl);
+    new RemoteTableAccess(storage.commits().formats(), storage.files().locations())
+        .installRemoteTableSource(
+            storage.catalog().metastore(), storage.connectors(), accessControl);
     FunctionRegistry functions = BuiltInFunctions.registry();
     UserFunctions userFunctions =
         new UserFunctions(
@@ -289,13 +294,26 @@ public final class Coordinator implements AutoCloseable {
     AtomicReference<RunningQueries> runningQueries = new AtomicReference<>();
     CatalogStatements catalogStatements =
         new CatalogStatements(
-            storage,
+            storage.catalog(),
+            storage.editors(),
+            storage.commits(),
+            storage.files(),
             functions,
             userFunctions,
             new AccessStatements(policies.privilegeStore()),
             runningQueries::get);
-    IcebergStatements.register(storage, catalogStatements);
-    RemoteStatements.register(storage, catalogStatements);
+    IcebergStatements.register(
+        storage.catalog(),
+        storage.editors(),
+        storage.commits().formats(),
+        storage.hdfs(),
+        catalogStatements);
+    RemoteStatements.register(
+        storage.catalog().metastore(),
+        storage.commits().formats(),
+        storage.files().locations(),
+        storage.connectors(),
+        catalogStatements);
     Planner planner = new Planner(functions, GrammarLimits.DEFAULT);
     PoolServices pools =
         closeOnShutdown(
@@ -304,7 +322,10 @@ public final class Coordinator implements AutoCloseable {
     QueryDriver statements =
         new QueryDriver(
             planner,
-            storage,
+            storage.catalog(),
+            storage.editors(),
+            storage.commits(),
+            storage.files(),
             accessControl,
             catalogStatements,
             userFunctions,
@@ -350,11 +371,16 @@ public final class Coordinator implements AutoCloseable {
       rowIngest =
           Optional.of(
               new RowIngest(
-                  IngestConfig.from(configuration), statements, operations, storage, clock));
+                  IngestConfig.from(configuration),
+                  statements,
+                  operations,
+                  storage.commits().formats(),
+                  storage.files().uploads(),
+                  clock));
     }
     MetadataService metadata =
         new MetadataService(
-            new MetastoreListing(storage.catalog().metastore(), storage.constraints()),
+            new MetastoreListing(storage.catalog().metastore(), storage.editors().constraints()),
             accessControl,
             functions.functions().stream().map(FunctionDefinition::name).sorted().toList());
     KerberosLogin httpLogin =
@@ -378,7 +404,7 @@ public final class Coordinator implements AutoCloseable {
                 TakeoverConfig.from(configuration),
                 new SessionTakeover.TakeoverServices(
                     sharedStore,
-                    new HdfsSessionStorage(storage),
+                    new HdfsSessionStorage(storage.catalog()),
                     sessions,
                     operations,
                     planner,
@@ -395,7 +421,8 @@ public final class Coordinator implements AutoCloseable {
         new ChangeTakeover(
             operations,
             statements,
-            storage,
+            storage.catalog(),
+            storage.interruptedChanges(),
             policies.privilegeStore(),
             sharedStore,
             TakeoverTimeLimits.DEFAULT);
@@ -413,14 +440,21 @@ public final class Coordinator implements AutoCloseable {
     registerThriftPorts(ports, sessions, operations, identities);
     cluster.register(startupTimeout);
     startWriteRecovery(storage);
-    closeOnShutdown(new ChangeHousekeeping(storage, sharedStore, changes, takeover::hasRecord))
+    closeOnShutdown(
+            new ChangeHousekeeping(
+                storage.interruptedChanges(),
+                storage::recover,
+                sharedStore,
+                changes,
+                takeover::hasRecord))
         .start();
     storage
+        .files()
         .compactionWorkers()
         .start(
             CompactionConfig.from(configuration),
             bytes -> MemoryPool.root("compaction", bytes, "Give the coordinator more heap."));
-    SystemCatalog.addTo(storage, policies, sessions, audit);
+    SystemCatalog.addTo(storage.catalog(), policies, sessions, audit);
     WebServices web =
         new WebServices(configuration, identities, policies.loginAudit(), monitoringAccess);
     web.addMainPages(cluster, storage, statements, operations, history);
@@ -447,7 +481,7 @@ public final class Coordinator implements AutoCloseable {
         new CoordinatorDrain(
             sessions,
             operations,
-            backgroundWork(cluster, schedules, storage.compactionWorkers(), sessions),
+            backgroundWork(cluster, schedules, storage.files().compactionWorkers(), sessions),
             Duration.ofMillis(configuration.get(ClusterKeys.DRAIN_NOTICE_PERIOD)),
             takeover::handOver);
     policies.serveObjectLookups(new CatalogObjects(storage.catalog().metastore())::mayExist);

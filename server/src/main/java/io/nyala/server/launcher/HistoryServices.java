@@ -62,7 +62,7 @@ final class HistoryServices implements AutoCloseable {
       return Optional.empty();
     }
     Path root = storage.hdfs().serverDirectory(configured);
-    storage.locations().reserve(root.toString());
+    storage.files().locations().reserve(root.toString());
     return Optional.of(new HistoryDirectory(storage.hdfs().fileSystem(root), root));
   }
 

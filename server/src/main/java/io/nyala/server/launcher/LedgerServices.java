@@ -3,12 +3,12 @@ package io.nyala.server.launcher;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.ledger.CostLedger;
-import io.nyala.server.web.route.CostRoutes;
 import io.nyala.server.ledger.CostTable;
 import io.nyala.server.ledger.LedgerConfig;
-import io.nyala.server.system.ActivityTables;
 import io.nyala.server.store.HdfsSharedFiles;
+import io.nyala.server.system.ActivityTables;
 import io.nyala.server.web.WebRoutes;
+import io.nyala.server.web.route.CostRoutes;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.cost.NameNodeBudgets;
 import io.nyala.spi.security.AccessControl;
@@ -32,7 +32,10 @@ final class LedgerServices implements AutoCloseable {
       ExecutionServices execution,
       ClusterServices cluster) {
     LedgerConfig config = LedgerConfig.from(configuration);
-    storage.locations().reserve(storage.hdfs().serverDirectory(config.directory()).toString());
+    storage
+        .files()
+        .locations()
+        .reserve(storage.hdfs().serverDirectory(config.directory()).toString());
     this.costs =
         new CoordinatorCosts(
             new StorageCounters(),

@@ -52,7 +52,7 @@ final class SchedulingServices {
 
   void addStatementsTo(QueryDriver driver) {
     ScheduleStatements.addTo(driver.statements(), schedules, policies.audit());
-    FillStatement.addTo(driver, storage, clock);
+    FillStatement.addTo(driver, storage.catalog(), storage.hdfs(), clock);
   }
 
   /**

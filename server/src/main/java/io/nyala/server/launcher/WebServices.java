@@ -69,7 +69,8 @@ final class WebServices {
     new ClusterRoutes(cluster.sourcesForOverview(storage), access, SteadyClock.create())
         .addTo(routes);
     new QueryListRoutes(history, statements, clock).addTo(routes);
-    new TableRoutes(driver, new VisibleTables(storage), statements, history, clock).addTo(routes);
+    new TableRoutes(driver, new VisibleTables(storage.catalog()), statements, history, clock)
+        .addTo(routes);
   }
 
   /** Adds the routes of the page that offers the JDBC driver and the settings of client tools. */

@@ -108,7 +108,7 @@ public final class CostLedger implements AutoCloseable {
   }
 
   /** Returns the day in UTC to which costs are charged now. */
-  LocalDate today() {
+  public LocalDate today() {
     return costs.totals().today();
   }
 
@@ -122,7 +122,7 @@ public final class CostLedger implements AutoCloseable {
    *
    * @throws NyalaException STORAGE_ERROR if the stored rows cannot be read
    */
-  Map<LedgerKey, LedgerAmount> rowsSince(LocalDate firstDay) {
+  public Map<LedgerKey, LedgerAmount> rowsSince(LocalDate firstDay) {
     Map<LocalDate, Map<LedgerKey, LedgerAmount>> own = costs.totals().snapshot();
     Map<LedgerKey, LedgerAmount> rows;
     try {

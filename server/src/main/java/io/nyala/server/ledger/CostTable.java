@@ -3,11 +3,11 @@ package io.nyala.server.ledger;
 import static io.nyala.spi.catalog.SystemDatabase.column;
 import static java.util.Comparator.comparing;
 
-import io.nyala.server.web.route.CostRoutes;
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.server.access.OwnRowsAccess;
 import io.nyala.server.cost.LedgerAmount;
 import io.nyala.server.cost.LedgerKey;
+import io.nyala.server.cost.LedgerKey.Category;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableName;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class CostTable {
   public static final String NAME = "costs";
 
-  static final List<Column> COLUMNS =
+  public static final List<Column> COLUMNS =
       List.of(
           column("day", "date", "day in UTC"),
           column("category", "string", "user, coordinator_overhead or executor_overhead"),
@@ -76,7 +76,7 @@ public final class CostTable {
     TableObject table = new TableObject(SystemDatabase.NAME, NAME);
     return access.mayReadAllRows(new AccessContext(reader, "", ""), table)
         ? key -> true
-        : key -> CostRoutes.isVisibleTo(reader.user(), key);
+        : key -> isVisibleTo(reader.user(), key);
   }
 
   /**
@@ -116,5 +116,12 @@ public final class CostTable {
     row.put("budget_wait_seconds", cost.budgetWaitSeconds());
     row.keySet().retainAll(columns);
     return row;
+  }
+
+  /** Returns whether a user who is not an administrator may see a row. */
+  public static boolean isVisibleTo(String user, LedgerKey key) {
+    return key.category() == Category.USER
+        && key.account().user().equals(user)
+        && !key.account().isProtected();
   }
 }

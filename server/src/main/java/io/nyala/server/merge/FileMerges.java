@@ -13,8 +13,8 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.WrittenFile;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryTarget;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.merge.MergeRequest;
 import io.nyala.storage.merge.SmallFileMerger;
 import io.nyala.storage.metastore.MetastoreLocks;
@@ -67,9 +67,9 @@ public final class FileMerges {
   /** The defaults of session settings from the cluster's {@code hive-site.xml}. */
   private final SiteDefaults defaults;
 
-  public FileMerges(CoordinatorStorage storage) {
-    this.merger = storage.smallFileMerger();
-    this.defaults = new SiteDefaults(storage.hdfs().configuration()::get);
+  public FileMerges(HdfsAccess hdfs, SmallFileMerger smallFileMerger) {
+    this.merger = smallFileMerger;
+    this.defaults = new SiteDefaults(hdfs.configuration()::get);
   }
 
   /** Checks that CONCATENATE may replace the files of a plain table. */

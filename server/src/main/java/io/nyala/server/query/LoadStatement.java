@@ -34,13 +34,15 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.load.SourceFiles.SourceFile;
 import io.nyala.storage.load.SourceFiles.SourceListing;
 import io.nyala.storage.load.UploadDirectory;
 import io.nyala.storage.metastore.model.ReadAffectingParameters;
 import io.nyala.storage.partition.PartitionNames;
+import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.table.TableFormats;
 import io.nyala.storage.write.WriteProtocol;
 import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
@@ -85,7 +87,10 @@ final class LoadStatement {
    */
   private static final String SOURCE_TABLE_SUFFIX = LineageCapture.LOAD_SOURCE_SUFFIX;
 
-  private final CoordinatorStorage storage;
+  private final HdfsAccess hdfs;
+  private final Catalog catalog;
+  private final FileMerges fileMerges;
+  private final TableFormats formats;
   private final String hdfsUser;
   private final SourceFiles sourceFiles;
   private final StatementContext context;
@@ -109,12 +114,22 @@ final class LoadStatement {
    * @throws NyalaException ACCESS_DENIED, TABLE_NOT_FOUND, WRITE_TO_VIEW, or SEMANTIC_ERROR if
    *     there are no files
    */
-  LoadStatement(CoordinatorStorage storage, StatementContext context, LoadData statement) {
-    this.storage = storage;
+  LoadStatement(
+      Catalog catalog,
+      TableFormats formats,
+      HdfsAccess hdfs,
+      SourceFiles serviceFiles,
+      FileMerges fileMerges,
+      StatementContext context,
+      LoadData statement) {
+    this.hdfs = hdfs;
+    this.catalog = catalog;
+    this.fileMerges = fileMerges;
+    this.formats = formats;
     this.context = context;
     this.statement = statement;
     this.hdfsUser = context.hdfsUser(context.resolve(statement.table()));
-    this.sourceFiles = storage.sourceFiles().asUser(hdfsUser);
+    this.sourceFiles = serviceFiles.asUser(hdfsUser);
     if (statement.local()) {
       this.table = context.authorizedLoadTarget(context.resolve(statement.table()));
       Optional<UploadDirectory> upload =
@@ -151,8 +166,7 @@ final class LoadStatement {
               + "'': No files matching path "
               + sourcePath);
     }
-    storage
-        .catalog()
+    catalog
         .listings()
         .foreignDirectories()
         .requireUntracked(
@@ -222,7 +236,7 @@ final class LoadStatement {
   boolean movesFiles() {
     return removesSourceFiles
         && table.has(TableCapability.PLAIN_DIRECTORIES)
-        && !(statement.local() && storage.hdfs().isObjectStore(new Path(table.location())));
+        && !(statement.local() && hdfs.isObjectStore(new Path(table.location())));
   }
 
   /**
@@ -235,7 +249,7 @@ final class LoadStatement {
     }
     for (SourceFile file : sourceListing.files()) {
       try {
-        storage.hdfs().asUser(hdfsUser).delete(new Path(file.path()));
+        hdfs.asUser(hdfsUser).delete(new Path(file.path()));
       } catch (NyalaException e) {
         listener.log(
             "Cannot delete the source file "
@@ -245,7 +259,7 @@ final class LoadStatement {
                 + e.getMessage());
       }
     }
-    sourcePaths.forEach(storage.catalog().listings()::invalidate);
+    sourcePaths.forEach(catalog.listings()::invalidate);
   }
 
   /** Returns the EXPLAIN output for a LOAD DATA that moves files. */
@@ -315,12 +329,11 @@ final class LoadStatement {
                   protocol.beginLoad(
                       target, partition, files, attempt.scope().snapshot(), cancellation),
               attempt);
-      new FileMerges(storage)
-          .mergeAfterLoad(
-              new FileMerges.CommittedWrite(table, queryId, hdfsUser, committed.rows().files()),
-              context.session().settings());
+      fileMerges.mergeAfterLoad(
+          new FileMerges.CommittedWrite(table, queryId, hdfsUser, committed.rows().files()),
+          context.session().settings());
     } finally {
-      sourcePaths.forEach(storage.catalog().listings()::invalidate);
+      sourcePaths.forEach(catalog.listings()::invalidate);
     }
   }
 
@@ -367,7 +380,7 @@ final class LoadStatement {
         statement
             .format()
             .map(TableClauses::toStorageFormat)
-            .orElseGet(() -> storage.formats().of(table).writes().fileFormat(table, hdfsUser));
+            .orElseGet(() -> formats.of(table).writes().fileFormat(table, hdfsUser));
     sourceFiles.checkFormatAndCountRows(sourceListing.files(), format.inputFormat());
     Map<String, String> parameters =
         new HashMap<>(new TableTags(Map.of()).parametersWithAddedTags(tagsToAdd));

@@ -39,9 +39,10 @@ import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.TableLock;
+import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.MaterializedViewStore;
 import io.nyala.storage.metastore.edit.MaterializedViewStore.Definition;
 import io.nyala.storage.metastore.model.NewTable;
@@ -67,7 +68,9 @@ final class MaterializedViews {
 
   private final Planner planner;
   private final PlannerContextFactory plannerContexts;
-  private final CoordinatorStorage storage;
+  private final CatalogEditor catalogEditor;
+  private final TableCreationRollback.Factory rollbacks;
+  private final MetastoreLocks locks;
   private final Catalog catalog;
   private final MaterializedViewStore store;
   private final MaterializedViewStatements viewStatements;
@@ -77,15 +80,21 @@ final class MaterializedViews {
   MaterializedViews(
       Planner planner,
       PlannerContextFactory plannerContexts,
-      CoordinatorStorage storage,
+      Catalog catalog,
+      CatalogEditor catalogEditor,
+      MaterializedViewStore materializedViews,
+      MetastoreLocks locks,
+      TableCreationRollback.Factory rollbacks,
       CatalogStatements catalogStatements,
       InsertRunner insertRunner,
       WriteStatements writes) {
     this.planner = planner;
     this.plannerContexts = plannerContexts;
-    this.storage = storage;
-    this.catalog = storage.catalog();
-    this.store = storage.materializedViews();
+    this.catalogEditor = catalogEditor;
+    this.rollbacks = rollbacks;
+    this.locks = locks;
+    this.catalog = catalog;
+    this.store = materializedViews;
     this.viewStatements = catalogStatements.materializedViewStatements();
     this.insertRunner = insertRunner;
     this.writes = writes;
@@ -141,7 +150,7 @@ final class MaterializedViews {
     WriteSource source = new WriteSource(analysis.fillQuery(), plannerContext, scope);
     return viewStatements
         .prepareStorageTable(context, create, analysis)
-        .map(table -> WriteStatements.prepareToFill(table, source, storage.catalogEditor()))
+        .map(table -> WriteStatements.prepareToFill(table, source, catalogEditor))
         .map(table -> compileCreate(table, create, analysis, source))
         .orElseGet(CatalogStatementFactory::noOp);
   }
@@ -185,7 +194,7 @@ final class MaterializedViews {
     String hdfsUser = source.snapshot().hdfsUser(storageTable.name());
     return writes.createAndFill(
         storageTable,
-        storage.creationRollback(hdfsUser, source.queryId()),
+        rollbacks.create(hdfsUser, source.queryId()),
         () -> store.create(storageTable, definition, create.definition().ifNotExists(), hdfsUser),
         cancellation ->
             recordBuild(
@@ -227,13 +236,11 @@ final class MaterializedViews {
       CancellationToken cancellation) {
     String queryId = source.queryId();
     long lockId =
-        storage
-            .locks()
-            .acquire(
-                Map.of(view, TableLock.EXCLUSIVE_WRITE),
-                queryId,
-                cancellation,
-                MetastoreLocks.LOCK_TIMEOUT_MILLIS);
+        locks.acquire(
+            Map.of(view, TableLock.EXCLUSIVE_WRITE),
+            queryId,
+            cancellation,
+            MetastoreLocks.LOCK_TIMEOUT_MILLIS);
     try {
       catalog.invalidate(view);
       QuerySnapshot snapshotAfterWrite =
@@ -251,7 +258,7 @@ final class MaterializedViews {
         snapshotAfterWrite.endReadTransaction();
       }
     } finally {
-      storage.locks().release(lockId);
+      locks.release(lockId);
       catalog.invalidate(view);
     }
   }

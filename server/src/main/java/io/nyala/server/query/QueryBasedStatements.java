@@ -50,10 +50,13 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.service.CatalogEditors;
+import io.nyala.storage.service.CommitServices;
+import io.nyala.storage.service.FileServices;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.write.WriteProtocol;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -70,7 +73,10 @@ import java.util.function.Consumer;
 final class QueryBasedStatements {
   private final Planner planner;
   private final PlannerContextFactory plannerContexts;
-  private final CoordinatorStorage storage;
+  private final FileServices fileServices;
+  private final CommitServices commits;
+  private final Catalog catalog;
+  private final FileMerges fileMerges;
   private final CatalogEditor editor;
   private final CatalogStatements catalogStatements;
   private final QueryRunner runner;
@@ -88,27 +94,44 @@ final class QueryBasedStatements {
   QueryBasedStatements(
       Planner planner,
       PlannerContextFactory plannerContexts,
-      CoordinatorStorage storage,
+      Catalog catalog,
+      CatalogEditors editors,
+      CommitServices commits,
+      FileServices fileServices,
+      FileMerges fileMerges,
+      RemoteTableAccess remoteAccess,
       CatalogStatements catalogStatements,
       QueryRunner runner,
       QueryPlans plans,
       Clock clock) {
     this.planner = planner;
     this.plannerContexts = plannerContexts;
-    this.storage = storage;
-    this.editor = storage.catalogEditor();
+    this.fileServices = fileServices;
+    this.commits = commits;
+    this.catalog = catalog;
+    this.fileMerges = fileMerges;
+    this.editor = editors.catalogEditor();
     this.catalogStatements = catalogStatements;
     this.runner = runner;
     this.plans = plans;
-    this.writeRunner =
-        new WriteRunner(storage.formats(), storage.tableEditor(), new RemoteTableAccess(storage));
-    this.insertRunner =
-        new InsertRunner(writeRunner, new FileMerges(storage), plans, runner, clock);
-    this.writes = new WriteStatements(planner, storage.catalog(), writeRunner, insertRunner);
-    this.statisticsStatements = new StatisticsStatements(insertRunner, plans, storage);
+    this.writeRunner = new WriteRunner(commits.formats(), editors.tableEditor(), remoteAccess);
+    this.insertRunner = new InsertRunner(writeRunner, fileMerges, plans, runner, clock);
+    this.writes = new WriteStatements(planner, catalog, writeRunner, insertRunner);
+    this.statisticsStatements =
+        new StatisticsStatements(
+            insertRunner, plans, editors.statisticsWriter(), editors.acidStatisticsWriter());
     this.materializedViews =
         new MaterializedViews(
-            planner, plannerContexts, storage, catalogStatements, insertRunner, writes);
+            planner,
+            plannerContexts,
+            catalog,
+            editors.catalogEditor(),
+            editors.materializedViews(),
+            commits.locks(),
+            commits.rollbacks(),
+            catalogStatements,
+            insertRunner,
+            writes);
     this.clock = clock;
   }
 
@@ -117,7 +140,14 @@ final class QueryBasedStatements {
     registerInsertsAndLoad(table.section(ROWS));
     registerRowChanges(table.section(ROWS));
     new TableExportStatements(
-            storage, catalogStatements.tableStatements(), writeRunner, this::analyzeRowsToRewrite)
+            catalog,
+            editor,
+            commits,
+            fileServices.hdfs(),
+            fileServices.sourceFiles(),
+            catalogStatements.tableStatements(),
+            writeRunner,
+            this::analyzeRowsToRewrite)
         .addTo(table);
     registerTableStatements(table);
     registerViewStatements(table.section(VIEWS));
@@ -376,17 +406,26 @@ final class QueryBasedStatements {
     StatementContext context = scope.context();
     Optional<StatementUpload> awaited =
         statement.local()
-            ? Optional.of(UploadingStatement.requireUpload(context, storage.uploads()))
+            ? Optional.of(UploadingStatement.requireUpload(context, fileServices.uploads()))
                 .filter(upload -> upload.receivedDirectory().isEmpty())
             : Optional.empty();
     // If the client has not uploaded its files yet, this compilation only checks the privileges and
     // the target table.
     CompiledStatement compiled =
-        compileLoadData(scope, new LoadStatement(storage, context, statement));
+        compileLoadData(
+            scope,
+            new LoadStatement(
+                catalog,
+                commits.formats(),
+                fileServices.hdfs(),
+                fileServices.sourceFiles(),
+                fileMerges,
+                context,
+                statement));
     return awaited.isEmpty()
         ? compiled
         : new UploadingStatement(
-            storage.uploads(), awaited.get(), context.user(), scope.listener());
+            fileServices.uploads(), awaited.get(), context.user(), scope.listener());
   }
 
   private CompiledStatement compileLoadData(StatementScope scope, LoadStatement load) {
@@ -457,7 +496,7 @@ final class QueryBasedStatements {
     String hdfsUser = context.hdfsUser(table.name());
     return writes.createAndFill(
         table,
-        storage.creationRollback(hdfsUser, source.queryId()),
+        commits.rollbacks().create(hdfsUser, source.queryId()),
         () -> editor.asUser(hdfsUser).createTable(table, create.table().ifNotExists()),
         unused ->
             catalogStatements
@@ -468,7 +507,7 @@ final class QueryBasedStatements {
 
   /** Describes a table that does not exist yet. The parameters identify its kind. */
   private TableSnapshot draftOf(NewTable table, Map<String, String> parameters) {
-    return storage
+    return commits
         .formats()
         .classify(
             new TableSnapshot(
@@ -540,7 +579,15 @@ final class QueryBasedStatements {
   private CompiledStatement explainLoad(
       Statement.Explain explain, Statement.LoadData statement, StatementContext context) {
     PlannerContext plannerContext = plannerContexts.createContexts(context, 1).get(0);
-    LoadStatement load = new LoadStatement(storage, context, statement);
+    LoadStatement load =
+        new LoadStatement(
+            catalog,
+            commits.formats(),
+            fileServices.hdfs(),
+            fileServices.sourceFiles(),
+            fileMerges,
+            context,
+            statement);
     return load.movesFiles()
         ? ExplainStatement.of(load.explainLines())
         : explainPlans(

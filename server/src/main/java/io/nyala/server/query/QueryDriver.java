@@ -16,6 +16,7 @@ import io.nyala.planner.parser.Statement;
 import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.server.access.ExemptTablesAccess;
 import io.nyala.server.access.OwnRowsAccess;
+import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.access.RestrictionReportingAccess;
 import io.nyala.server.access.TableReportingAccess;
 import io.nyala.server.access.TaggedAccess;
@@ -25,6 +26,7 @@ import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.landing.LandingStatements;
 import io.nyala.server.lineage.LineageCapture;
+import io.nyala.server.merge.FileMerges;
 import io.nyala.server.query.execution.QueryRunner;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
@@ -44,8 +46,10 @@ import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.marks.WriteMarks;
+import io.nyala.storage.service.CatalogEditors;
+import io.nyala.storage.service.CommitServices;
+import io.nyala.storage.service.FileServices;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.time.Clock;
@@ -81,7 +85,9 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
   private final Planner planner;
   private final PlannerContextFactory plannerContexts;
   private final Catalog catalog;
-  private final CoordinatorStorage storage;
+  private final CommitServices commits;
+  private final FileServices fileServices;
+  private final CatalogEditors editors;
   private final AccessControl accessControl;
   private final CatalogStatements catalogStatements;
   private final UserFunctions functions;
@@ -102,7 +108,10 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
    */
   public QueryDriver(
       Planner planner,
-      CoordinatorStorage storage,
+      Catalog catalog,
+      CatalogEditors editors,
+      CommitServices commits,
+      FileServices fileServices,
       AccessControl accessControl,
       CatalogStatements catalogStatements,
       UserFunctions functions,
@@ -110,32 +119,50 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       long planCacheBytes,
       Clock clock,
       RandomGenerator random) {
+    FileMerges fileMerges = new FileMerges(fileServices.hdfs(), fileServices.smallFileMerger());
+    RemoteTableAccess remoteAccess =
+        new RemoteTableAccess(commits.formats(), fileServices.locations());
     this.planner = planner;
     this.plannerContexts = new PlannerContextFactory(functions, clock, random);
-    this.catalog = storage.catalog();
-    this.storage = storage;
-    this.accessControl = new OwnRowsAccess(accessControl, storage.systemTables());
+    this.catalog = catalog;
+    this.commits = commits;
+    this.fileServices = fileServices;
+    this.editors = editors;
+    this.accessControl = new OwnRowsAccess(accessControl, catalog.metastore().systemTables());
     this.catalogStatements = catalogStatements;
     this.functions = functions;
     this.runner = runner;
-    this.plans = new QueryPlans(storage, accessControl, runner);
+    this.plans = new QueryPlans(remoteAccess, accessControl, runner);
     this.planCache = new PlanCache(planCacheBytes);
     this.templates = new PlanTemplates(planCache);
     this.clock = clock;
     this.random = random;
-    this.statementRegistry = new StatementRegistry(storage.hdfs().isImpersonating());
+    this.statementRegistry = new StatementRegistry(fileServices.hdfs().isImpersonating());
     registerQueries();
     QueryBasedStatements queryBasedStatements =
         new QueryBasedStatements(
-            planner, plannerContexts, storage, catalogStatements, runner, plans, clock);
+            planner,
+            plannerContexts,
+            catalog,
+            editors,
+            commits,
+            fileServices,
+            fileMerges,
+            remoteAccess,
+            catalogStatements,
+            runner,
+            plans,
+            clock);
     catalogStatements.addTo(
         statementRegistry,
         new PlannerExpressionChecks(planner, plannerContexts),
         queryBasedStatements::compileFileRewrite);
     queryBasedStatements.registerStatements(statementRegistry);
     LandingInserts inserts = new LandingInserts(this, queryBasedStatements);
-    this.batchFileMerger = new BatchFileMerger(storage, inserts);
-    new LandingStatements(storage, inserts, batchFileMerger).addTo(statementRegistry);
+    this.batchFileMerger =
+        new BatchFileMerger(fileServices.compactionWorkers(), fileMerges, inserts);
+    new LandingStatements(commits.formats(), remoteAccess, inserts, batchFileMerger)
+        .addTo(statementRegistry);
   }
 
   /**
@@ -203,7 +230,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
         context -> {
           TableSnapshot target =
               context.authorizedLoadTarget(session.temporaryTables().resolve(table));
-          return storage
+          return commits
               .formats()
               .of(target)
               .writes()
@@ -322,7 +349,8 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
   private QuerySnapshot openSnapshot(StatementSession session) {
     QuerySnapshot snapshot =
         catalog.openSnapshot(
-            session.temporaryTables(), storage.hdfs().effectiveUser(session.identity().user()));
+            session.temporaryTables(),
+            fileServices.hdfs().effectiveUser(session.identity().user()));
     snapshot.setUser(session.identity());
     return snapshot;
   }
@@ -368,9 +396,9 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                   }
                 }),
             snapshot,
-            storage.locations(),
-            StatementContext.TableFinder.of(storage.catalog().metastore().tablesByLocation()),
-            storage.hdfs().asUser(storage.hdfs().effectiveUser(session.identity().user()))
+            fileServices.locations(),
+            StatementContext.TableFinder.of(catalog.metastore().tablesByLocation()),
+            fileServices.hdfs().asUser(fileServices.hdfs().effectiveUser(session.identity().user()))
                 ::findBelow);
     return new StatementScope(context, snapshot, listener);
   }
@@ -389,7 +417,10 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     QueryDriver driver =
         new QueryDriver(
             planner,
-            storage,
+            catalog,
+            editors,
+            commits,
+            fileServices,
             trialPolicies,
             catalogStatements,
             functions,

@@ -29,7 +29,6 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.source.WriteSpec;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.snapshot.PrunableScan;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.ScanRequest;
@@ -55,9 +54,9 @@ final class QueryPlans {
   private final AccessControl accessControl;
   private final QueryRunner runner;
 
-  QueryPlans(CoordinatorStorage storage, AccessControl accessControl, QueryRunner runner) {
+  QueryPlans(RemoteTableAccess remoteAccess, AccessControl accessControl, QueryRunner runner) {
 
-    this.remoteAccess = new RemoteTableAccess(storage);
+    this.remoteAccess = remoteAccess;
     this.accessControl = accessControl;
     this.runner = runner;
   }

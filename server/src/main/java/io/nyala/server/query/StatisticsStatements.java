@@ -25,7 +25,6 @@ import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.edit.AcidStatisticsWriter;
 import io.nyala.storage.metastore.edit.AcidStatisticsWriter.SizeChange;
 import io.nyala.storage.metastore.edit.StatisticsWriter;
@@ -67,11 +66,15 @@ public final class StatisticsStatements {
   private final StatisticsWriter nonAcidStatisticsWriter;
   private final AcidStatisticsWriter acidStatisticsWriter;
 
-  StatisticsStatements(InsertRunner insertRunner, QueryPlans plans, CoordinatorStorage storage) {
+  StatisticsStatements(
+      InsertRunner insertRunner,
+      QueryPlans plans,
+      StatisticsWriter statisticsWriter,
+      AcidStatisticsWriter acidStatisticsWriter) {
     this.insertRunner = insertRunner;
     this.plans = plans;
-    this.nonAcidStatisticsWriter = storage.statisticsWriter();
-    this.acidStatisticsWriter = storage.acidStatisticsWriter();
+    this.nonAcidStatisticsWriter = statisticsWriter;
+    this.acidStatisticsWriter = acidStatisticsWriter;
   }
 
   /**

@@ -34,12 +34,13 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.UrlObject;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.config.PropertySecrets;
 import io.nyala.storage.connector.ConnectorDefinitions;
 import io.nyala.storage.metastore.edit.ConnectorStore;
 import io.nyala.storage.metastore.model.ConnectorInfo;
 import io.nyala.storage.remote.RemoteTables;
+import io.nyala.storage.remote.table.RemoteFormat;
+import io.nyala.storage.table.TableFormats;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -65,11 +66,15 @@ final class ConnectorStatements {
   private final RemoteTables remoteTables;
   private final RemoteTableAccess remoteAccess;
 
-  ConnectorStatements(CoordinatorStorage storage, DatabaseStatements databases) {
+  ConnectorStatements(
+      TableFormats formats,
+      ConnectorStore connectors,
+      RemoteTableAccess remoteAccess,
+      DatabaseStatements databases) {
     this.databases = databases;
-    this.store = storage.connectors();
-    this.remoteTables = storage.remoteStorage().tables();
-    this.remoteAccess = new RemoteTableAccess(storage);
+    this.store = connectors;
+    this.remoteTables = formats.get(RemoteFormat.class).remoteStorage().tables();
+    this.remoteAccess = remoteAccess;
   }
 
   void addTo(StatementRegistry table) {

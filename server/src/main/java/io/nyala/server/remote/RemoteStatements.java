@@ -10,9 +10,11 @@ import io.nyala.server.ddl.alter.AlterStatements;
 import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.statement.KindHandlers;
 import io.nyala.spi.catalog.RemoteTableKind;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.edit.ConnectorStore;
 import io.nyala.storage.remote.table.RemoteFormat;
+import io.nyala.storage.table.TableFormats;
 import java.util.Set;
 
 /** Registers what remote tables do differently in the statements about the catalog. */
@@ -20,15 +22,20 @@ public final class RemoteStatements {
   private RemoteStatements() {}
 
   /** Adds remote tables and connectors to the statements about the catalog. */
-  public static void register(CoordinatorStorage storage, CatalogStatements statements) {
-    RemoteTableAccess access = new RemoteTableAccess(storage);
-    MetastoreCatalog metastore = storage.catalog().metastore();
-    RemoteTableChanges changes = new RemoteTableChanges(access, metastore.router());
+  public static void register(
+      MetastoreCatalog metastore,
+      TableFormats formats,
+      Locations locations,
+      ConnectorStore store,
+      CatalogStatements statements) {
+    RemoteTableAccess remoteAccess = new RemoteTableAccess(formats, locations);
+
+    RemoteTableChanges changes = new RemoteTableChanges(remoteAccess, metastore.router());
     ConnectorStatements connectors =
-        new ConnectorStatements(storage, statements.databaseStatements());
+        new ConnectorStatements(formats, store, remoteAccess, statements.databaseStatements());
     TableStatements tables = statements.tableStatements();
     for (RemoteTableKind kind : RemoteTableKind.values()) {
-      tables.addCreation(new RemoteCreation(kind, access, metastore, tables));
+      tables.addCreation(new RemoteCreation(kind, remoteAccess, metastore, tables));
     }
     statements.addKind(
         (registry, rewrites) -> {

@@ -6,10 +6,10 @@ import io.nyala.security.ranger.PolicyEnforcement;
 import io.nyala.security.ranger.PolicyTable;
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.server.session.SessionRegistry;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.client.SystemTables;
 import io.nyala.storage.metastore.client.SystemTables.RowStorage;
+import io.nyala.storage.snapshot.Catalog;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -25,11 +25,11 @@ public final class SystemCatalog {
    *     sys.audit} is not added
    */
   public static void addTo(
-      CoordinatorStorage storage,
+      Catalog catalog,
       PolicyEnforcement policies,
       SessionRegistry sessions,
       Optional<HdfsAuditCopier> audit) {
-    SystemTables tables = storage.systemTables();
+    SystemTables tables = catalog.metastore().systemTables();
     tables.register(
         "policies",
         "Active access policies, with one row for each policy item",
@@ -55,14 +55,13 @@ public final class SystemCatalog {
                 new RowStorage.InFiles(
                     auditCopier.hdfsDirectory().toString(),
                     AuditTable.DAY_PARTITION_COLUMN,
-                    () -> listAuditDays(storage, auditCopier))));
+                    () -> listAuditDays(catalog, auditCopier))));
   }
 
-  private static List<String> listAuditDays(
-      CoordinatorStorage storage, HdfsAuditCopier auditCopier) {
+  private static List<String> listAuditDays(Catalog catalog, HdfsAuditCopier auditCopier) {
     try {
       List<String> days = auditCopier.flushAndListDays();
-      storage.catalog().listings().invalidate(auditCopier.hdfsDirectory().toString());
+      catalog.listings().invalidate(auditCopier.hdfsDirectory().toString());
       return days;
     } catch (IOException e) {
       throw HdfsAccess.storageError("list", auditCopier.hdfsDirectory(), e);

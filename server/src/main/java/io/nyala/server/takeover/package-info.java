@@ -1,7 +1,6 @@
 /**
- * Stores the encrypted state that coordinators share, so that one coordinator can take over the
- * work of another. The records for sessions, queries and writes are defined in their own packages,
- * on which this package does not depend. Read {@link io.nyala.server.store.SharedStore} first.
+ * Lets one coordinator take over the statements of another. The packages {@code read} and {@code
+ * change} keep their records in the {@link io.nyala.server.store.SharedStore}.
  */
 @NullMarked
 package io.nyala.server.takeover;

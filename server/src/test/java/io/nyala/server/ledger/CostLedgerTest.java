@@ -6,7 +6,6 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nyala.server.web.route.CostRoutes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nyala.engine.cost.CostReport;
@@ -16,6 +15,7 @@ import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.cost.LedgerKey.Category;
 import io.nyala.server.store.SharedFiles;
 import io.nyala.server.web.TestWebServer;
+import io.nyala.server.web.route.CostRoutes;
 import io.nyala.server.workload.StatementWorkload;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.cost.Cost;

@@ -8,6 +8,7 @@ import io.nyala.planner.parser.Statement.LoadData;
 import io.nyala.planner.parser.reader.StatementParser;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.planner.testing.TestCatalog;
+import io.nyala.server.merge.FileMerges;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
@@ -93,7 +94,13 @@ class LoadStatementTest {
             storage.hdfs()::findBelow);
     String text = "load data inpath '" + directory + path + "' into table t";
     return new LoadStatement(
-        storage, context, (LoadData) new StatementParser(GrammarLimits.DEFAULT).parse(text));
+        storage.catalog(),
+        storage.commits().formats(),
+        storage.hdfs(),
+        storage.files().sourceFiles(),
+        new FileMerges(storage.hdfs(), storage.files().smallFileMerger()),
+        context,
+        (LoadData) new StatementParser(GrammarLimits.DEFAULT).parse(text));
   }
 
   @Test

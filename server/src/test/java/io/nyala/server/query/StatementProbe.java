@@ -142,7 +142,7 @@ final class StatementProbe implements AutoCloseable {
             "test",
             "nyala",
             FaultPoints.NONE);
-    catalog.classify(storage.formats()::classify);
+    catalog.classify(storage.commits().formats()::classify);
   }
 
   @Override
@@ -205,7 +205,7 @@ final class StatementProbe implements AutoCloseable {
             planner,
             () -> 1)
         .addTo(driver.statements());
-    FillStatement.addTo(driver, storage, Clock.systemUTC());
+    FillStatement.addTo(driver, storage.catalog(), storage.hdfs(), Clock.systemUTC());
     return driver;
   }
 
@@ -215,16 +215,32 @@ final class StatementProbe implements AutoCloseable {
             storage.functions(), new FileDigests(storage.hdfs()), UserFunctionWorkers.DISABLED);
     CatalogStatements statements =
         new CatalogStatements(
-            storage,
+            storage.catalog(),
+            storage.editors(),
+            storage.commits(),
+            storage.files(),
             BuiltInFunctions.registry(),
             functions,
             new AccessStatements(null),
             OneQuery::new);
-    IcebergStatements.register(storage, statements);
-    RemoteStatements.register(storage, statements);
+    IcebergStatements.register(
+        storage.catalog(),
+        storage.editors(),
+        storage.commits().formats(),
+        storage.hdfs(),
+        statements);
+    RemoteStatements.register(
+        storage.catalog().metastore(),
+        storage.commits().formats(),
+        storage.files().locations(),
+        storage.connectors(),
+        statements);
     return new QueryDriver(
         planner,
-        storage,
+        storage.catalog(),
+        storage.editors(),
+        storage.commits(),
+        storage.files(),
         policies,
         statements,
         functions,

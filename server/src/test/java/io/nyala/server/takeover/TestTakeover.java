@@ -1,10 +1,10 @@
 package io.nyala.server.takeover;
 
-import io.nyala.server.store.SharedStore;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.takeover.SessionStorage;
 import io.nyala.server.session.takeover.TakeoverConfig;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.thrift.TestEndpoint;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;

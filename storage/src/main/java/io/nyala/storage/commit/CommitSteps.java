@@ -50,6 +50,9 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class CommitSteps {
+  /** The number of calls to other servers that one commit makes at the same time. */
+  public static final int CONCURRENT_CALLS = 8;
+
   private static final Logger LOG = LoggerFactory.getLogger(CommitSteps.class);
 
   /**

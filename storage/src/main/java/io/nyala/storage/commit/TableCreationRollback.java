@@ -35,15 +35,19 @@ public final class TableCreationRollback {
   private final HdfsAccess hdfs;
   private final String queryId;
 
-  /**
-   * Creates the rollback for one statement.
-   *
-   * @param editor acts as the user who creates the table
-   * @param hdfs accesses HDFS as the same user
-   * @param queryId id of the statement, which is part of the names of its files
-   */
-  public TableCreationRollback(
-      Catalog catalog, CatalogEditor editor, HdfsAccess hdfs, String queryId) {
+  /** Creates the rollback of each statement. */
+  public record Factory(Catalog catalog, CatalogEditor editor, HdfsAccess hdfs) {
+    /**
+     * @param hdfsUser the HDFS user who creates the table; empty for Nyala's own user
+     * @param queryId id of the statement, which is part of the names of its files
+     */
+    public TableCreationRollback create(String hdfsUser, String queryId) {
+      return new TableCreationRollback(
+          catalog, editor.asUser(hdfsUser), hdfs.asUser(hdfsUser), queryId);
+    }
+  }
+
+  TableCreationRollback(Catalog catalog, CatalogEditor editor, HdfsAccess hdfs, String queryId) {
     this.catalog = catalog;
     this.editor = editor;
     this.hdfs = hdfs;

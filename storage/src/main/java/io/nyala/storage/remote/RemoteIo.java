@@ -48,4 +48,9 @@ public final class RemoteIo implements TableIo {
     return new RemoteSink(
         () -> handler.openWriter(work, taskAttempt, context), write.table(), executor);
   }
+
+  @Override
+  public void close() {
+    tables.close();
+  }
 }

@@ -1,15 +1,14 @@
 package io.nyala.storage.service;
 
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.spi.session.ChangeStep.Effect;
+import io.nyala.storage.commit.DirectoryMoves;
 import io.nyala.storage.commit.InterruptedWrites;
-import io.nyala.storage.commit.log.CommitLog;
 import io.nyala.storage.commit.log.OutcomeNotes;
-import io.nyala.storage.iceberg.InterruptedCommits;
 import io.nyala.storage.metastore.AbandonedLockSweeper;
 import io.nyala.storage.metastore.WriterTransactions;
 import io.nyala.storage.metastore.client.MetastoreClient;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
 import java.util.Set;
@@ -23,27 +22,29 @@ import java.util.Set;
  * provisional table is the table of a CREATE TABLE AS whose rows are not committed yet.
  */
 public final class InterruptedChanges {
-  private final CoordinatorStorage storage;
+  private final Catalog catalog;
+  private final CommitServices commits;
+  private final DirectoryMoves directoryMoves;
   private final MetastoreClient metastoreClient;
   private final WriterTransactions transactions;
   private final AbandonedLockSweeper abandonedLocks;
   private final InterruptedWrites interruptedWrites;
-  private final InterruptedCommits icebergCommits;
-  private final OutcomeNotes outcomeNoteFiles;
 
   public InterruptedChanges(
-      CoordinatorStorage storage,
+      Catalog catalog,
+      CommitServices commits,
+      DirectoryMoves directoryMoves,
       MetastoreClient metastoreClient,
       WriterTransactions transactions,
       AbandonedLockSweeper abandonedLocks,
-      CommitLog commitLog) {
-    this.storage = storage;
+      InterruptedWrites interruptedWrites) {
+    this.catalog = catalog;
+    this.commits = commits;
+    this.directoryMoves = directoryMoves;
     this.metastoreClient = metastoreClient;
     this.transactions = transactions;
     this.abandonedLocks = abandonedLocks;
-    this.interruptedWrites = new InterruptedWrites(commitLog, storage.writeTransactions());
-    this.icebergCommits = new InterruptedCommits(storage.icebergCatalog());
-    this.outcomeNoteFiles = commitLog.outcomeNotes();
+    this.interruptedWrites = interruptedWrites;
   }
 
   /**
@@ -62,7 +63,11 @@ public final class InterruptedChanges {
               .abortUnlessCommitted(Long.parseLong(step.evidence().get(0)))
               .map(isCommitted -> isCommitted ? Effect.APPLIED : Effect.NOT_APPLIED)
               .orElse(Effect.UNKNOWN);
-      case ICEBERG_METADATA -> icebergCommits.resolveAndFence(step);
+      case ICEBERG_METADATA ->
+          commits.formats().all().stream()
+              .flatMap(format -> format.determineEffect(step).stream())
+              .findFirst()
+              .orElse(Effect.UNKNOWN);
       case UNTRACEABLE -> Effect.UNKNOWN;
       default -> metastoreClient.lookUpEffect(step);
     };
@@ -77,8 +82,8 @@ public final class InterruptedChanges {
     interruptedWrites.completeOrRollBackAll(queryId);
     // Each directory move is recorded in a note file. Recover twice: the first call undoes a move
     // but keeps its note, and the second call deletes the note.
-    storage.directoryMoves().recover();
-    storage.directoryMoves().recover();
+    directoryMoves.recover();
+    directoryMoves.recover();
   }
 
   /**
@@ -87,9 +92,9 @@ public final class InterruptedChanges {
    * @param creationIntent the {@link ChangeStep.Kind#PROVISIONAL_TABLE} step that names the table
    */
   public boolean hasVisibleFiles(ChangeStep creationIntent) {
-    storage.catalog().invalidate(creationIntent.object());
+    catalog.invalidate(creationIntent.object());
     QuerySnapshot snapshot =
-        storage.catalog().openSnapshot(TemporaryNames.INTERNAL, creationIntent.evidence().get(0));
+        catalog.openSnapshot(TemporaryNames.INTERNAL, creationIntent.evidence().get(0));
     try {
       return snapshot.table(creationIntent.object()).stream()
           .flatMap(table -> snapshot.files(table, snapshot.partitions(table)).stream())
@@ -104,8 +109,9 @@ public final class InterruptedChanges {
    * the table or some of its files may remain.
    */
   public boolean dropProvisionalTable(ChangeStep creationIntent) {
-    return storage
-        .creationRollback(creationIntent.evidence().get(0), creationIntent.evidence().get(1))
+    return commits
+        .rollbacks()
+        .create(creationIntent.evidence().get(0), creationIntent.evidence().get(1))
         .undo(creationIntent.object(), Boolean.parseBoolean(creationIntent.evidence().get(2)));
   }
 
@@ -127,6 +133,6 @@ public final class InterruptedChanges {
    * an interrupted statement.
    */
   public OutcomeNotes outcomeNoteFiles() {
-    return outcomeNoteFiles;
+    return catalog.commitLog().outcomeNotes();
   }
 }

@@ -4,6 +4,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTraits;
+import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.TableClassifier;
 import io.nyala.storage.snapshot.PinnedTables;
 import io.nyala.storage.snapshot.TableReads;
@@ -51,4 +52,18 @@ public interface TableFormat {
   default WriteProtocol writes() {
     return WriteProtocol.UNSUPPORTED;
   }
+
+  /**
+   * Completes or prevents an interrupted commit, and returns whether it took effect; empty if the
+   * step belongs to another kind.
+   */
+  default Optional<ChangeStep.Effect> determineEffect(ChangeStep step) {
+    return Optional.empty();
+  }
+
+  /** Does the kind's housekeeping. Called at startup and then periodically. */
+  default void recover() {}
+
+  /** Closes the connections of the kind. */
+  default void close() {}
 }

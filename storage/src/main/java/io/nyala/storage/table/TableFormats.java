@@ -19,6 +19,15 @@ public final class TableFormats implements TableClassifier {
     formats.add(0, format);
   }
 
+  public List<TableFormat> all() {
+    return List.copyOf(formats);
+  }
+
+  /** Returns a registered format, for the statements that only its kind has. */
+  public <T extends TableFormat> T get(Class<T> type) {
+    return formats.stream().filter(type::isInstance).map(type::cast).findFirst().orElseThrow();
+  }
+
   /** Returns the format of a table. */
   public TableFormat of(TableSnapshot table) {
     for (TableFormat format : formats) {

@@ -40,4 +40,7 @@ public interface TableIo {
             + write.details().kind()
             + " can only be read. Write it with another query engine");
   }
+
+  /** Closes the connections of the kind. */
+  default void close() {}
 }

@@ -70,4 +70,9 @@ public final class TableIoRegistry implements BatchSourceFactory, BatchSinkFacto
     }
     return io;
   }
+
+  /** Closes all kinds. */
+  public void close() {
+    kinds.values().forEach(TableIo::close);
+  }
 }

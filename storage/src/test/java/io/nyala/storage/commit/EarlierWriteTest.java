@@ -87,6 +87,7 @@ class EarlierWriteTest {
 
   private void create(TableName name, List<Column> keys) {
     storage
+        .editors()
         .catalogEditor()
         .asUser("ann")
         .createTable(
@@ -269,12 +270,13 @@ class EarlierWriteTest {
     }
     long lock =
         storage
+            .commits()
             .locks()
             .acquire(Map.of(other, TableLock.EXCLUSIVE), "q", new CancellationToken(), 0);
     assertThatThrownBy(() -> begin(storage, "bob", "later", true))
         .hasMessageContaining("Another write to table default.t is still in progress")
         .hasMessageNotContaining("secret");
-    storage.locks().release(lock);
+    storage.commits().locks().release(lock);
     begin(storage, "bob", "again", true).abort();
   }
 
@@ -292,7 +294,7 @@ class EarlierWriteTest {
                     .writeTransactions()
                     .begin(List.of(target), "bob", new CancellationToken(), 0))
         .hasMessageContaining("nowhere");
-    assertThat(storage.locks().list(Optional.empty(), Optional.empty())).isEmpty();
+    assertThat(storage.commits().locks().list(Optional.empty(), Optional.empty())).isEmpty();
   }
 
   /** As when the metastore did not hear of its holder for too long. */

@@ -93,6 +93,7 @@ class S3WriteTest {
     storage = coordinator(FaultPoints.NONE);
     List<Column> keys = columns("k", DataType.STRING);
     storage
+        .editors()
         .catalogEditor()
         .createTable(
             orcTable(TABLE, "nyala", Optional.of(location.toString()), STORED, keys), false);
@@ -204,6 +205,7 @@ class S3WriteTest {
   void partitionsMayBeInOtherDirectoriesAndFileSystems() throws IOException {
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
     storage
+        .editors()
         .catalogEditor()
         .addPartitions(
             table,

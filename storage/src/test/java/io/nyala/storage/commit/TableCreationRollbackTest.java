@@ -65,7 +65,7 @@ class TableCreationRollbackTest {
   void tellsIfTheTableMayBeLeft() {
     try (CoordinatorStorage storage = coordinator(false)) {
       metastore.close();
-      assertThat(storage.creationRollback("", "q_1").undo(TABLE, false)).isFalse();
+      assertThat(storage.commits().rollbacks().create("", "q_1").undo(TABLE, false)).isFalse();
     }
   }
 
@@ -75,6 +75,7 @@ class TableCreationRollbackTest {
     try (CoordinatorStorage storage = coordinator(asUser)) {
       boolean created =
           storage
+              .editors()
               .catalogEditor()
               .asUser(user)
               .createTable(
@@ -89,7 +90,9 @@ class TableCreationRollbackTest {
       Path file = location.orElse(warehouse.resolve("t")).resolve(written);
       Files.createDirectories(file.getParent());
       Files.createFile(file);
-      assertThat(storage.creationRollback(user, "q_1").undo(TABLE, location.isPresent())).isTrue();
+      assertThat(
+              storage.commits().rollbacks().create(user, "q_1").undo(TABLE, location.isPresent()))
+          .isTrue();
       assertThat(storage.catalog().metastore().table(TABLE)).isEmpty();
     }
   }

@@ -116,6 +116,7 @@ class UserWriteTest {
 
   private void create(String user, TableName name, List<Column> keys, Optional<String> location) {
     storage
+        .editors()
         .catalogEditor()
         .asUser(user)
         .createTable(orcTable(name, user, location, STORED, keys), false);
@@ -298,7 +299,7 @@ class UserWriteTest {
     List<Path> before = files("ann");
     dieAt("storage.commit.before-moves");
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
-    assertThatThrownBy(() -> storage.directoryMoves().requireNoPendingChange(table))
+    assertThatThrownBy(() -> storage.editors().directoryMoves().requireNoPendingChange(table))
         .hasMessageContaining("is still in progress");
     try (CoordinatorStorage patient = patient()) {
       GuardedFiles.close("ann", warehouse.resolve("t"));
@@ -307,7 +308,7 @@ class UserWriteTest {
       GuardedFiles.reopen("ann", warehouse.resolve("t"));
       patient.writeTransactions().recover();
     }
-    storage.directoryMoves().requireNoPendingChange(table);
+    storage.editors().directoryMoves().requireNoPendingChange(table);
     assertThat(files("ann")).hasSize(1).doesNotContainAnyElementsOf(before);
     assertThat(leftovers()).isEmpty();
   }
@@ -333,12 +334,13 @@ class UserWriteTest {
             hadoop, settings("0", "0", true), "one", "nyala", FaultPoints.NONE)) {
       long lock =
           locking
+              .commits()
               .locks()
               .acquire(
                   Map.of(TABLE, TableLock.EXCLUSIVE_WRITE), "other", new CancellationToken(), 0);
       locking.writeTransactions().recover();
       assertThat(files("ann")).isEqualTo(before);
-      locking.locks().release(lock);
+      locking.commits().locks().release(lock);
       locking.writeTransactions().recover();
     }
     assertThat(files("ann")).hasSize(1).doesNotContainAnyElementsOf(before);
@@ -565,8 +567,8 @@ class UserWriteTest {
         new CoordinatorStorage(
             hadoop, settings("600000", "0", false), "two", "nyala", FaultPoints.NONE)) {
       assertThat(late.catalog().metastore().table(TABLE)).isPresent();
-      storage.tableEditor().setLocation(TABLE, "ann", "guarded:" + moved);
-      late.catalogEditor().asUser("ann").dropTable(TABLE, true);
+      storage.editors().tableEditor().setLocation(TABLE, "ann", "guarded:" + moved);
+      late.editors().catalogEditor().asUser("ann").dropTable(TABLE, true);
     }
     assertThat(before).exists();
     assertThat(moved).doesNotExist();
@@ -581,7 +583,7 @@ class UserWriteTest {
     try (CoordinatorStorage trashing = coordinator(hadoop, "one", FaultPoints.NONE)) {
       create("ann", List.of());
       insert(storage, "ann", false, List.of(List.of(1L)));
-      trashing.catalogEditor().asUser("ann").dropTable(TABLE, false);
+      trashing.editors().catalogEditor().asUser("ann").dropTable(TABLE, false);
     } finally {
       GuardedFiles.reopen("ann", home);
     }
@@ -598,7 +600,7 @@ class UserWriteTest {
     Path home = Path.of(System.getProperty("user.home"));
     try (CoordinatorStorage trashing = coordinator(hadoop, "one", FaultPoints.NONE)) {
       GuardedFiles.failRemovals(true);
-      trashing.catalogEditor().asUser("ann").dropTable(TABLE, purge);
+      trashing.editors().catalogEditor().asUser("ann").dropTable(TABLE, purge);
       trashing.recover();
       assertThat(warehouse.toFile().list())
           .singleElement()
@@ -703,18 +705,20 @@ class UserWriteTest {
     insert(storage, "ann", false, List.of(List.of(1L, "x"), List.of(2L, "y")));
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
     GuardedFiles.close("bob", warehouse);
-    assertDenied(() -> storage.catalogEditor().asUser("bob").dropPartitions(table, List.of("k=x")));
-    assertDenied(() -> storage.catalogEditor().asUser("bob").dropTable(TABLE, true));
+    assertDenied(
+        () ->
+            storage.editors().catalogEditor().asUser("bob").dropPartitions(table, List.of("k=x")));
+    assertDenied(() -> storage.editors().catalogEditor().asUser("bob").dropTable(TABLE, true));
     assertThat(files("ann")).hasSize(2);
-    storage.catalogEditor().asUser("ann").dropPartitions(table, List.of("k=x"));
+    storage.editors().catalogEditor().asUser("ann").dropPartitions(table, List.of("k=x"));
     assertThat(warehouse.resolve("t/k=x")).doesNotExist();
     assertThat(files("ann")).hasSize(1);
     metastore.refuseDrops(true);
-    assertThatThrownBy(() -> storage.catalogEditor().asUser("ann").dropTable(TABLE, true))
+    assertThatThrownBy(() -> storage.editors().catalogEditor().asUser("ann").dropTable(TABLE, true))
         .hasMessageContaining("refused");
     assertThat(files("ann")).hasSize(1);
     metastore.refuseDrops(false);
-    storage.catalogEditor().asUser("ann").dropTable(TABLE, true);
+    storage.editors().catalogEditor().asUser("ann").dropTable(TABLE, true);
     assertThat(warehouse).isEmptyDirectory();
     assertThat(metastore.deleted()).isEmpty();
   }
@@ -726,7 +730,7 @@ class UserWriteTest {
     String value = "x".repeat(250);
     insert(storage, "ann", false, List.of(List.of(1L, value)));
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
-    storage.catalogEditor().asUser("ann").dropPartitions(table, List.of("k=" + value));
+    storage.editors().catalogEditor().asUser("ann").dropPartitions(table, List.of("k=" + value));
     assertThat(warehouse.resolve("t")).isEmptyDirectory();
   }
 
@@ -736,11 +740,13 @@ class UserWriteTest {
     TableSnapshot table = storage.catalog().openSnapshot().table(TABLE).orElseThrow();
     GuardedFiles.close("bob", warehouse.resolve("t"));
     List<NewPartition> added = List.of(new NewPartition(List.of("x"), Optional.empty()));
-    assertDenied(() -> storage.catalogEditor().asUser("bob").addPartitions(table, added, false));
-    storage.catalogEditor().asUser("ann").addPartitions(table, added, false);
+    assertDenied(
+        () -> storage.editors().catalogEditor().asUser("bob").addPartitions(table, added, false));
+    storage.editors().catalogEditor().asUser("ann").addPartitions(table, added, false);
     assertThat(GuardedFiles.maker(warehouse.resolve("t/k=x"))).isEqualTo("ann");
     assertThatThrownBy(
-            () -> storage.catalogEditor().asUser("ann").addPartitions(table, added, false))
+            () ->
+                storage.editors().catalogEditor().asUser("ann").addPartitions(table, added, false))
         .hasMessageContaining("already exists");
     assertThat(warehouse.resolve("t/k=x")).isDirectory();
   }
@@ -756,7 +762,7 @@ class UserWriteTest {
                     .writeTransactions()
                     .begin(table, "q", false, new CancellationToken(), 1_000))
         .hasMessageContaining("the statement has no user");
-    assertThatThrownBy(() -> storage.catalogEditor().dropTable(TABLE, true))
+    assertThatThrownBy(() -> storage.editors().catalogEditor().dropTable(TABLE, true))
         .hasMessageContaining("the statement has no user");
     // nor does an executor that is not set to act for users
     AccessDecision decision = AccessDecision.ofWrite("ann", "q", "/s", "ann", 1, Long.MAX_VALUE);

@@ -107,6 +107,7 @@ class WriteTransactionTest {
 
   private void create(List<Column> keys) {
     storage
+        .editors()
         .catalogEditor()
         .createTable(orcTable(TABLE, "nyala", Optional.empty(), STORED, keys), false);
   }
@@ -605,7 +606,7 @@ class WriteTransactionTest {
       assertThatThrownBy(() -> write.commit(files, "")).hasMessageContaining("injected");
     }
     assertThat(filesAt(out, format)).containsExactly(seen);
-    assertThat(storage.sourceFiles().list(List.of(out)).files())
+    assertThat(storage.files().sourceFiles().list(List.of(out)).files())
         .extracting(SourceFiles.SourceFile::name)
         .containsExactly(seen);
     storage.writeTransactions().recover();

@@ -97,7 +97,7 @@ final class CompactionWorkersTest {
             "here:1",
             "nyala",
             FaultPoints.NONE);
-    assertThat(storage.compactionWorkers().queue().list()).isEmpty();
+    assertThat(storage.files().compactionWorkers().queue().list()).isEmpty();
   }
 
   @AfterEach
@@ -168,7 +168,7 @@ final class CompactionWorkersTest {
     for (CompactionType type : types) {
       requests.add(new CompactionInfoStruct(requests.size() + 1, "db", "t", type));
     }
-    storage.compactionWorkers().start(new CompactionConfig(1, "ours", 10), TestMemory::new);
+    storage.files().compactionWorkers().start(new CompactionConfig(1, "ours", 10), TestMemory::new);
   }
 
   private String nextEvent() throws InterruptedException {
@@ -263,7 +263,7 @@ final class CompactionWorkersTest {
         });
     work(CompactionType.MAJOR);
     assertThat(nextEvent()).isEqualTo("waits");
-    storage.compactionWorkers().close();
+    storage.files().compactionWorkers().close();
     assertThat(nextEvent())
         .isEqualTo("1 failed: The coordinator was stopped during the compaction");
     assertThat(metastore.calls()).containsSubsequence("abort_txn", "mark_failed");
@@ -295,9 +295,9 @@ final class CompactionWorkersTest {
         });
     work();
     assertThat(nextEvent()).isEqualTo("asked");
-    storage.compactionWorkers().close();
+    storage.files().compactionWorkers().close();
     assertThat(events).isEmpty();
-    assertThat(storage.compactionWorkers().pool()).isEqualTo(CompactionQueue.DEFAULT_POOL);
+    assertThat(storage.files().compactionWorkers().pool()).isEqualTo(CompactionQueue.DEFAULT_POOL);
   }
 
   @Test
@@ -308,7 +308,11 @@ final class CompactionWorkersTest {
           arguments.add(request);
           return new CompactionResponse(1, "initiated", true);
         });
-    storage.compactionWorkers().queue().submit(new TableName("db", "t"), "", true, "default");
+    storage
+        .files()
+        .compactionWorkers()
+        .queue()
+        .submit(new TableName("db", "t"), "", true, "default");
     assertThat(argument(CompactionRequest.class).isSetPoolName()).isFalse();
     assertThat(argument(CompactionRequest.class).isSetPartitionname()).isFalse();
   }

@@ -8,6 +8,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.format.testing.StorageFixture;
+import io.nyala.storage.iceberg.table.IcebergFormat;
 import io.nyala.storage.metastore.InMemoryMetastore;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
@@ -75,7 +76,12 @@ public final class CatalogLab implements AutoCloseable {
             Optional.empty(),
             Optional.empty(),
             parameters);
-    return storage.icebergCatalog().beginCreation(caller(), table, List.of(spec));
+    return storage
+        .commits()
+        .formats()
+        .get(IcebergFormat.class)
+        .catalog()
+        .beginCreation(caller(), table, List.of(spec));
   }
 
   public Table create(Map<String, String> parameters) {
@@ -84,7 +90,7 @@ public final class CatalogLab implements AutoCloseable {
   }
 
   public Table load() {
-    return storage.icebergCatalog().load("", TABLE);
+    return storage.commits().formats().get(IcebergFormat.class).catalog().load("", TABLE);
   }
 
   /** Returns the parameters of t as this coordinator's cache has them. */

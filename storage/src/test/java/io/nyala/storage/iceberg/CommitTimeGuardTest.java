@@ -8,6 +8,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.iceberg.CommitTimeGuard.ClockAheadException;
+import io.nyala.storage.iceberg.table.IcebergFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,7 +76,10 @@ class CommitTimeGuardTest {
       lab.create(Map.of());
       AtomicInteger attempts = new AtomicInteger();
 
-      new IcebergEdit(lab.storage.icebergCatalog(), CatalogLab.caller(), CatalogLab.TABLE)
+      new IcebergEdit(
+              lab.storage.commits().formats().get(IcebergFormat.class).catalog(),
+              CatalogLab.caller(),
+              CatalogLab.TABLE)
           .runWithRetries(
               table -> {
                 TableMetadata base = table.operations().current();

@@ -9,6 +9,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableVersion;
 import io.nyala.spi.type.DataType;
+import io.nyala.storage.iceberg.table.IcebergFormat;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.io.IOException;
@@ -35,7 +36,11 @@ final class FileCleanupTest {
   @BeforeEach
   void start() throws Exception {
     lab = new CatalogLab(directory);
-    edit = new IcebergEdit(lab.storage.icebergCatalog(), CatalogLab.caller(), TABLE);
+    edit =
+        new IcebergEdit(
+            lab.storage.commits().formats().get(IcebergFormat.class).catalog(),
+            CatalogLab.caller(),
+            TABLE);
   }
 
   @AfterEach
@@ -52,6 +57,7 @@ final class FileCleanupTest {
   private void createPlainTable(String relativePath) {
     boolean unused =
         lab.storage
+            .editors()
             .catalogEditor()
             .createTable(
                 new NewTable(

@@ -141,7 +141,7 @@ final class IcebergCatalogTest {
   @Test
   void commitToARecreatedTableFails() {
     Table old = lab.create(Map.of());
-    lab.storage.catalogEditor().dropKeepingFiles(TABLE);
+    lab.storage.editors().catalogEditor().dropKeepingFiles(TABLE);
     lab.create(Map.of());
     assertThatThrownBy(() -> append(old, "a")).hasMessageContaining("replaced or moved");
   }

@@ -49,6 +49,7 @@ class TemporaryNamesTest {
   private TableSnapshot create() {
     TableName name = storage.temporaryMetastore().newInternalName("t");
     storage
+        .editors()
         .catalogEditor()
         .createTable(
             orcTable(name, "ann", Optional.empty(), columns("a", DataType.INT), columns()), false);

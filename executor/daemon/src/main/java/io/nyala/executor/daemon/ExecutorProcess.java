@@ -33,7 +33,6 @@ import io.nyala.spi.process.DrainSocket;
 import io.nyala.spi.process.SteadyClock;
 import io.nyala.spi.rpc.RpcAddress;
 import io.nyala.storage.ExecutorStorage;
-import io.nyala.storage.remote.table.RemoteStorage;
 import io.nyala.storage.cost.CountingRpcEngine;
 import io.nyala.storage.cost.StorageCounters;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -223,9 +222,8 @@ public final class ExecutorProcess implements AutoCloseable {
             "Run fewer queries at once, or raise "
                 + EngineConfig.PROCESS_MEMORY.name()
                 + " and the executors' heap.");
-    RemoteStorage remote = registerForClose(new RemoteStorage(hdfs, settings.storage()));
-    TableIoRegistry tables =
-        ExecutorStorage.create(hdfs, settings.storage(), pools, heap, remote.tables());
+    TableIoRegistry tables = ExecutorStorage.create(hdfs, settings.storage(), pools, heap);
+    registerForClose(tables::close);
     return new EngineServices(
         settings.engine(),
         queries,

@@ -343,9 +343,9 @@ final class SharedObjectsTest {
         "alter table t add constraint pk primary key (v) disable novalidate",
         "alter table t add columns (w int)",
         "alter table t change w w bigint");
-    assertThat(site.server.storage().constraints().constraintsOf(name)).hasSize(1);
+    assertThat(site.server.storage().editors().constraints().constraintsOf(name)).hasSize(1);
     run(admin, "alter table t change v v bigint");
-    assertThat(site.server.storage().constraints().constraintsOf(name)).isEmpty();
+    assertThat(site.server.storage().editors().constraints().constraintsOf(name)).isEmpty();
   }
 
   @Test

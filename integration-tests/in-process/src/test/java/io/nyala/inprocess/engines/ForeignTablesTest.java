@@ -56,7 +56,7 @@ final class ForeignTablesTest {
   }
 
   private static void unregister(String name) {
-    lab.server.storage().catalogEditor().dropKeepingFiles(lab.table(name).name());
+    lab.server.storage().editors().catalogEditor().dropKeepingFiles(lab.table(name).name());
   }
 
   private static void assertFilesAreRefused(String name, String reason) throws Exception {
@@ -138,7 +138,7 @@ final class ForeignTablesTest {
             + root
             + "' tblproperties ('external.table.purge' = 'true')");
     lab.assertRefused("other", reason, "drop database $ cascade");
-    lab.server.storage().catalogEditor().dropKeepingFiles(new TableName("other", "t"));
+    lab.server.storage().editors().catalogEditor().dropKeepingFiles(new TableName("other", "t"));
     for (Path location : List.of(root, root.resolve("p=1"))) {
       lab.assertRefused(
           location.toString(),
@@ -168,6 +168,7 @@ final class ForeignTablesTest {
     create("by_class", 1);
     lab.server
         .storage()
+        .editors()
         .tableEditor()
         .alterStorage(
             lab.table("by_class").name(),
@@ -182,6 +183,7 @@ final class ForeignTablesTest {
     lab.run("create table manifests (id int)", "insert into manifests values (1)");
     lab.server
         .storage()
+        .editors()
         .tableEditor()
         .alterStorage(
             lab.table("manifests").name(),

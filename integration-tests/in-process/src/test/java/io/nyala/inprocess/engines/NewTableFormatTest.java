@@ -61,6 +61,7 @@ final class NewTableFormatTest {
     try (SharedMetastoreLab lab = new SharedMetastoreLab(directory)) {
       lab.server
           .storage()
+          .commits()
           .formats()
           .register(new TwoRowFormat(lab.server.storage().splitPlanner()));
       lab.run(

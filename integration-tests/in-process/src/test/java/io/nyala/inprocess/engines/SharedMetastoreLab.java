@@ -67,6 +67,7 @@ final class SharedMetastoreLab implements AutoCloseable {
   void addView(String name, String text, List<String> columns, Map<String, String> parameters) {
     server
         .storage()
+        .editors()
         .catalogEditor()
         .createView(
             new TableName("default", name),

@@ -109,7 +109,7 @@ final class SparkTablesTest {
   @Test
   void setLocationRepairsAPathThatHiveLeftBehind() {
     create("moved");
-    TableEditor hive = lab.server.storage().tableEditor();
+    TableEditor hive = lab.server.storage().editors().tableEditor();
     hive.alterStorage(
         lab.table("moved").name(),
         "",
@@ -135,6 +135,7 @@ final class SparkTablesTest {
     String location = "file:" + directory + "/new_name";
     lab.server
         .storage()
+        .editors()
         .tableEditor()
         .renameWithoutMovingDirectory(
             lab.table("old_name").name(),

@@ -11,9 +11,9 @@ import io.nyala.security.ranger.PrivilegeStore;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.server.session.Session;
+import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.takeover.MovingClient;
-import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.change.ChangeHousekeeping;
 import io.nyala.server.takeover.change.ChangeTakeover;
 import io.nyala.server.takeover.change.TakeoverTimeLimits;
@@ -78,13 +78,19 @@ final class FreezableCoordinators implements AutoCloseable {
                       driver.compile(session, queryId, text, listener),
                       runningStatements,
                       server::reach),
-              server.storage(),
+              server.storage().catalog(),
+              server.storage().interruptedChanges(),
               privileges,
               store,
               TIMES);
       endpoint.operations.addTakeoverHandler(changes);
       this.housekeeping =
-          new ChangeHousekeeping(server.storage(), store, changes, endpoint.takeover::hasRecord);
+          new ChangeHousekeeping(
+              server.storage().interruptedChanges(),
+              server.storage()::recover,
+              store,
+              changes,
+              endpoint.takeover::hasRecord);
       store.announceAsLive();
     }
   }

@@ -186,12 +186,15 @@ final class WriteMarksTest {
           try (CoordinatorStorage second = server.openSecondCoordinator()) {
             server.abortWriters();
             second
+                .commits()
                 .locks()
                 .list(Optional.empty(), Optional.empty())
-                .forEach(lock -> second.locks().release((long) Double.parseDouble(lock.id())));
+                .forEach(
+                    lock -> second.commits().locks().release((long) Double.parseDouble(lock.id())));
             TableName name = new TableName("default", table);
             assertThat(
                     second
+                        .commits()
                         .tableMarks()
                         .readMarksFromLog(name, new CancellationToken())
                         .containsKey("m"))

@@ -66,7 +66,7 @@ final class FillPartitionsTest {
 
   private static Client client(String user, TestAccessControl policies) {
     QueryDriver driver = server.driver(policies);
-    FillStatement.addTo(driver, server.storage(), NOW);
+    FillStatement.addTo(driver, server.storage().catalog(), server.storage().hdfs(), NOW);
     Client client = server.client(new UserIdentity(user, user, Set.of(), "127.0.0.1"), driver);
     run(client, "set hive.local.time.zone=UTC");
     return client;

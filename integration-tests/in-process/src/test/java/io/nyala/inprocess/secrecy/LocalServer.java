@@ -55,6 +55,7 @@ import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.FileDigests;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.IoPools;
+import io.nyala.storage.iceberg.table.IcebergFormat;
 import io.nyala.storage.marks.WriteMarks;
 import io.nyala.storage.metastore.StoredFunction;
 import io.nyala.storage.metastore.TableLock;
@@ -235,7 +236,10 @@ public final class LocalServer implements AutoCloseable {
     StorageConfig config = StorageConfig.from(new SiteConfiguration(site));
     this.storage =
         new CoordinatorStorage(hadoop, config, hadoop.get(NAME_KEY, "local"), "nyala", this::reach);
-    storage.formats().register(new SystemFormat(storage.systemTables(), storage.splitPlanner()));
+    storage
+        .commits()
+        .formats()
+        .register(new SystemFormat(storage.systemTables(), storage.splitPlanner()));
     this.secondStorage =
         () -> new CoordinatorStorage(hadoop, config, "second", "nyala", point -> {});
     this.pools = new IoPools(4, 4);
@@ -244,8 +248,7 @@ public final class LocalServer implements AutoCloseable {
             new HdfsAccess(hadoop, config.fileSystems()),
             config,
             pools,
-            MemoryPool.root("the caches", Long.MAX_VALUE, ""),
-            storage.remoteStorage().tables());
+            MemoryPool.root("the caches", Long.MAX_VALUE, ""));
     this.cluster =
         new TestCluster(
             1, TestCluster.config(1024, 1L << 28), tables, tables, new ExecutorFaults());
@@ -290,7 +293,7 @@ public final class LocalServer implements AutoCloseable {
   /** What metadata calls are answered by. */
   public MetadataService metadata(AccessControl policies) {
     return new MetadataService(
-        new MetastoreListing(storage.catalog().metastore(), storage.constraints()),
+        new MetastoreListing(storage.catalog().metastore(), storage.editors().constraints()),
         owned(policies),
         List.of());
   }
@@ -299,7 +302,7 @@ public final class LocalServer implements AutoCloseable {
   public TestEndpoint endpoint(AccessControl policies) throws IOException {
     return new TestEndpoint(
         driver(policies),
-        new MetastoreListing(storage.catalog().metastore(), storage.constraints()),
+        new MetastoreListing(storage.catalog().metastore(), storage.editors().constraints()),
         new OperationLimits(1 << 20, 256 << 10, 10, 10));
   }
 
@@ -325,18 +328,34 @@ public final class LocalServer implements AutoCloseable {
             storage.functions(), new FileDigests(storage.hdfs()), UserFunctionWorkers.DISABLED);
     CatalogStatements statements =
         new CatalogStatements(
-            storage,
+            storage.catalog(),
+            storage.editors(),
+            storage.commits(),
+            storage.files(),
             functions,
             userFunctions,
             accessStatements,
             () -> {
               throw new UnsupportedOperationException("nothing to kill");
             });
-    IcebergStatements.register(storage, statements);
-    RemoteStatements.register(storage, statements);
+    IcebergStatements.register(
+        storage.catalog(),
+        storage.editors(),
+        storage.commits().formats(),
+        storage.hdfs(),
+        statements);
+    RemoteStatements.register(
+        storage.catalog().metastore(),
+        storage.commits().formats(),
+        storage.files().locations(),
+        storage.connectors(),
+        statements);
     return new QueryDriver(
         new Planner(functions, GrammarLimits.DEFAULT),
-        storage,
+        storage.catalog(),
+        storage.editors(),
+        storage.commits(),
+        storage.files(),
         owned(policies),
         statements,
         userFunctions,
@@ -370,13 +389,14 @@ public final class LocalServer implements AutoCloseable {
 
   /** Sets the policies under which the tables of remote databases are looked up. */
   public void serveRemoteDatabases(AccessControl policies) {
-    RemoteTableAccess.installRemoteTableSource(storage, policies);
+    new RemoteTableAccess(storage.commits().formats(), storage.files().locations())
+        .installRemoteTableSource(storage.catalog().metastore(), storage.connectors(), policies);
     storage.catalog().metastore().invalidateAll();
   }
 
   /** Returns what metadata calls list, before policies filter it. */
   public MetastoreListing listing() {
-    return new MetastoreListing(storage.catalog().metastore(), storage.constraints());
+    return new MetastoreListing(storage.catalog().metastore(), storage.editors().constraints());
   }
 
   public LocalMetastore metastore() {
@@ -403,7 +423,10 @@ public final class LocalServer implements AutoCloseable {
 
   /** Changes a table as another server might. */
   public void alter(String table, Map<String, String> parameters) {
-    storage.tableEditor().alterParameters(new TableName("default", table), "somebody", parameters);
+    storage
+        .editors()
+        .tableEditor()
+        .alterParameters(new TableName("default", table), "somebody", parameters);
   }
 
   /**
@@ -471,6 +494,7 @@ public final class LocalServer implements AutoCloseable {
     String location = storage.catalog().openSnapshot().table(name).orElseThrow().location();
     boolean unused =
         storage
+            .editors()
             .directoryMoves()
             .move(
                 new DirectoryMove(
@@ -482,13 +506,14 @@ public final class LocalServer implements AutoCloseable {
   public void whileLocked(String table, TableLock kind, Runnable meanwhile) {
     long lock =
         storage
+            .commits()
             .locks()
             .acquire(
                 Map.of(new TableName("default", table), kind), "lock", new CancellationToken(), 0);
     try {
       meanwhile.run();
     } finally {
-      storage.locks().release(lock);
+      storage.commits().locks().release(lock);
     }
   }
 
@@ -512,7 +537,7 @@ public final class LocalServer implements AutoCloseable {
 
   /** Whether a statement waits for a lock. */
   public boolean isWaiting() {
-    return storage.locks().list(Optional.empty(), Optional.empty()).stream()
+    return storage.commits().locks().list(Optional.empty(), Optional.empty()).stream()
         .anyMatch(lock -> lock.state().equals("WAITING"));
   }
 
@@ -534,7 +559,12 @@ public final class LocalServer implements AutoCloseable {
 
   /** Opens an Iceberg table with Iceberg's library, to read or change it as another engine does. */
   public org.apache.iceberg.Table icebergTable(String table) {
-    return storage.icebergCatalog().load("", new TableName("default", table));
+    return storage
+        .commits()
+        .formats()
+        .get(IcebergFormat.class)
+        .catalog()
+        .load("", new TableName("default", table));
   }
 
   public Path location(String table) {

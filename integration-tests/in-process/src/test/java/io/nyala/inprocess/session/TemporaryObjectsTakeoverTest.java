@@ -8,8 +8,8 @@ import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.session.takeover.HdfsSessionStorage;
-import io.nyala.server.takeover.MovingClient;
 import io.nyala.server.store.SharedStore;
+import io.nyala.server.takeover.MovingClient;
 import io.nyala.server.takeover.TestTakeover;
 import io.nyala.server.takeover.TwoCoordinators;
 import io.nyala.server.thrift.TestEndpoint;
@@ -59,7 +59,7 @@ final class TemporaryObjectsTakeoverTest {
         new OperationLimits(1 << 20, 256 << 10, 10, 10),
         new TestTakeover(
             store,
-            new HdfsSessionStorage(storage),
+            new HdfsSessionStorage(storage.catalog()),
             TestTakeover.CONFIG,
             TestEndpoint.identities(),
             () -> System.nanoTime() + skippedNanos.get(),
@@ -67,7 +67,7 @@ final class TemporaryObjectsTakeoverTest {
                 session
                     .temporaryTables()
                     .close()
-                    .forEach(table -> storage.catalogEditor().dropTable(table, true))));
+                    .forEach(table -> storage.editors().catalogEditor().dropTable(table, true))));
   }
 
   @AfterEach

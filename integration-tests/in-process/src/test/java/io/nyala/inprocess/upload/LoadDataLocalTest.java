@@ -292,7 +292,7 @@ final class LoadDataLocalTest {
         lines(2),
         during(
             () -> {
-              server.storage().uploads().removeUnused();
+              server.storage().files().uploads().removeUnused();
               assertThatThrownBy(() -> loadContent(admin, "busy", lines(1), null))
                   .hasMessageContaining("nyala.upload.limit.per.user");
             }));
@@ -391,7 +391,7 @@ final class LoadDataLocalTest {
 
   @Test
   void givesUpOnASilentClient() {
-    try (var upload = server.storage().uploads().begin("somebody")) {
+    try (var upload = server.storage().files().uploads().begin("somebody")) {
       assertThatThrownBy(
               () ->
                   new StatementUpload()

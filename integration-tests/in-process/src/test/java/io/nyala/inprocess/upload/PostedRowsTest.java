@@ -109,7 +109,8 @@ final class PostedRowsTest {
             IngestConfig.from(site),
             server.driver(POLICIES),
             endpoint.operations,
-            server.storage(),
+            server.storage().commits().formats(),
+            server.storage().files().uploads(),
             Clock.systemUTC());
     http =
         ThriftHttpServer.start(

@@ -52,6 +52,7 @@ import io.nyala.server.ddl.table.PolicyPreservation;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.ddl.task.TableChangeCompiler;
+import io.nyala.server.merge.FileMerges;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
@@ -61,10 +62,14 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.compaction.CompactionWorkers;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.StorageDescriptorEditor;
+import io.nyala.storage.service.CatalogEditors;
+import io.nyala.storage.snapshot.Catalog;
+import io.nyala.storage.table.TableFormats;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -102,22 +107,36 @@ public final class AlterStatements {
   private final TruncateStatement truncateStatement;
   private final CompactionRequests compactionRequests;
 
-  public AlterStatements(CoordinatorStorage storage) {
-    this.editor = storage.tableEditor();
-    this.externalCatalogs = storage.catalog().metastore().externalCatalogs();
-    this.changeCompiler = new TableChangeCompiler(storage);
-    this.tableRename = new TableRename(storage, changeCompiler);
+  public AlterStatements(
+      Catalog catalog,
+      CatalogEditors editors,
+      TableFormats formats,
+      HdfsAccess hdfs,
+      CompactionWorkers compactionWorkers,
+      TableChangeCompiler changeCompiler,
+      FileMerges fileMerges) {
+    this.editor = editors.tableEditor();
+    this.externalCatalogs = catalog.metastore().externalCatalogs();
+    this.changeCompiler = changeCompiler;
+    this.tableRename = new TableRename(catalog.metastore(), editors, hdfs, changeCompiler);
     this.propertyChanges =
         new PropertyChanges(
-            editor, changeCompiler, new TransactionalConversion(storage, changeCompiler));
-    this.constraintStatements = new ConstraintStatements(storage.constraints(), changeCompiler);
+            editor,
+            changeCompiler,
+            new TransactionalConversion(
+                catalog, editors.tableEditor(), editors.directoryMoves(), hdfs, changeCompiler));
+    this.constraintStatements = new ConstraintStatements(editors.constraints(), changeCompiler);
     this.columnChanges = new ColumnChanges(editor, changeCompiler, constraintStatements);
-    this.partitionColumnChange = new PartitionColumnChange(storage, changeCompiler);
-    this.statisticsChanges = new StatisticsChanges(storage, changeCompiler);
-    this.storageChanges = new StorageChanges(storage.catalog(), editor, changeCompiler);
-    this.partitionMoves = new PartitionMoves(storage);
-    this.compactionRequests = new CompactionRequests(storage);
-    this.truncateStatement = new TruncateStatement(storage);
+    this.partitionColumnChange =
+        new PartitionColumnChange(catalog, editors.tableEditor(), changeCompiler);
+    this.statisticsChanges =
+        new StatisticsChanges(editors.tableEditor(), editors.statisticsWriter(), changeCompiler);
+    this.storageChanges = new StorageChanges(catalog, editor, changeCompiler);
+    this.partitionMoves =
+        new PartitionMoves(
+            catalog, editors.tableEditor(), editors.directoryMoves(), hdfs, changeCompiler);
+    this.compactionRequests = new CompactionRequests(hdfs, compactionWorkers, fileMerges);
+    this.truncateStatement = new TruncateStatement(catalog, formats);
   }
 
   public void addTo(StatementRegistry table, ExpressionChecks expressions) {

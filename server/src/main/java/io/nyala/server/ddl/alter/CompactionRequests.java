@@ -18,7 +18,6 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.Backoff;
 import io.nyala.spi.session.CancellationToken;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.compaction.CompactionQueue;
 import io.nyala.storage.compaction.CompactionWorkers;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -49,10 +48,10 @@ public final class CompactionRequests {
   private final HdfsAccess hdfs;
   private final FileMerges fileMerges;
 
-  CompactionRequests(CoordinatorStorage storage) {
-    this.compactionWorkers = storage.compactionWorkers();
-    this.fileMerges = new FileMerges(storage);
-    this.hdfs = storage.hdfs();
+  CompactionRequests(HdfsAccess hdfs, CompactionWorkers compactionWorkers, FileMerges fileMerges) {
+    this.compactionWorkers = compactionWorkers;
+    this.fileMerges = fileMerges;
+    this.hdfs = hdfs;
   }
 
   CompiledStatement compileCompact(

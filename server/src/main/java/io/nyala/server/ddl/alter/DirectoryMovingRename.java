@@ -7,13 +7,13 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryMoves;
 import io.nyala.storage.commit.log.DirectoryMove;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.service.CatalogEditors;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 
@@ -36,12 +36,12 @@ final class DirectoryMovingRename {
   private final TableEditor tableEditor;
   private final DirectoryMoves directoryMoves;
 
-  DirectoryMovingRename(CoordinatorStorage storage) {
-    this.hdfs = storage.hdfs();
-    this.catalog = storage.catalog().metastore();
-    this.catalogEditor = storage.catalogEditor();
-    this.tableEditor = storage.tableEditor();
-    this.directoryMoves = storage.directoryMoves();
+  DirectoryMovingRename(MetastoreCatalog metastore, CatalogEditors editors, HdfsAccess hdfs) {
+    this.hdfs = hdfs;
+    this.catalog = metastore;
+    this.catalogEditor = editors.catalogEditor();
+    this.tableEditor = editors.tableEditor();
+    this.directoryMoves = editors.directoryMoves();
   }
 
   /**

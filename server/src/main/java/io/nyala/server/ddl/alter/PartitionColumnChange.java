@@ -11,7 +11,6 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
@@ -30,10 +29,11 @@ final class PartitionColumnChange {
   private final TableEditor editor;
   private final TableChangeCompiler changeCompiler;
 
-  PartitionColumnChange(CoordinatorStorage storage, TableChangeCompiler changeCompiler) {
+  PartitionColumnChange(
+      Catalog catalog, TableEditor tableEditor, TableChangeCompiler changeCompiler) {
     this.changeCompiler = changeCompiler;
-    this.catalog = storage.catalog();
-    this.editor = storage.tableEditor();
+    this.catalog = catalog;
+    this.editor = tableEditor;
   }
 
   CompiledStatement compile(

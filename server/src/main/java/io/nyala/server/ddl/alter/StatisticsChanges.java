@@ -18,7 +18,6 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.edit.StatisticsWriter;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.statistics.StatisticsDelta;
@@ -54,10 +53,13 @@ final class StatisticsChanges {
   private final TableChangeCompiler changeCompiler;
   private final StatisticsWriter statisticsWriter;
 
-  StatisticsChanges(CoordinatorStorage storage, TableChangeCompiler changeCompiler) {
-    this.editor = storage.tableEditor();
+  StatisticsChanges(
+      TableEditor tableEditor,
+      StatisticsWriter statisticsWriter,
+      TableChangeCompiler changeCompiler) {
+    this.editor = tableEditor;
     this.changeCompiler = changeCompiler;
-    this.statisticsWriter = storage.statisticsWriter();
+    this.statisticsWriter = statisticsWriter;
   }
 
   CompiledStatement compile(

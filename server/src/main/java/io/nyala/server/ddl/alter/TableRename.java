@@ -16,13 +16,14 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryMoves;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.service.CatalogEditors;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,12 +36,16 @@ public final class TableRename {
   private final DirectoryMoves directoryMoves;
   private final DirectoryMovingRename directoryMovingRename;
 
-  TableRename(CoordinatorStorage storage, TableChangeCompiler changeCompiler) {
-    this.editor = storage.tableEditor();
-    this.catalog = storage.catalog().metastore();
+  TableRename(
+      MetastoreCatalog metastore,
+      CatalogEditors editors,
+      HdfsAccess hdfs,
+      TableChangeCompiler changeCompiler) {
+    this.editor = editors.tableEditor();
+    this.catalog = metastore;
     this.changeCompiler = changeCompiler;
-    this.directoryMoves = storage.directoryMoves();
-    this.directoryMovingRename = new DirectoryMovingRename(storage);
+    this.directoryMoves = editors.directoryMoves();
+    this.directoryMovingRename = new DirectoryMovingRename(metastore, editors, hdfs);
   }
 
   /**

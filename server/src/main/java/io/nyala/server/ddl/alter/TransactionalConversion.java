@@ -14,11 +14,13 @@ import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.commit.DirectoryMoves;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
+import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
 import java.util.HashSet;
@@ -49,11 +51,22 @@ final class TransactionalConversion {
   /** The maximum number of buckets. An ACID row id has 12 bits for the bucket number. */
   private static final int MAX_BUCKETS = 4_096;
 
-  private final CoordinatorStorage storage;
+  private final Catalog catalog;
+  private final DirectoryMoves directoryMoves;
+  private final HdfsAccess serviceHdfs;
+  private final TableEditor tableEditor;
   private final TableChangeCompiler changeCompiler;
 
-  TransactionalConversion(CoordinatorStorage storage, TableChangeCompiler changeCompiler) {
-    this.storage = storage;
+  TransactionalConversion(
+      Catalog catalog,
+      TableEditor tableEditor,
+      DirectoryMoves directoryMoves,
+      HdfsAccess hdfs,
+      TableChangeCompiler changeCompiler) {
+    this.catalog = catalog;
+    this.directoryMoves = directoryMoves;
+    this.serviceHdfs = hdfs;
+    this.tableEditor = tableEditor;
     this.changeCompiler = changeCompiler;
   }
 
@@ -97,9 +110,9 @@ final class TransactionalConversion {
       StatementContext context,
       TableSnapshot tableAtCompileTime,
       Map<String, @Nullable String> properties) {
-    storage.catalog().invalidate(tableAtCompileTime);
+    catalog.invalidate(tableAtCompileTime);
     TableSnapshot table =
-        TableChangeCompiler.reloadTable(storage.catalog().metastore(), tableAtCompileTime.name());
+        TableChangeCompiler.reloadTable(catalog.metastore(), tableAtCompileTime.name());
     if (table.has(METASTORE_TRANSACTIONS)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
@@ -108,7 +121,7 @@ final class TransactionalConversion {
               + " cannot be converted to a transactional table: another statement has just made"
               + " it transactional");
     }
-    storage.directoryMoves().requireNoPendingChange(table);
+    directoryMoves.requireNoPendingChange(table);
     boolean isSorted = table.buckets().filter(spec -> !spec.sortColumns().isEmpty()).isPresent();
     TransactionalTypeChooser.whyNotFullAcid(table.name(), table.storage(), isSorted)
         .ifPresent(
@@ -116,8 +129,8 @@ final class TransactionalConversion {
               throw DdlErrors.failed(obstacle);
             });
     String hdfsUser = context.hdfsUser(table.name());
-    HdfsAccess hdfs = storage.hdfs().asUser(hdfsUser);
-    QuerySnapshot snapshot = storage.catalog().openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
+    HdfsAccess hdfs = serviceHdfs.asUser(hdfsUser);
+    QuerySnapshot snapshot = catalog.openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
     List<PartitionSnapshot> partitions;
     List<List<DataFile>> files;
     try {
@@ -138,7 +151,7 @@ final class TransactionalConversion {
                 "Cannot rename file " + from + " to " + to.getName() + "; run the statement again");
           }
         });
-    storage.tableEditor().makeTransactional(table.name(), context.user(), properties);
+    tableEditor.makeTransactional(table.name(), context.user(), properties);
   }
 
   private static void requireConvertible(

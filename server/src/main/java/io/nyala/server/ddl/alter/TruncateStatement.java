@@ -12,7 +12,6 @@ import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -33,9 +32,9 @@ final class TruncateStatement {
   private final Catalog catalog;
   private final TableFormats formats;
 
-  TruncateStatement(CoordinatorStorage storage) {
-    this.catalog = storage.catalog();
-    this.formats = storage.formats();
+  TruncateStatement(Catalog catalog, TableFormats formats) {
+    this.catalog = catalog;
+    this.formats = formats;
   }
 
   /** Checks what TRUNCATE requires of tables of all kinds. */

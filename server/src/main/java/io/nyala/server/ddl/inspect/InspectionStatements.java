@@ -29,13 +29,17 @@ import io.nyala.planner.parser.InspectionStatement.ShowViews;
 import io.nyala.planner.parser.SessionStatement.AbortTransactions;
 import io.nyala.server.ddl.function.FunctionStatements;
 import io.nyala.server.health.HdfsStatements;
+import io.nyala.server.merge.FileMerges;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.compaction.CompactionWorkers;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.metastore.ConstraintStore;
+import io.nyala.storage.service.CommitServices;
 import io.nyala.storage.snapshot.Catalog;
 
 /**
@@ -52,25 +56,31 @@ public final class InspectionStatements {
   private final TransactionStatements transactions;
   private final HdfsStatements hdfsStatements;
 
-  public InspectionStatements(CoordinatorStorage storage, FunctionStatements functions) {
-    Catalog catalog = storage.catalog();
-    this.showStatements = new ShowStatements(catalog.metastore(), storage.constraints());
+  public InspectionStatements(
+      Catalog catalog,
+      ConstraintStore constraints,
+      CommitServices commits,
+      HdfsAccess hdfs,
+      CompactionWorkers compactionWorkers,
+      FileMerges fileMerges,
+      FunctionStatements functions) {
+    this.showStatements = new ShowStatements(catalog.metastore(), constraints);
     this.describeStatements =
         new DescribeStatements(
             catalog.metastore(),
-            storage.constraints(),
+            constraints,
             catalog.statistics(),
-            storage.formats(),
-            storage.hdfs().configuration().get("hive.metastore.warehouse.dir", ""));
-    this.showTableExtended = new ShowTableExtended(storage);
-    this.clusterActivity = new ClusterActivityStatements(storage.locks()::list);
-    this.showCompactions = new ShowCompactionsCompiler(storage.compactionWorkers().queue());
+            commits.formats(),
+            hdfs.configuration().get("hive.metastore.warehouse.dir", ""));
+    this.showTableExtended = new ShowTableExtended(catalog.metastore(), hdfs);
+    this.clusterActivity = new ClusterActivityStatements(commits.locks()::list);
+    this.showCompactions = new ShowCompactionsCompiler(compactionWorkers.queue());
     this.functions = functions;
-    this.hdfsStatements = new HdfsStatements(storage);
+    this.hdfsStatements = new HdfsStatements(catalog.metastore(), hdfs, fileMerges);
     this.transactions =
         new TransactionStatements(
-            storage.metastoreTransactions()::listUncommitted,
-            storage.metastoreTransactions()::abort);
+            commits.metastoreTransactions()::listUncommitted,
+            commits.metastoreTransactions()::abort);
   }
 
   /**

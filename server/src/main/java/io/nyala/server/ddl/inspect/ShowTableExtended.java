@@ -20,7 +20,6 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.type.DataType;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.hdfs.DirectorySummary;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.MetastoreCatalog;
@@ -40,9 +39,9 @@ final class ShowTableExtended {
   private final MetastoreCatalog metastore;
   private final HdfsAccess hdfs;
 
-  ShowTableExtended(CoordinatorStorage storage) {
-    this.metastore = storage.catalog().metastore();
-    this.hdfs = storage.hdfs();
+  ShowTableExtended(MetastoreCatalog metastore, HdfsAccess hdfs) {
+    this.metastore = metastore;
+    this.hdfs = hdfs;
   }
 
   CompiledStatement compile(StatementContext context, ShowTableStatus statement) {

@@ -19,11 +19,11 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.partition.PartitionNames;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.statistics.ColumnSummary;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,9 +55,9 @@ public final class VisibleTables {
   private final MetastoreCatalog metastore;
   private final StatisticsStore statistics;
 
-  public VisibleTables(CoordinatorStorage storage) {
-    this.metastore = storage.catalog().metastore();
-    this.statistics = storage.catalog().statistics();
+  public VisibleTables(Catalog catalog) {
+    this.metastore = catalog.metastore();
+    this.statistics = catalog.statistics();
   }
 
   /** Returns the sorted names of the databases that the user may see. */

@@ -25,7 +25,6 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryMoves;
 import io.nyala.storage.commit.log.DirectoryMove;
 import io.nyala.storage.hdfs.HdfsAccess;
@@ -53,12 +52,17 @@ public final class PartitionMoves {
   private final DirectoryMoves directoryMoves;
   private final TableChangeCompiler changeCompiler;
 
-  public PartitionMoves(CoordinatorStorage storage) {
-    this.tableEditor = storage.tableEditor();
-    this.hdfs = storage.hdfs();
-    this.catalog = storage.catalog();
-    this.directoryMoves = storage.directoryMoves();
-    this.changeCompiler = new TableChangeCompiler(storage);
+  public PartitionMoves(
+      Catalog catalog,
+      TableEditor tableEditor,
+      DirectoryMoves directoryMoves,
+      HdfsAccess hdfs,
+      TableChangeCompiler changeCompiler) {
+    this.tableEditor = tableEditor;
+    this.hdfs = hdfs;
+    this.catalog = catalog;
+    this.directoryMoves = directoryMoves;
+    this.changeCompiler = changeCompiler;
   }
 
   public CompiledStatement compileSetLocation(

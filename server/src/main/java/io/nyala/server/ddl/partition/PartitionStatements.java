@@ -30,10 +30,12 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryMoves;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.service.CatalogEditors;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.ForeignDirectories;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,13 +58,19 @@ public final class PartitionStatements {
   private final TableChangeCompiler changeCompiler;
   private final RepairStatement repairStatement;
 
-  public PartitionStatements(CoordinatorStorage storage) {
-    this.catalogEditor = storage.catalogEditor();
-    this.tableEditor = storage.tableEditor();
-    this.directoryMoves = storage.directoryMoves();
-    this.foreignDirectories = storage.catalog().listings().foreignDirectories();
-    this.changeCompiler = new TableChangeCompiler(storage);
-    this.repairStatement = new RepairStatement(storage);
+  public PartitionStatements(
+      Catalog catalog,
+      CatalogEditors editors,
+      HdfsAccess hdfs,
+      TableChangeCompiler changeCompiler) {
+    this.catalogEditor = editors.catalogEditor();
+    this.tableEditor = editors.tableEditor();
+    this.directoryMoves = editors.directoryMoves();
+    this.foreignDirectories = catalog.listings().foreignDirectories();
+    this.changeCompiler = changeCompiler;
+    this.repairStatement =
+        new RepairStatement(
+            catalog, editors.catalogEditor(), editors.directoryMoves(), hdfs, changeCompiler);
   }
 
   /** Registers the handlers of ADD PARTITION, DROP PARTITION and MSCK REPAIR TABLE. */

@@ -13,7 +13,6 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.DirectoryMoves;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.edit.CatalogEditor;
@@ -39,12 +38,17 @@ final class RepairStatement {
   private final DirectoryMoves pendingDirectoryMoves;
   private final TableChangeCompiler changeCompiler;
 
-  RepairStatement(CoordinatorStorage storage) {
-    this.hdfs = storage.hdfs();
-    this.editor = storage.catalogEditor();
-    this.catalog = storage.catalog();
-    this.pendingDirectoryMoves = storage.directoryMoves();
-    this.changeCompiler = new TableChangeCompiler(storage);
+  RepairStatement(
+      Catalog catalog,
+      CatalogEditor catalogEditor,
+      DirectoryMoves directoryMoves,
+      HdfsAccess hdfs,
+      TableChangeCompiler changeCompiler) {
+    this.hdfs = hdfs;
+    this.editor = catalogEditor;
+    this.catalog = catalog;
+    this.pendingDirectoryMoves = directoryMoves;
+    this.changeCompiler = changeCompiler;
   }
 
   CompiledStatement compile(StatementContext context, TableSnapshot table, RepairTable statement) {

@@ -45,7 +45,8 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.commit.TableCreationRollback;
+import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.metastore.ConstraintStore;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
@@ -54,6 +55,7 @@ import io.nyala.storage.metastore.model.Constraint;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.text.TextFiles;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +73,9 @@ import org.slf4j.LoggerFactory;
 public final class TableStatements {
   private static final Logger LOG = LoggerFactory.getLogger(TableStatements.class);
 
-  private final CoordinatorStorage storage;
+  private final TableCreationRollback.Factory rollbacks;
+  private final Catalog catalog;
+  private final TableMarks tableMarks;
   private final CatalogEditor editor;
   private final ConstraintStore constraintStore;
   private final TableChangeCompiler changeCompiler;
@@ -80,14 +84,23 @@ public final class TableStatements {
   private final TransactionalTypeChooser transactionalTypeChooser;
   private final List<TableCreation> creations = new ArrayList<>();
 
-  public TableStatements(CoordinatorStorage storage, SiteDefaults siteDefaults) {
+  public TableStatements(
+      Catalog catalog,
+      CatalogEditor catalogEditor,
+      ConstraintStore constraints,
+      TableMarks tableMarks,
+      TableCreationRollback.Factory rollbacks,
+      TableChangeCompiler changeCompiler,
+      SiteDefaults siteDefaults) {
     this.siteDefaults = siteDefaults;
     this.transactionalTypeChooser = new TransactionalTypeChooser(siteDefaults);
-    this.storage = storage;
-    this.editor = storage.catalogEditor();
-    this.constraintStore = storage.constraints();
-    this.changeCompiler = new TableChangeCompiler(storage);
-    this.temporaryMetastore = storage.temporaryMetastore();
+    this.rollbacks = rollbacks;
+    this.catalog = catalog;
+    this.tableMarks = tableMarks;
+    this.editor = catalogEditor;
+    this.constraintStore = constraints;
+    this.changeCompiler = changeCompiler;
+    this.temporaryMetastore = catalog.metastore().router().temporaryTables();
   }
 
   /** Adds a kind of table that CREATE TABLE can select with STORED BY. */
@@ -242,8 +255,8 @@ public final class TableStatements {
             succeeded = true;
           } finally {
             if (!succeeded) {
-              storage
-                  .creationRollback(context.hdfsUser(name), context.access().queryId())
+              rollbacks
+                  .create(context.hdfsUser(name), context.access().queryId())
                   .undo(name, table.location().isPresent());
             }
           }
@@ -465,8 +478,7 @@ public final class TableStatements {
       return Optional.empty();
     }
     TableName name = availableName.get();
-    storage
-        .catalog()
+    catalog
         .metastore()
         .externalCatalogs()
         .requireInMetastore(
@@ -699,13 +711,9 @@ public final class TableStatements {
         table,
         () -> {
           if (CatalogEditor.isManagedOrPurged(table)) {
-            storage
-                .catalog()
-                .listings()
-                .foreignDirectories()
-                .requireDeletable(context.hdfsUser(name), table);
+            catalog.listings().foreignDirectories().requireDeletable(context.hdfsUser(name), table);
           }
-          Runnable deleteMarks = storage.tableMarks().prepareDeletion(name);
+          Runnable deleteMarks = tableMarks.prepareDeletion(name);
           editorFor(context, name).dropTable(name, purge);
           deleteMarks.run();
           context.session().temporaryTables().remove(name);
@@ -714,6 +722,6 @@ public final class TableStatements {
 
   private CompiledStatement compileRefresh(StatementContext context, RefreshTable refresh) {
     TableName name = context.resolve(refresh.table());
-    return CatalogStatementFactory.action(() -> storage.catalog().invalidate(name));
+    return CatalogStatementFactory.action(() -> catalog.invalidate(name));
   }
 }

@@ -11,11 +11,11 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.MetastoreTransactions;
 import io.nyala.storage.metastore.TableLock;
+import io.nyala.storage.service.CommitServices;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
@@ -47,11 +47,11 @@ public final class TableChangeCompiler {
   private final MetastoreLocks locks;
   private final MetastoreTransactions transactions;
 
-  public TableChangeCompiler(CoordinatorStorage storage) {
-    this.catalog = storage.catalog();
-    this.formats = storage.formats();
-    this.locks = storage.locks();
-    this.transactions = storage.metastoreTransactions();
+  public TableChangeCompiler(Catalog catalog, CommitServices commits) {
+    this.catalog = catalog;
+    this.formats = commits.formats();
+    this.locks = commits.locks();
+    this.transactions = commits.metastoreTransactions();
   }
 
   /**

@@ -23,7 +23,6 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.MaterializedViewStore;
@@ -45,12 +44,17 @@ public final class MaterializedViewStatements {
   private final TableStatements tableStatements;
   private final TableChangeCompiler changeCompiler;
 
-  public MaterializedViewStatements(CoordinatorStorage storage, TableStatements tableStatements) {
-    this.editor = storage.catalogEditor();
-    this.viewStore = storage.materializedViews();
-    this.metastore = storage.catalog().metastore();
+  public MaterializedViewStatements(
+      MetastoreCatalog metastore,
+      CatalogEditor catalogEditor,
+      MaterializedViewStore materializedViews,
+      TableChangeCompiler changeCompiler,
+      TableStatements tableStatements) {
+    this.editor = catalogEditor;
+    this.viewStore = materializedViews;
+    this.metastore = metastore;
     this.tableStatements = tableStatements;
-    this.changeCompiler = new TableChangeCompiler(storage);
+    this.changeCompiler = changeCompiler;
   }
 
   /**

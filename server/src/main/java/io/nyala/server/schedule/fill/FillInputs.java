@@ -10,8 +10,9 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.acid.TransactionalFileFinder;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.List;
 import java.util.function.Predicate;
@@ -23,11 +24,13 @@ import java.util.function.Predicate;
  * table and the partition values.
  */
 final class FillInputs {
-  private final CoordinatorStorage storage;
+  private final Catalog catalog;
+  private final HdfsAccess hdfs;
   private final StatementContext context;
 
-  FillInputs(CoordinatorStorage storage, StatementContext context) {
-    this.storage = storage;
+  FillInputs(Catalog catalog, HdfsAccess hdfs, StatementContext context) {
+    this.catalog = catalog;
+    this.hdfs = hdfs;
     this.context = context;
   }
 
@@ -60,13 +63,13 @@ final class FillInputs {
       return true;
     }
     // Check again without the cache, because the partition may have been added just now.
-    storage.catalog().metastore().invalidate(name);
+    catalog.metastore().invalidate(name);
     return hasPartition(name, input);
   }
 
   private boolean hasPartition(TableName name, ShowPartitions input) {
     QuerySnapshot snapshot =
-        storage.catalog().openSnapshot(context.session().temporaryTables(), context.hdfsUser(name));
+        catalog.openSnapshot(context.session().temporaryTables(), context.hdfsUser(name));
     try {
       TableSnapshot table = snapshot.table(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
       List<PartitionSnapshot> matching =
@@ -82,7 +85,7 @@ final class FillInputs {
           .anyMatch(
               partition ->
                   TransactionalFileFinder.hasCommittedWrite(
-                      storage.hdfs().asUser(snapshot.hdfsUser(name)),
+                      hdfs.asUser(snapshot.hdfsUser(name)),
                       partition.location(),
                       snapshot.visibleWrites(table)));
     } finally {

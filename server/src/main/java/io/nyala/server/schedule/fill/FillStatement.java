@@ -18,8 +18,9 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.marks.WriteMarks;
+import io.nyala.storage.snapshot.Catalog;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -31,17 +32,20 @@ import java.util.Optional;
 public final class FillStatement {
   private final Planner planner = new Planner();
   private final QueryDriver driver;
-  private final CoordinatorStorage storage;
+  private final Catalog catalog;
+  private final HdfsAccess hdfs;
   private final InstantSource clock;
 
-  private FillStatement(QueryDriver driver, CoordinatorStorage storage, InstantSource clock) {
+  private FillStatement(QueryDriver driver, Catalog catalog, HdfsAccess hdfs, InstantSource clock) {
     this.driver = driver;
-    this.storage = storage;
+    this.catalog = catalog;
+    this.hdfs = hdfs;
     this.clock = clock;
   }
 
   /** Registers FILL PARTITIONS with the query driver, which also runs the statement's INSERTs. */
-  public static void addTo(QueryDriver driver, CoordinatorStorage storage, InstantSource clock) {
+  public static void addTo(
+      QueryDriver driver, Catalog catalog, HdfsAccess hdfs, InstantSource clock) {
     driver
         .statements()
         .section(SCHEDULES)
@@ -55,7 +59,7 @@ public final class FillStatement {
         .handlerRequires(UPDATE, ColumnObject.class)
         .handlerRequires(SELECT, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
-        .handleInScope(new FillStatement(driver, storage, clock)::compile);
+        .handleInScope(new FillStatement(driver, catalog, hdfs, clock)::compile);
   }
 
   private CompiledStatement compile(StatementScope scope, FillPartitions fill) {
@@ -92,7 +96,7 @@ public final class FillStatement {
         target.has(TableCapability.PARTITION_TRANSFORMS)
             ? target.columns()
             : target.partitionColumns());
-    FillInputs inputs = new FillInputs(storage, context);
+    FillInputs inputs = new FillInputs(catalog, hdfs, context);
     template.inputTexts(first).forEach(text -> inputs.authorize(template.parseInput(text)));
     return new FillRun(
         scope,

@@ -1,7 +1,6 @@
 package io.nyala.server.session.takeover;
 
 import io.nyala.spi.catalog.TableName;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.snapshot.Catalog;
 import java.nio.ByteBuffer;
@@ -17,9 +16,9 @@ public final class HdfsSessionStorage implements SessionStorage {
   private final TemporaryMetastore tables;
   private final Catalog catalog;
 
-  public HdfsSessionStorage(CoordinatorStorage storage) {
-    this.tables = storage.temporaryMetastore();
-    this.catalog = storage.catalog();
+  public HdfsSessionStorage(Catalog catalog) {
+    this.tables = catalog.metastore().router().temporaryTables();
+    this.catalog = catalog;
   }
 
   @Override

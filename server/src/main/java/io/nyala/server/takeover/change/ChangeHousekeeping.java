@@ -3,8 +3,8 @@ package io.nyala.server.takeover.change;
 import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.server.store.SharedStore;
 import io.nyala.spi.process.DaemonThreads;
-import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.AbandonedLockSweeper;
+import io.nyala.storage.service.InterruptedChanges;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -51,7 +51,8 @@ public final class ChangeHousekeeping implements AutoCloseable {
    */
   private static final int ROUNDS_BETWEEN_ENDED_SESSION_SEARCHES = 40;
 
-  private final CoordinatorStorage storage;
+  private final InterruptedChanges interruptedChanges;
+  private final Runnable recovery;
   private final SharedStore store;
   private final ChangeRecords changeRecords;
   private final Predicate<String> hasSessionRecord;
@@ -78,11 +79,13 @@ public final class ChangeHousekeeping implements AutoCloseable {
    * @param hasSessionRecord returns whether the session with the given key still exists
    */
   public ChangeHousekeeping(
-      CoordinatorStorage storage,
+      InterruptedChanges interruptedChanges,
+      Runnable recovery,
       SharedStore store,
       ChangeTakeover takeover,
       Predicate<String> hasSessionRecord) {
-    this.storage = storage;
+    this.interruptedChanges = interruptedChanges;
+    this.recovery = recovery;
     this.store = store;
     this.changeRecords = takeover.records();
     this.hasSessionRecord = hasSessionRecord;
@@ -116,12 +119,12 @@ public final class ChangeHousekeeping implements AutoCloseable {
 
   /** Releases abandoned locks, and recovers the writes that held them. Not thread-safe. */
   public void cleanUpStorage() {
-    if (storage.interruptedChanges().releaseAbandonedLocks(departedCoordinators())) {
+    if (interruptedChanges.releaseAbandonedLocks(departedCoordinators())) {
       remainingRecoveryRounds = RECOVERY_ROUNDS;
     }
     if (remainingRecoveryRounds > 0) {
       remainingRecoveryRounds--;
-      storage.recover();
+      recovery.run();
     }
   }
 
@@ -163,7 +166,7 @@ public final class ChangeHousekeeping implements AutoCloseable {
                       >= ROUNDS_UNTIL_PRESUMED_DEAD
                   // A coordinator that has only lost contact with ZooKeeper still holds its locks
                   // and keeps working.
-                  && attempt.queryIds().stream().noneMatch(storage.interruptedChanges()::hasLocks));
+                  && attempt.queryIds().stream().noneMatch(interruptedChanges::hasLocks));
       if (++recordCleanUpRoundCount % ROUNDS_BETWEEN_ENDED_SESSION_SEARCHES == 0) {
         changeRecords.findEndedSessions(hasSessionRecord);
       }

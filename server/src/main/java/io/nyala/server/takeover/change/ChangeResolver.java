@@ -7,9 +7,9 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.spi.session.ChangeStep.Effect;
 import io.nyala.spi.session.ChangeStep.Kind;
-import io.nyala.storage.CoordinatorStorage;
-import io.nyala.storage.service.InterruptedChanges;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
+import io.nyala.storage.service.InterruptedChanges;
+import io.nyala.storage.snapshot.Catalog;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,18 +31,19 @@ final class ChangeResolver {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeResolver.class);
   static final Duration RETRY_PAUSE = Duration.ofMillis(250);
 
-  private final CoordinatorStorage storage;
+  private final Catalog catalog;
   private final PrivilegeStore privileges;
   private final InterruptedChanges interruptedChanges;
   private final TakeoverTimeLimits takeoverTimeLimits;
 
   ChangeResolver(
-      CoordinatorStorage storage,
+      Catalog catalog,
+      InterruptedChanges interruptedChanges,
       PrivilegeStore privileges,
       TakeoverTimeLimits takeoverTimeLimits) {
     this.privileges = privileges;
-    this.storage = storage;
-    this.interruptedChanges = storage.interruptedChanges();
+    this.catalog = catalog;
+    this.interruptedChanges = interruptedChanges;
     this.takeoverTimeLimits = takeoverTimeLimits;
   }
 
@@ -75,7 +76,7 @@ final class ChangeResolver {
       }
     }
     Effect effect = isApplied ? Effect.APPLIED : determineEffect(progress);
-    storage.catalog().catchUpWithChanges();
+    catalog.catchUpWithChanges();
     return effect;
   }
 
@@ -94,7 +95,7 @@ final class ChangeResolver {
                     ? resolveCreateTableAs(progress.steps())
                     : resolveInOrder(progress.steps()));
     if (effect == Effect.APPLIED) {
-      storage.catalog().catchUpWithChanges();
+      catalog.catchUpWithChanges();
     }
     return effect;
   }

@@ -18,7 +18,8 @@ import io.nyala.server.takeover.change.ChangeRecord.Progress;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep.Effect;
-import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.service.InterruptedChanges;
+import io.nyala.storage.snapshot.Catalog;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -81,7 +82,8 @@ public final class ChangeTakeover implements OperationTakeover {
   public ChangeTakeover(
       OperationService operations,
       SqlCompiler compiler,
-      CoordinatorStorage storage,
+      Catalog catalog,
+      InterruptedChanges interruptedChanges,
       PrivilegeStore privileges,
       SharedStore store,
       TakeoverTimeLimits takeoverTimeLimits) {
@@ -89,11 +91,12 @@ public final class ChangeTakeover implements OperationTakeover {
     this.compiler = compiler;
     this.store = store;
     this.takeoverTimeLimits = takeoverTimeLimits;
-    this.interruptedChangeResolver = new ChangeResolver(storage, privileges, takeoverTimeLimits);
+    this.interruptedChangeResolver =
+        new ChangeResolver(catalog, interruptedChanges, privileges, takeoverTimeLimits);
     this.changeRecords =
         new ChangeRecords(
             store,
-            storage.interruptedChanges().outcomeNoteFiles(),
+            interruptedChanges.outcomeNoteFiles(),
             interruptedChangeResolver,
             takeoverTimeLimits);
   }

@@ -1,7 +1,7 @@
 package io.nyala.server.takeover.read;
 
-import io.nyala.server.store.SharedFiles;
 import io.nyala.server.store.MessageCipher;
+import io.nyala.server.store.SharedFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

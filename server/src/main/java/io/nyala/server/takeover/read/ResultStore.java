@@ -1,8 +1,8 @@
 package io.nyala.server.takeover.read;
 
-import io.nyala.server.store.SharedFiles;
 import io.nyala.server.session.HandleId;
 import io.nyala.server.store.MessageCipher;
+import io.nyala.server.store.SharedFiles;
 import io.nyala.server.store.SharedStore;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.process.DaemonThreads;

@@ -1,11 +1,11 @@
 package io.nyala.server.web.route;
 
-import io.nyala.server.ledger.CostLedger;
-import io.nyala.server.ledger.CostTable;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.cost.LedgerAmount;
 import io.nyala.server.cost.LedgerKey;
 import io.nyala.server.cost.LedgerKey.Category;
+import io.nyala.server.ledger.CostLedger;
+import io.nyala.server.ledger.CostTable;
 import io.nyala.server.web.WebRequest;
 import io.nyala.server.web.WebRoutes;
 import io.nyala.spi.cost.Cost;
@@ -57,7 +57,7 @@ public final class CostRoutes {
     LocalDate firstDay = ledger.today().minusDays(days - 1);
     Map<LedgerKey, LedgerAmount> rows = ledger.rowsSince(firstDay);
     if (!request.isAdministrator()) {
-      rows.keySet().removeIf(key -> !isVisibleTo(request.user(), key));
+      rows.keySet().removeIf(key -> !CostTable.isVisibleTo(request.user(), key));
     }
     List<CostSum> categories = sumBy(rows, key -> key.category().label());
     rows.keySet().removeIf(key -> key.category() != Category.USER);
@@ -66,13 +66,6 @@ public final class CostRoutes {
         mostExpensive(sumBy(rows, key -> key.account().pool())),
         mostExpensive(sumBy(rows, key -> key.account().user())),
         sumBy(rows, key -> key.day().toString()));
-  }
-
-  /** Returns whether a user who is not an administrator may see a row. */
-  static boolean isVisibleTo(String user, LedgerKey key) {
-    return key.category() == Category.USER
-        && key.account().user().equals(user)
-        && !key.account().isProtected();
   }
 
   /**

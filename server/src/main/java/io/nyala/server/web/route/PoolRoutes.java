@@ -1,8 +1,5 @@
 package io.nyala.server.web.route;
 
-import io.nyala.server.workload.control.PoolAudit;
-import io.nyala.server.workload.control.PoolStore;
-import io.nyala.server.workload.control.PoolReport;
 import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.security.audit.AuditRecord.Requester;
 import io.nyala.server.access.MonitoringAccess;
@@ -10,6 +7,9 @@ import io.nyala.server.http.HttpKeys;
 import io.nyala.server.web.WebException;
 import io.nyala.server.web.WebRequest;
 import io.nyala.server.web.WebRoutes;
+import io.nyala.server.workload.control.PoolAudit;
+import io.nyala.server.workload.control.PoolReport;
+import io.nyala.server.workload.control.PoolStore;
 import io.nyala.server.workload.pool.PoolDocument;
 import io.nyala.server.workload.pool.PoolDocumentReader;
 import io.nyala.spi.error.ErrorCode;

@@ -25,7 +25,7 @@ public record PoolAudit(AuditLog log, InstantSource clock) {
   }
 
   /** Records that a request was refused because its user is not an administrator. */
-  void recordDenial(Requester requester, String action) {
+  public void recordDenial(Requester requester, String action) {
     boolean unused =
         log.offer(createRecord(requester, action, false, "the user is not an administrator"));
   }

@@ -62,7 +62,7 @@ public record PoolReport(
    * pools that their statements can run in. Only administrators see how much memory is set aside,
    * because a memory estimate reveals the size of data that policies may hide.
    */
-  List<Map<String, Object>> toJson(UserIdentity viewer, boolean isAdministrator) {
+  public List<Map<String, Object>> toJson(UserIdentity viewer, boolean isAdministrator) {
     Map<String, PoolLoad> loads = coordinatorLoads.get();
     return pools.namedPools().stream()
         .filter(

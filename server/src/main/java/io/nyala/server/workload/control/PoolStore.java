@@ -76,7 +76,7 @@ public final class PoolStore {
    * @return false if somebody else has changed the definitions in the meantime
    * @throws io.nyala.engine.cluster.StoreUnavailableException if ZooKeeper does not answer
    */
-  synchronized boolean replace(
+  public synchronized boolean replace(
       PoolDefinitions definitions,
       OptionalLong expectedRevision,
       Requester requester,

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nyala.server.web.route.PoolRoutes;
 import io.nyala.engine.config.Pools;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.web.TestWebServer;
+import io.nyala.server.web.route.PoolRoutes;
 import io.nyala.server.workload.admission.InMemoryQueue;
 import io.nyala.server.workload.admission.PoolQueues;
 import io.nyala.server.workload.pool.ActivePools;

@@ -7,7 +7,6 @@ import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTraits;
 import io.nyala.storage.metastore.model.KafkaColumns;
-import io.nyala.storage.remote.RemoteTables;
 import io.nyala.storage.snapshot.TableReads;
 import io.nyala.storage.table.TableFormat;
 import io.nyala.storage.write.WriteProtocol;
@@ -19,12 +18,16 @@ import java.util.Set;
 public final class RemoteFormat implements TableFormat {
   public static final String NAME = "remote";
 
-  private final RemoteTables tables;
+  private final RemoteStorage remote;
   private final WriteProtocol writes;
 
-  public RemoteFormat(RemoteTables tables, WriteProtocol writes) {
-    this.tables = tables;
-    this.writes = writes;
+  RemoteFormat(RemoteStorage remote) {
+    this.remote = remote;
+    this.writes = new RemoteWrites(remote.tables());
+  }
+
+  public RemoteStorage remoteStorage() {
+    return remote;
   }
 
   @Override
@@ -57,11 +60,16 @@ public final class RemoteFormat implements TableFormat {
 
   @Override
   public TableReads reads() {
-    return query -> new PinnedRemoteTables(query, tables);
+    return query -> new PinnedRemoteTables(query, remote.tables());
   }
 
   @Override
   public WriteProtocol writes() {
     return writes;
+  }
+
+  @Override
+  public void close() {
+    remote.tables().close();
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  * Creates the handlers of remote tables, whose rows are stored in Kafka or in a JDBC database. Each
  * coordinator and each executor has one instance. Connections are opened when they are first used.
  */
-public final class RemoteStorage implements AutoCloseable {
+public final class RemoteStorage {
   private final CredentialStores credentialStores;
   private final RemoteTables tables;
 
@@ -36,10 +36,5 @@ public final class RemoteStorage implements AutoCloseable {
 
   public CredentialStores credentialStores() {
     return credentialStores;
-  }
-
-  @Override
-  public void close() {
-    tables.close();
   }
 }

@@ -85,6 +85,7 @@ class DirectoryMovesTest {
   private void create(List<Column> keys) {
     boolean unused =
         storage
+            .editors()
             .catalogEditor()
             .asUser("ann")
             .createTable(
@@ -105,11 +106,13 @@ class DirectoryMovesTest {
     DirectoryMove move =
         new DirectoryMove("q", 0, "ann", OLD, NEW, place("t").toString(), place("u").toString());
     return coordinator
+        .editors()
         .directoryMoves()
         .move(
             move,
             () ->
                 coordinator
+                    .editors()
                     .tableEditor()
                     .renameWithoutMovingDirectory(
                         OLD, NEW, "ann", Optional.of(move.newLocation())));
@@ -283,7 +286,7 @@ class DirectoryMovesTest {
   }
 
   private void createPartitioned() {
-    storage.catalogEditor().asUser("ann").dropTable(OLD, true);
+    storage.editors().catalogEditor().asUser("ann").dropTable(OLD, true);
     create(columns("k", DataType.STRING));
     addPartition("a");
   }
@@ -291,6 +294,7 @@ class DirectoryMovesTest {
   private void addPartition(String value) {
     TableSnapshot table = storage.catalog().metastore().table(OLD).orElseThrow();
     storage
+        .editors()
         .catalogEditor()
         .asUser("ann")
         .addPartitions(table, List.of(new NewPartition(List.of(value), Optional.empty())), false);
@@ -302,7 +306,9 @@ class DirectoryMovesTest {
     DirectoryMove move =
         new DirectoryMove(
             "q", 0, "ann", OLD, OLD, place("t/k=a").toString(), place("t/k=b").toString());
-    dieAt("storage.move.before-metastore", dead -> dead.directoryMoves().move(move, () -> {}));
+    dieAt(
+        "storage.move.before-metastore",
+        dead -> dead.editors().directoryMoves().move(move, () -> {}));
     assertThat(warehouse.resolve("t/k=b")).isDirectory();
     storage.recover();
     assertThat(warehouse.resolve("t")).isDirectoryNotContaining("glob:**k=b");
@@ -319,12 +325,15 @@ class DirectoryMovesTest {
         new DirectoryMove(
             "q", 0, "ann", OLD, OLD, place("t/k=a").toString(), place("t/k=b").toString());
     if (dies) {
-      dieAt("storage.move.before-metastore", dead -> dead.directoryMoves().move(move, () -> {}));
+      dieAt(
+          "storage.move.before-metastore",
+          dead -> dead.editors().directoryMoves().move(move, () -> {}));
       addPartition("b");
     } else {
       assertThatThrownBy(
               () ->
                   storage
+                      .editors()
                       .directoryMoves()
                       .move(
                           move,
@@ -356,13 +365,13 @@ class DirectoryMovesTest {
                     "ann",
                     new CancellationToken(),
                     1_000));
-    assertNotArrived(() -> storage.directoryMoves().requireNoPendingMove(OLD));
-    assertNotArrived(() -> storage.directoryMoves().requireNoPendingMove(NEW));
+    assertNotArrived(() -> storage.editors().directoryMoves().requireNoPendingMove(OLD));
+    assertNotArrived(() -> storage.editors().directoryMoves().requireNoPendingMove(NEW));
     storage.recover();
     storage.recover();
     assertThat(files(OLD)).containsExactly("f");
     assertSettled();
-    storage.directoryMoves().requireNoPendingMove(OLD);
+    storage.editors().directoryMoves().requireNoPendingMove(OLD);
   }
 
   private static void assertNotArrived(ThrowingCallable call) {
@@ -384,7 +393,9 @@ class DirectoryMovesTest {
   void recoveryLeavesAMoveThatHasEndedMeanwhile() {
     DirectoryMove move =
         new DirectoryMove("q", 7, "ann", OLD, NEW, place("t").toString(), place("u").toString());
-    dieAt("storage.move.before-metastore", dead -> dead.directoryMoves().move(move, () -> {}));
+    dieAt(
+        "storage.move.before-metastore",
+        dead -> dead.editors().directoryMoves().move(move, () -> {}));
     try (CoordinatorStorage other = coordinator("two", FaultPoints.NONE)) {
       // while it asks whether the first one still holds the lock
       metastore.beforeNextReturns(

@@ -1,0 +1,14 @@
+package io.nyala.storage;
+
+import io.nyala.storage.iceberg.table.IcebergProvider;
+import io.nyala.storage.remote.table.RemoteProvider;
+import io.nyala.storage.service.TableProvider;
+import java.util.List;
+
+/** Lists the kinds of tables that coordinators and executors know besides Hive's own kinds. */
+final class TableProviders {
+  /** If several kinds recognize a table, the last one gets it. */
+  static final List<TableProvider> ALL = List.of(new RemoteProvider(), new IcebergProvider());
+
+  private TableProviders() {}
+}

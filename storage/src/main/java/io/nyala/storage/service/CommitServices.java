@@ -1,0 +1,15 @@
+package io.nyala.storage.service;
+
+import io.nyala.storage.commit.TableCreationRollback;
+import io.nyala.storage.commit.TableMarks;
+import io.nyala.storage.metastore.MetastoreLocks;
+import io.nyala.storage.metastore.MetastoreTransactions;
+import io.nyala.storage.table.TableFormats;
+
+/** The services with which a statement locks a table, and commits or undoes its change. */
+public record CommitServices(
+    TableFormats formats,
+    MetastoreLocks locks,
+    MetastoreTransactions metastoreTransactions,
+    TableMarks tableMarks,
+    TableCreationRollback.Factory rollbacks) {}
