@@ -85,7 +85,6 @@ final class StatementsByKindTest {
       Set.of(
           "LOAD DATA [system]",
           "LOAD DATA … OVERWRITE [system]",
-          "… CLUSTERED BY [system]",
           "ANALYZE TABLE [system]",
           "ANALYZE TABLE … FOR COLUMNS [system]");
 
