@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.StatementOutcome;
+import io.nyala.spi.catalog.TableName;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.iceberg.expressions.Literal;
 import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.Test;
@@ -217,5 +219,31 @@ final class IcebergTableRulesTest {
     assertThat(SQL.error(deleteOrphans)).contains("inside the directory of another table");
     assertThat(ofOuter).exists();
     SQL.run("drop table around");
+  }
+
+  /** An overwrite would keep the partitions for which the view's query has no rows any more. */
+  @Test
+  void materializedViewThatHiveStoresByIcebergIsNotRebuilt() throws Exception {
+    String source = SQL.create("id int, p int", "", "");
+    String stored = SQL.create("id int, p int", "p", "");
+    SQL.run("insert into " + source + " values (2, 2)");
+    SQL.run("insert into " + stored + " values (1, 1)");
+    Table view =
+        SQL.server()
+            .storage()
+            .catalog()
+            .metastore()
+            .loadTable(new TableName("default", stored))
+            .deepCopy();
+    view.setTableName("view_of_hive");
+    view.setTableType("MATERIALIZED_VIEW");
+    view.setViewOriginalText("select id, p from default." + source);
+    view.setViewExpandedText(view.getViewOriginalText());
+    SQL.server().metastore().create(view);
+
+    String error = SQL.error("alter materialized view view_of_hive rebuild");
+
+    assertThat(SQL.rows("select id from view_of_hive order by id")).isEqualTo("[[1]]");
+    assertThat(error).startsWith("NOT_SUPPORTED").contains("Iceberg table default.view_of_hive");
   }
 }

@@ -74,6 +74,10 @@ public final class IcebergWriter implements WriteProtocol {
   public TableWrite begin(
       List<WriteTarget> targets, QuerySnapshot snapshot, CancellationToken cancellation) {
     WriteTarget target = targets.get(0);
+    if (target.mode() == WriteTarget.Mode.OVERWRITE_ALL) {
+      // An overwrite keeps the partitions that receive no rows.
+      throw target.table().unsupported("Writing");
+    }
     IcebergTableWrite write = load(target, snapshot, cancellation);
     if (target.overwrites()) {
       write.requireOverwritable();
