@@ -33,12 +33,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The export that an IMPORT reads: its metadata, the selected partitions and their files. */
 final class ImportSource {
   private final StatementContext context;
   private final String location;
+  private final long policyVersion;
   private final ExportedTable export;
   private final List<PartitionSnapshot> partitions;
   private final List<List<DataFile>> files;
@@ -58,6 +60,7 @@ final class ImportSource {
       String location) {
     this.context = scope.context();
     this.location = location;
+    this.policyVersion = context.accessControl().policyVersion();
     context.requireLocationAccess(AccessAction.READ, location);
     TableName pseudoName = DirectoryTarget.pseudoTableName(location);
     String hdfsUser = context.hdfsUser(pseudoName);
@@ -92,6 +95,14 @@ final class ImportSource {
               + " matches the PARTITION clause");
     }
     return selected;
+  }
+
+  /** Returns a check that the user may still read the export, and may still write the target. */
+  Runnable privilegeCheck(Consumer<StatementContext> authorizeTarget) {
+    return context.recheckAfterChange(
+        policyVersion,
+        authorizeTarget.andThen(
+            current -> current.requireLocationAccess(AccessAction.READ, location)));
   }
 
   String location() {

@@ -17,6 +17,7 @@ import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
@@ -116,7 +117,7 @@ final class TableImport {
                     + table.name()
                     + " was dropped during the import. Run the statement again");
           }
-          loadRowsInto(table, cancellation);
+          loadRowsInto(table, current -> current.authorizedLoadTarget(table.name()), cancellation);
         });
   }
 
@@ -138,7 +139,8 @@ final class TableImport {
             TableSnapshot table =
                 catalog.metastore().table(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
             if (!isInPlace) {
-              loadRowsInto(table, cancellation);
+              loadRowsInto(
+                  table, current -> current.require(AccessAction.CREATE, name), cancellation);
             } else if (table.isPartitioned()) {
               editorFor(name).addPartitions(table, toNewPartitions(source.partitions()), false);
             }
@@ -158,7 +160,10 @@ final class TableImport {
    * Writes and commits the rows. The write locks the table against all other writers. The target
    * partitions therefore stay empty until the import commits.
    */
-  private void loadRowsInto(TableSnapshot table, CancellationToken cancellation) {
+  private void loadRowsInto(
+      TableSnapshot table,
+      Consumer<StatementContext> authorizeTarget,
+      CancellationToken cancellation) {
     WriteTarget target =
         new WriteTarget(table, context.access().queryId(), WriteTarget.Mode.FILL)
             .withMissingTags(
@@ -168,6 +173,7 @@ final class TableImport {
         new TargetFill(
             target,
             open -> {
+              open.addPrivilegeCheck(source.privilegeCheck(authorizeTarget));
               partitions.addAll(requireEmptyTargetPartitions(table));
               rewriteQuery.ifPresentOrElse(
                   query -> query.fill(open, partitions.size(), cancellation),

@@ -95,6 +95,7 @@ final class LoadStatement {
   private final SourceFiles sourceFiles;
   private final StatementContext context;
   private final LoadData statement;
+  private final long policyVersion;
   private final TableSnapshot table;
   private final List<String> sourcePaths;
   private final SourceListing sourceListing;
@@ -128,6 +129,7 @@ final class LoadStatement {
     this.formats = formats;
     this.context = context;
     this.statement = statement;
+    this.policyVersion = context.accessControl().policyVersion();
     this.hdfsUser = context.hdfsUser(context.resolve(statement.table()));
     this.sourceFiles = serviceFiles.asUser(hdfsUser);
     if (statement.local()) {
@@ -313,6 +315,8 @@ final class LoadStatement {
         new TargetFill(
             target,
             open -> {
+              open.addPrivilegeCheck(
+                  context.recheckAfterChange(policyVersion, this::authorizeMove));
               List<String> staged =
                   statement.local()
                       ? sourceFiles.copyInto(open.location(), sourceListing.files(), cancellation)
@@ -334,6 +338,16 @@ final class LoadStatement {
           context.session().settings());
     } finally {
       sourcePaths.forEach(catalog.listings()::invalidate);
+    }
+  }
+
+  private void authorizeMove(StatementContext current) {
+    current.authorizedLoadTarget(table.name());
+    if (!statement.local()) {
+      for (String path : sourcePaths) {
+        current.requireLocationAccess(AccessAction.READ, current.locations().normalize(path));
+        current.requireLocationAccess(AccessAction.WRITE, path);
+      }
     }
   }
 

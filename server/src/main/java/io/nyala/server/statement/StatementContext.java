@@ -22,6 +22,7 @@ import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.TablePolicy;
+import io.nyala.spi.security.UserIdentity;
 import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.metastore.TablesByLocation;
 import io.nyala.storage.partition.DataFile;
@@ -30,6 +31,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -94,6 +96,31 @@ public record StatementContext(
   public StatementContext forManyLocations() {
     return new StatementContext(
         session, access, accessControl, snapshot, locations, overlappingTables.batch(), pathFinder);
+  }
+
+  /**
+   * Returns a check that repeats access checks with the user's current groups, if the groups or the
+   * policies have changed.
+   *
+   * @param policyVersion the version of the policies before the checks first ran
+   */
+  public Runnable recheckAfterChange(long policyVersion, Consumer<StatementContext> checks) {
+    return () -> {
+      UserIdentity identity = access.identity().withGroups(session.identity().groups());
+      if (policyVersion != accessControl.policyVersion() || !identity.equals(access.identity())) {
+        AccessContext current =
+            new AccessContext(identity, access.queryId(), access.sessionId(), access.statement());
+        checks.accept(
+            new StatementContext(
+                session,
+                current,
+                accessControl,
+                snapshot,
+                locations,
+                overlappingTables.batch(),
+                pathFinder));
+      }
+    };
   }
 
   /** Returns the table that a name in the statement refers to. Temporary tables take precedence. */

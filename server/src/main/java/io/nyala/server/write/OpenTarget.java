@@ -5,6 +5,7 @@ import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.write.TableWrite;
 import io.nyala.storage.write.WriteTarget;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -17,7 +18,7 @@ public final class OpenTarget {
   private final TableWrite write;
   private final int index;
   private final Runnable beforePublishing;
-  private Runnable privilegeCheck = () -> {};
+  private final List<Runnable> privilegeChecks = new ArrayList<>();
   private TableWrite.Rows rows = new TableWrite.Rows(0, Map.of(), List.of());
 
   /**
@@ -48,6 +49,11 @@ public final class OpenTarget {
     return write.spec(index, options);
   }
 
+  /** Adds a check that runs when the rows are added, and again before the commit. */
+  public void addPrivilegeCheck(Runnable check) {
+    privilegeChecks.add(check);
+  }
+
   /**
    * Must be called just before the tasks of a query start.
    *
@@ -55,7 +61,7 @@ public final class OpenTarget {
    *     query, and whenever rows are about to become visible
    */
   public void beforeQuery(Runnable check) {
-    privilegeCheck = check;
+    addPrivilegeCheck(check);
     if (write.publishesBeforeCommit()) {
       check.run();
       beforePublishing.run();
@@ -75,6 +81,6 @@ public final class OpenTarget {
   }
 
   void recheckPrivileges() {
-    privilegeCheck.run();
+    privilegeChecks.forEach(Runnable::run);
   }
 }

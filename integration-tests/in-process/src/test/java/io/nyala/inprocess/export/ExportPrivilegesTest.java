@@ -16,6 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,6 +106,65 @@ final class ExportPrivilegesTest {
                 .error())
         .startsWith(DENIED);
     assertThat(admin.files("late")).isEmpty();
+  }
+
+  @Test
+  void aPrivilegeThatIsRevokedBeforeTheCommitStopsTheImport() throws IOException {
+    admin.run("create table late like people");
+    String from = " from '" + exports.resolve("people") + "'";
+    TestAccessControl filtered = importer("people", "late").allow("bob", UPDATE, "default/late");
+    assertDeniedAfter(
+        filtered,
+        "import table late" + from,
+        now -> now.rowFilter("bob", "default.late", "id = 2").changed());
+    assertDeniedAfter(
+        importer("people", "late").allow("bob", UPDATE, "default/late"),
+        "import table late" + from,
+        now -> now.revoke("bob", READ, "file:" + exports.resolve("people")));
+    assertThat(admin.rows("select count(*) from late")).isEqualTo("[[0]]");
+    assertDeniedAfter(
+        importer("people", "late_new"),
+        "import table late_new" + from,
+        now -> now.revoke("bob", CREATE, "default/late_new"));
+    assertThat(admin.rows("show tables like 'late_new'")).isEqualTo("[]");
+    TestAccessControl kept = importer("people", "late_new");
+    assertThat(
+            server.client("bob", kept).ask("import table late_new" + from, kept::changed).error())
+        .isEmpty();
+  }
+
+  @Test
+  void aPrivilegeThatIsRevokedBeforeTheCommitStopsTheMoveOfFiles() throws IOException {
+    admin.run("create table loaded (id int) stored as textfile");
+    Path file = Files.writeString(directory.resolve("rows.txt"), "1\n");
+    String load = "load data inpath 'file:" + file + "' into table loaded";
+    Supplier<TestAccessControl> loader =
+        () ->
+            new TestAccessControl()
+                .allow("bob", READ, "file:" + file)
+                .allow("bob", WRITE, "file:" + file)
+                .allow("bob", UPDATE, "default/loaded");
+    assertDeniedAfter(loader.get(), load, now -> now.revoke("bob", UPDATE, "default/loaded"));
+    assertDeniedAfter(loader.get(), load, now -> now.revoke("bob", READ, "file:" + file));
+    assertDeniedAfter(loader.get(), load, now -> now.revoke("bob", WRITE, "file:" + file));
+    assertThat(file).hasContent("1");
+    TestAccessControl kept = loader.get();
+    assertThat(server.client("bob", kept).ask(load, kept::changed).error()).isEmpty();
+    assertThat(file).doesNotExist();
+    assertThat(admin.rows("select id from loaded")).isEqualTo("[[1]]");
+  }
+
+  /** Changes the policies after bob's statement is authorized, and expects it to be denied. */
+  private static void assertDeniedAfter(
+      TestAccessControl policies, String statement, Consumer<TestAccessControl> change) {
+    AtomicBoolean wasAuthorized = new AtomicBoolean();
+    Runnable meanwhile =
+        () -> {
+          wasAuthorized.set(true);
+          change.accept(policies);
+        };
+    assertThat(server.client("bob", policies).ask(statement, meanwhile).error()).startsWith(DENIED);
+    assertThat(wasAuthorized).isTrue();
   }
 
   @Test

@@ -108,6 +108,12 @@ public final class TestAccessControl implements AccessControl {
     return expire(user, path).changed();
   }
 
+  /** Takes a grant away, in a new version of the policies. */
+  public TestAccessControl revoke(String user, AccessAction action, String path) {
+    grants.remove(user + " " + action + " " + path);
+    return changed();
+  }
+
   /** Lets a grant of SELECT run out: the policies stay the same. */
   public TestAccessControl expire(String user, String path) {
     grants.remove(user + " " + AccessAction.SELECT + " " + path);
