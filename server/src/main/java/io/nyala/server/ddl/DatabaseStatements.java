@@ -14,6 +14,7 @@ import io.nyala.planner.parser.AlterStatement.SetDatabaseOwner;
 import io.nyala.planner.parser.AlterStatement.SetDatabaseProperties;
 import io.nyala.planner.parser.DefinitionStatement.CreateDatabase;
 import io.nyala.planner.parser.DefinitionStatement.DropDatabase;
+import io.nyala.planner.parser.DefinitionStatement.DropTable;
 import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.ddl.table.TagPreservation;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
@@ -22,7 +23,9 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
@@ -125,7 +128,7 @@ public final class DatabaseStatements {
         .requiresOnDatabase(DROP, DropDatabase::name)
         .handlerRequires(DROP, TableObject.class)
         .handlerRequires(DROP, FunctionObject.class)
-        .handle(this::compileDrop);
+        .handle((context, drop) -> compileDrop(table, context, drop));
   }
 
   /**
@@ -268,7 +271,8 @@ public final class DatabaseStatements {
     return location;
   }
 
-  private CompiledStatement compileDrop(StatementContext context, DropDatabase statement) {
+  private CompiledStatement compileDrop(
+      StatementRegistry registry, StatementContext context, DropDatabase statement) {
     String name = statement.name().name();
     if (statement.cascade()) {
       metastore.externalCatalogs().requireInMetastore(name, "DROP DATABASE with CASCADE");
@@ -283,7 +287,7 @@ public final class DatabaseStatements {
         cancellation -> {
           // For a remote database, CASCADE does not drop the tables in the external server.
           if (statement.cascade() && !metastore.router().sourceOf(name).isMirror()) {
-            while (!tryDropWithTables(context, name, cancellation)) {
+            while (!tryDropWithTables(registry, context, name, cancellation)) {
               // A table was created concurrently, so try again.
               cancellation.check();
             }
@@ -302,15 +306,15 @@ public final class DatabaseStatements {
    * meantime, because the new table is not locked.
    */
   private boolean tryDropWithTables(
-      StatementContext context, String name, CancellationToken cancellation) {
+      StatementRegistry registry,
+      StatementContext context,
+      String name,
+      CancellationToken cancellation) {
     Map<TableName, TableLock> tables =
         cancellation.runInterruptibly(() -> authorizeDropOfContents(context, name));
     for (TableName table : tables.keySet()) {
       cancellation.check();
-      metastore
-          .table(table)
-          .filter(CatalogEditor::isManagedOrPurged)
-          .ifPresent(found -> foreignDirectories.requireDeletable(context.hdfsUser(table), found));
+      metastore.table(table).ifPresent(found -> requireDroppable(registry, context, found));
     }
     long lockId =
         tables.isEmpty()
@@ -332,6 +336,17 @@ public final class DatabaseStatements {
       return dropped.get();
     } finally {
       locks.release(lockId);
+    }
+  }
+
+  /** Refuses a table that DROP TABLE would refuse because of its kind or its files. */
+  private void requireDroppable(
+      StatementRegistry registry, StatementContext context, TableSnapshot table) {
+    if (!registry.isHandledByKind(table, DropTable.class)) {
+      table.require(TableCapability.HIVE_PARTITIONS, "DROP DATABASE with CASCADE");
+    }
+    if (CatalogEditor.isManagedOrPurged(table)) {
+      foreignDirectories.requireDeletable(context.hdfsUser(table.name()), table);
     }
   }
 

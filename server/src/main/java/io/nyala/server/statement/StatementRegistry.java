@@ -81,10 +81,19 @@ public final class StatementRegistry {
     if (own != null) {
       return own.compile(scope, table, statement);
     }
-    if (kind == null || !kind.commonStatements.contains(statement.getClass())) {
+    if (!isHandledByKind(table, statement.getClass())) {
       commonCheck.run();
     }
     return common.get();
+  }
+
+  /**
+   * Returns whether the table's kind has a handler for a statement, or has chosen the common one.
+   */
+  public boolean isHandledByKind(TableSnapshot table, Class<?> statement) {
+    KindHandlers kind = kinds.get(table.traits().format());
+    return kind != null
+        && (kind.handlers.containsKey(statement) || kind.commonStatements.contains(statement));
   }
 
   /** Declares the entries of one section of the language reference. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableCapability;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTraits;
 import io.nyala.storage.snapshot.PinnedTables;
@@ -100,6 +101,14 @@ final class NewTableFormatTest {
           "analyze table $ compute statistics",
           "export table $ to '" + directory + "/export'");
       assertThat(SharedMetastoreLab.filesBelow(directory.resolve("warehouse"))).isEqualTo(files);
+
+      lab.run("create table other.t (id int)");
+      lab.server
+          .storage()
+          .editors()
+          .tableEditor()
+          .alterParameters(new TableName("other", "t"), "somebody", Map.of("table_type", "delta"));
+      lab.assertRefused("other", "Delta Lake table other.t", "drop database $ cascade");
     }
   }
 }
