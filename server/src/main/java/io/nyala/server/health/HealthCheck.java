@@ -10,6 +10,7 @@ import io.nyala.server.merge.FileMerges;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -61,9 +62,12 @@ public final class HealthCheck {
     this.smallFileBytes = fileMerges.smallFileBytes(context.session().settings());
   }
 
-  /** Returns the databases that the user may see. */
+  /** Returns the databases that the user may see, without the system database. */
   public List<String> visibleDatabases() {
-    return context.visibleOf(metastore.databases(), DatabaseObject::new).stream().sorted().toList();
+    return context.visibleOf(metastore.databases(), DatabaseObject::new).stream()
+        .filter(name -> !SystemDatabase.isSystemDatabase(name))
+        .sorted()
+        .toList();
   }
 
   /** Checks the tables of a database that the user may see. Omits tables that have no files. */

@@ -29,7 +29,8 @@ final class HdfsHealthTest {
 
   @BeforeAll
   static void start() throws Exception {
-    server = LocalServer.withSettings(directory, List.of("default", "secret", "shop"), Map.of());
+    server =
+        LocalServer.withSettings(directory, List.of("default", "secret", "shop", "sys"), Map.of());
     admin = server.client(TestAccessControl.ADMIN, new TestAccessControl());
     for (String table : List.of("shop.whole", "shop.filtered", "shop.unseen", "secret.plans")) {
       run("create table " + table + " (a int, b string)");
@@ -82,6 +83,13 @@ final class HdfsHealthTest {
         "parts",
         "SET hive.concatenate.external.table = true;"
             + " ALTER TABLE `default`.`parts` PARTITION (`p` = 'it\\'s') CONCATENATE");
+  }
+
+  @Test
+  void hivesTablesInTheSystemDatabaseAreCheckedOnlyOnRequest() {
+    run("create table sys.of_hive (a int)");
+    assertThat(run("show hdfs health").text()).contains("[shop, whole").doesNotContain("of_hive");
+    assertThat(run("show hdfs health for sys.of_hive").text()).contains("of_hive, 0, 0, 0, ok");
   }
 
   @Test
