@@ -67,7 +67,9 @@ public final class ForeignObjects {
     }
     boolean isForeign = !table.isView() && describeTable(table).isPresent();
     return table.withTraits(
-        isForeign ? TableTraits.FOREIGN : TableTraits.ofHive(table.kind(), table.parameters()),
+        isForeign
+            ? TableTraits.foreign(table.parameters())
+            : TableTraits.ofHive(table.kind(), table.parameters()),
         table.columns());
   }
 
@@ -79,7 +81,7 @@ public final class ForeignObjects {
     if (table.location().isEmpty() && table.parameters().containsKey(SERVER_PLANNING_PARAMETER)) {
       return Optional.of("a table whose REST catalog requires server-side scan planning");
     }
-    return table.traits().equals(TableTraits.FOREIGN) ? describeTable(table) : Optional.empty();
+    return table.traits().isForeign() ? describeTable(table) : Optional.empty();
   }
 
   /**

@@ -28,6 +28,7 @@ public record TableTraits(
     List<VirtualColumn> virtualColumns) {
   public static final String PLAIN_FORMAT = "plain";
   public static final String TRANSACTIONAL_FORMAT = "transactional";
+  public static final String FOREIGN_FORMAT = "foreign";
 
   private static final TableTraits PLAIN =
       hive(PLAIN_FORMAT, "the plain Hive table %s. Use a table of another kind", PLAIN_DIRECTORIES);
@@ -46,10 +47,6 @@ public record TableTraits(
   /** Statements refuse views with errors of their own, so no capability is withheld. */
   private static final TableTraits VIEW =
       new TableTraits("view", "the view %s. Name a table", PLAIN.capabilities, List.of());
-
-  /** The metastore lists the partitions of a foreign table, but its files are not its rows. */
-  static final TableTraits FOREIGN =
-      hive("foreign", "table %s, which has a foreign format. Use the engine that created it");
 
   public TableTraits {
     capabilities = Set.copyOf(capabilities);
@@ -74,8 +71,24 @@ public record TableTraits(
     };
   }
 
+  /**
+   * Returns the traits of a foreign table. The metastore lists its partitions, but its files are
+   * not its rows. If the table is declared transactional, its writers rely on the metastore's
+   * locks, so DROP TABLE and ALTER TABLE must take them too.
+   */
+  static TableTraits foreign(Map<String, String> parameters) {
+    String refusal = "table %s, which has a foreign format. Use the engine that created it";
+    return TransactionalType.of(parameters) == TransactionalType.NONE
+        ? hive(FOREIGN_FORMAT, refusal)
+        : hive(FOREIGN_FORMAT, refusal, METASTORE_TRANSACTIONS);
+  }
+
+  boolean isForeign() {
+    return format.equals(FOREIGN_FORMAT);
+  }
+
   /** Returns whether a format has claimed the table, so that Hive's rules do not apply. */
   boolean isClaimed() {
-    return !List.of(PLAIN, INSERT_ONLY, FULL_ACID, VIEW, FOREIGN).contains(this);
+    return !isForeign() && !List.of(PLAIN, INSERT_ONLY, FULL_ACID, VIEW).contains(this);
   }
 }

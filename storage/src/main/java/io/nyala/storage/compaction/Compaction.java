@@ -1,5 +1,6 @@
 package io.nyala.storage.compaction;
 
+import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -126,8 +127,10 @@ final class Compaction {
       return Optional.of("The table was dropped");
     }
     TableSnapshot table = MetastoreObjects.table(tableAfterSnapshot, 0);
-    if (table.transactionalType() == TransactionalType.NONE) {
-      return Optional.of("The table is not transactional");
+    // No format has classified this snapshot, so an Iceberg table counts as foreign too.
+    if (table.transactionalType() == TransactionalType.NONE
+        || ForeignObjects.describe(table).isPresent()) {
+      return Optional.of("The table is not transactional, or has the format of another engine");
     }
     Optional<PartitionSnapshot> partition = findPartition(table);
     if (partition.isEmpty()) {

@@ -75,7 +75,7 @@ final class SharedDirectories {
    * merge changes.
    */
   private static boolean dependsOnFileLayout(TableSnapshot other, TableSnapshot merged) {
-    return !other.has(TableCapability.PLAIN_DIRECTORIES)
+    return (other.has(TableCapability.FILES) && !other.has(TableCapability.PLAIN_DIRECTORIES))
         || other.parameters().containsKey(SparkProperties.BUCKET_COUNT)
         || ForeignObjects.describe(other).isPresent()
         || (other.buckets().isPresent() && !other.buckets().equals(merged.buckets()))

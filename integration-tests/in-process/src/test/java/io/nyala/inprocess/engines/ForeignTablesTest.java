@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TransactionalType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -161,6 +162,36 @@ final class ForeignTablesTest {
         "load data inpath '" + root + "/p=1' into table plain partition (p = 7)",
         "create table $ as select 1 id");
     assertThat(SharedMetastoreLab.filesBelow(root)).isEqualTo(files);
+  }
+
+  @Test
+  void aForeignTableKeepsItsTransactions() {
+    lab.run(
+        "create table declared (id int) partitioned by (p int) stored as orc tblproperties ('transactional' = 'true')");
+    lab.server.alter("declared", Map.of("table_type", "delta"));
+
+    assertThat(lab.table("declared").transactionalType()).isEqualTo(TransactionalType.FULL);
+    lab.assertRefused("declared", "Delta Lake", USES_OF_FILES);
+    lab.assertRefused("declared", "Delta Lake", "delete from $", "alter table $ compact 'major'");
+    lab.run("alter table declared set owner user ann", "drop table declared");
+  }
+
+  @Test
+  void aTableWithoutFilesDoesNotPreventAMergeInItsDirectory() {
+    lab.run(
+        "create table merged (id int) stored as orc",
+        "insert into merged values (1)",
+        "insert into merged values (2)");
+    lab.run(
+        "create external table topic (id int) stored as orc location '"
+            + lab.server.location("merged")
+            + "'");
+    lab.server.alter(
+        "topic", Map.of("storage_handler", "org.apache.hadoop.hive.kafka.KafkaStorageHandler"));
+
+    lab.run("alter table merged concatenate");
+    assertThat(lab.rows("select count(distinct input__file__name), sum(id) from merged"))
+        .isEqualTo("[[1, 3]]");
   }
 
   @Test
