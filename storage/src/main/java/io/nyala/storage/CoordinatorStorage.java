@@ -51,6 +51,7 @@ import io.nyala.storage.metastore.edit.StatisticsWriter;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.edit.WriteEvents;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
+import io.nyala.storage.plain.ForeignFormat;
 import io.nyala.storage.plain.PlainFormat;
 import io.nyala.storage.plain.PlainWrites;
 import io.nyala.storage.service.CatalogEditors;
@@ -258,6 +259,7 @@ public final class CoordinatorStorage implements AutoCloseable {
             config, catalog, catalogEditor, hdfs, locations, ioPools, locks, tableMarks);
     formats.register(
         new PlainFormat(splitPlanner, new PlainWrites(writeTransactions, catalog, tableMarks)));
+    formats.register(new ForeignFormat(tableMarks));
     formats.register(new AcidFormat(splitPlanner, new AcidWrites(acidWriter, catalog, tableMarks)));
     TableProviders.ALL.forEach(this::addKind);
   }

@@ -1,7 +1,7 @@
 package io.nyala.server.statement;
 
-import static io.nyala.spi.catalog.TableCapability.FILES;
 import static io.nyala.spi.catalog.TableCapability.FILE_MANIFESTS;
+import static io.nyala.spi.catalog.TableCapability.MAINTENANCE;
 
 import io.nyala.planner.analyzer.table.ViewSources;
 import io.nyala.planner.parser.QualifiedName;
@@ -362,7 +362,7 @@ public record StatementContext(
           ErrorCode.WRITE_TO_VIEW, "A view cannot be used as target table for LOAD or INSERT");
     }
     requireNoRowFilterOrMask(AccessAction.UPDATE, table);
-    table.require(FILES, "LOAD DATA");
+    table.require(MAINTENANCE, "LOAD DATA");
     snapshot.requireWritable(table);
     return table;
   }
@@ -460,7 +460,7 @@ public record StatementContext(
     if (table.isView()) {
       throw HiveErrors.semanticError(ErrorCode.ANALYZE_VIEW, "ANALYZE is not supported for views");
     }
-    table.require(FILES, "ANALYZE");
+    table.require(MAINTENANCE, "ANALYZE");
     requireOnAllColumns(AccessAction.SELECT, table);
     if (hasRowFilterOrMask(table)) {
       throw HiveErrors.accessDenied(

@@ -29,7 +29,7 @@ public enum TableCapability {
   /** The readers may see the conditions of a scan, which can come from a row filter. */
   PUSHED_CONDITIONS,
 
-  /** Users look after the files and statistics, as with ANALYZE and the merging of small files. */
+  /** Users look after the files and statistics, as with LOAD DATA, CONCATENATE and ANALYZE. */
   MAINTENANCE,
 
   /** A query can copy the rows of chosen files, and one commit then replaces these files. */

@@ -44,8 +44,8 @@ final class StatementsByKindTest {
       [Statements and functions](language.md) lists the rights that they need.
 
       A cell says "works", "no-op" if the statement succeeds and leaves the table as it is, or the SQLSTATE of the
-      refusal. `0A000` means that the statement is not supported. A refused statement changes nothing. "fault" is a known
-      internal error. A row that begins with "…" is a form of ALTER TABLE.
+      refusal. `0A000` means that the statement is not supported. A refused statement changes nothing. A row that begins
+      with "…" is a form of ALTER TABLE.
 
       | kind | the table in the test |
       |---|---|
@@ -79,14 +79,6 @@ final class StatementsByKindTest {
           "PrivilegeGrant ShowGrant ExplainAst",
           "creates the tables of all cases",
           "CreateTable");
-
-  /** These statements look for the directory of a system table whose rows are in memory. */
-  private static final Set<String> KNOWN_INTERNAL_ERRORS =
-      Set.of(
-          "LOAD DATA [system]",
-          "LOAD DATA … OVERWRITE [system]",
-          "ANALYZE TABLE [system]",
-          "ANALYZE TABLE … FOR COLUMNS [system]");
 
   private record Fixture(Target table, State state) {}
 
@@ -228,9 +220,7 @@ final class StatementsByKindTest {
   private String sqlState(String where, String error) {
     String code = error.split(" ")[0];
     if (code.equals("internal") || ErrorCode.valueOf(code).kind() == ErrorKind.INTERNAL) {
-      if (!KNOWN_INTERNAL_ERRORS.contains(where.strip())) {
-        faults.add(where + "failed with " + error);
-      }
+      faults.add(where + "failed with " + error);
       return "fault";
     }
     return ErrorCode.valueOf(code).sqlState();

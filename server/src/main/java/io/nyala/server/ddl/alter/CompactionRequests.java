@@ -1,5 +1,6 @@
 package io.nyala.server.ddl.alter;
 
+import static io.nyala.spi.catalog.TableCapability.MAINTENANCE;
 import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 import static io.nyala.spi.catalog.TableCapability.PLAIN_DIRECTORIES;
 
@@ -100,6 +101,7 @@ public final class CompactionRequests {
    */
   CompiledStatement compileConcatenate(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys, Concatenate change) {
+    table.require(MAINTENANCE, "CONCATENATE");
     if (table.has(PLAIN_DIRECTORIES)) {
       fileMerges.requireConcatenable(table, context.session().settings());
       List<String> partitions =
