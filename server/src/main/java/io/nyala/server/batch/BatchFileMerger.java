@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * copies from Kafka, and the endpoint that accepts rows over HTTP. Supports transactional tables,
  * Iceberg tables and plain (non-transactional Hive) tables. Thread-safe.
  */
-public final class BatchFileMerger {
+public record BatchFileMerger(
+    CompactionWorkers compactionWorkers, FileMerges fileMerges, BatchCompiler compiler) {
   private static final Logger LOG = LoggerFactory.getLogger(BatchFileMerger.class);
 
   /** A partition is merged once it has this many small files or delta directories. */
@@ -52,17 +53,6 @@ public final class BatchFileMerger {
           return false;
         }
       };
-
-  private final FileMerges fileMerges;
-  private final CompactionWorkers compactionWorkers;
-  private final BatchCompiler compiler;
-
-  public BatchFileMerger(
-      CompactionWorkers compactionWorkers, FileMerges fileMerges, BatchCompiler compiler) {
-    this.fileMerges = fileMerges;
-    this.compactionWorkers = compactionWorkers;
-    this.compiler = compiler;
-  }
 
   /**
    * A batch whose rows have been committed to the target table.

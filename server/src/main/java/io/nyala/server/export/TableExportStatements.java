@@ -21,34 +21,15 @@ import io.nyala.storage.service.CommitServices;
 import io.nyala.storage.snapshot.Catalog;
 
 /** Registers the handlers of EXPORT TABLE and IMPORT. */
-public final class TableExportStatements {
-  private final Catalog catalog;
-  private final CatalogEditor catalogEditor;
-  private final CommitServices commits;
-  private final HdfsAccess hdfs;
-  private final SourceFiles sourceFiles;
-  private final TableStatements tableStatements;
-  private final WriteRunner runner;
-  private final RowRewriter rewriter;
-
-  public TableExportStatements(
-      Catalog catalog,
-      CatalogEditor catalogEditor,
-      CommitServices commits,
-      HdfsAccess hdfs,
-      SourceFiles sourceFiles,
-      TableStatements tableStatements,
-      WriteRunner runner,
-      RowRewriter rewriter) {
-    this.catalog = catalog;
-    this.catalogEditor = catalogEditor;
-    this.commits = commits;
-    this.hdfs = hdfs;
-    this.sourceFiles = sourceFiles;
-    this.tableStatements = tableStatements;
-    this.runner = runner;
-    this.rewriter = rewriter;
-  }
+public record TableExportStatements(
+    Catalog catalog,
+    CatalogEditor catalogEditor,
+    CommitServices commits,
+    HdfsAccess hdfs,
+    SourceFiles sourceFiles,
+    TableStatements tableStatements,
+    WriteRunner runner,
+    RowRewriter rewriter) {
 
   public void addTo(StatementRegistry table) {
     StatementRegistry.Section section = table.section(StatementSection.ROWS);

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Compiles SHOW HDFS HEALTH and SHOW HDFS CAPACITY. */
-public final class HdfsStatements {
+public record HdfsStatements(MetastoreCatalog metastore, HdfsAccess hdfs, FileMerges fileMerges) {
   private static final ResultSchema HEALTH_SCHEMA =
       new ResultSchema(
           List.of(
@@ -60,16 +60,6 @@ public final class HdfsStatements {
                   "journalnodes")
               .map(HdfsStatements::bigintColumn)
               .toList());
-
-  private final HdfsAccess hdfs;
-  private final MetastoreCatalog metastore;
-  private final FileMerges fileMerges;
-
-  public HdfsStatements(MetastoreCatalog metastore, HdfsAccess hdfs, FileMerges fileMerges) {
-    this.hdfs = hdfs;
-    this.metastore = metastore;
-    this.fileMerges = fileMerges;
-  }
 
   private static ResultColumn textColumn(String label) {
     return new ResultColumn(label, DataType.STRING, "");

@@ -22,14 +22,7 @@ import java.util.function.Consumer;
  * metadata files. Unlike {@link TableChangeCompiler}, this class does not lock the table, because
  * each Iceberg commit acquires its own lock.
  */
-final class IcebergChangeCompiler {
-  private final IcebergCatalog icebergCatalog;
-  private final Catalog catalog;
-
-  IcebergChangeCompiler(Catalog catalog, IcebergCatalog icebergCatalog) {
-    this.icebergCatalog = icebergCatalog;
-    this.catalog = catalog;
-  }
+record IcebergChangeCompiler(Catalog catalog, IcebergCatalog icebergCatalog) {
 
   /**
    * Returns the context for a statement's access to an Iceberg table: the HDFS user, the query id

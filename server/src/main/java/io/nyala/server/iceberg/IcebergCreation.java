@@ -37,25 +37,13 @@ import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 
 /** Implements the parts of CREATE TABLE that differ for tables that are STORED BY ICEBERG. */
-final class IcebergCreation implements TableCreation {
-  private final Catalog catalog;
-  private final CatalogEditor catalogEditor;
-  private final TableFormats formats;
-  private final IcebergCatalog icebergCatalog;
-  private final TableStatements tables;
-
-  IcebergCreation(
-      Catalog catalog,
-      CatalogEditor catalogEditor,
-      TableFormats formats,
-      IcebergCatalog icebergCatalog,
-      TableStatements tables) {
-    this.catalog = catalog;
-    this.catalogEditor = catalogEditor;
-    this.formats = formats;
-    this.icebergCatalog = icebergCatalog;
-    this.tables = tables;
-  }
+record IcebergCreation(
+    Catalog catalog,
+    CatalogEditor catalogEditor,
+    TableFormats formats,
+    IcebergCatalog icebergCatalog,
+    TableStatements tables)
+    implements TableCreation {
 
   @Override
   public boolean creates(CreateTable statement) {

@@ -51,31 +51,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Compiles the common statements that change an Iceberg table, except those about columns. */
-final class IcebergTableChanges {
-  private final MetastoreCatalog metastore;
-  private final TableEditor editor;
-  private final IcebergCatalog icebergCatalog;
-  private final RestTables restTables;
-  private final IcebergChangeCompiler changeCompiler;
-  private final TableChangeCompiler metastoreChanges;
-  private final TableStatements tables;
-
-  IcebergTableChanges(
-      MetastoreCatalog metastore,
-      TableEditor tableEditor,
-      IcebergCatalog icebergCatalog,
-      RestTables restTables,
-      TableChangeCompiler changeCompiler,
-      IcebergChangeCompiler icebergChanges,
-      TableStatements tables) {
-    this.tables = tables;
-    this.metastore = metastore;
-    this.editor = tableEditor;
-    this.icebergCatalog = icebergCatalog;
-    this.restTables = restTables;
-    this.changeCompiler = icebergChanges;
-    this.metastoreChanges = changeCompiler;
-  }
+record IcebergTableChanges(
+    MetastoreCatalog metastore,
+    TableEditor editor,
+    IcebergCatalog icebergCatalog,
+    RestTables restTables,
+    TableChangeCompiler metastoreChanges,
+    IcebergChangeCompiler changeCompiler,
+    TableStatements tables) {
 
   /**
    * Compiles the rename of an Iceberg table. The directory must not move, because Iceberg's

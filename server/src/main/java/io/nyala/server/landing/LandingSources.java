@@ -35,21 +35,13 @@ import java.util.Optional;
  * position (the next offset of each partition) is stored in a mark: a named value of the target
  * that is committed atomically with the rows. Thread-safe.
  */
-final class LandingSources {
+record LandingSources(TableFormats formats, RemoteTableAccess remoteAccess) {
   /**
    * The Kafka metadata columns on which the user needs SELECT. A landing's position reveals values
    * of these columns.
    */
   private static final List<String> POSITION_COLUMNS =
       List.of("__partition", "__offset", "__timestamp");
-
-  private final TableFormats formats;
-  private final RemoteTableAccess remoteAccess;
-
-  LandingSources(TableFormats formats, RemoteTableAccess remoteAccess) {
-    this.formats = formats;
-    this.remoteAccess = remoteAccess;
-  }
 
   /** Returns the target, after checking that the user may write it and that it supports marks. */
   static TableSnapshot writableTarget(StatementScope scope, QualifiedName name) {

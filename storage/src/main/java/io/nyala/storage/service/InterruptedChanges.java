@@ -21,31 +21,14 @@ import java.util.Set;
  * <p>A step describes one change, with the evidence that is needed to look the change up. A
  * provisional table is the table of a CREATE TABLE AS whose rows are not committed yet.
  */
-public final class InterruptedChanges {
-  private final Catalog catalog;
-  private final CommitServices commits;
-  private final DirectoryMoves directoryMoves;
-  private final MetastoreClient metastoreClient;
-  private final WriterTransactions transactions;
-  private final AbandonedLockSweeper abandonedLocks;
-  private final InterruptedWrites interruptedWrites;
-
-  public InterruptedChanges(
-      Catalog catalog,
-      CommitServices commits,
-      DirectoryMoves directoryMoves,
-      MetastoreClient metastoreClient,
-      WriterTransactions transactions,
-      AbandonedLockSweeper abandonedLocks,
-      InterruptedWrites interruptedWrites) {
-    this.catalog = catalog;
-    this.commits = commits;
-    this.directoryMoves = directoryMoves;
-    this.metastoreClient = metastoreClient;
-    this.transactions = transactions;
-    this.abandonedLocks = abandonedLocks;
-    this.interruptedWrites = interruptedWrites;
-  }
+public record InterruptedChanges(
+    Catalog catalog,
+    CommitServices commits,
+    DirectoryMoves directoryMoves,
+    MetastoreClient metastoreClient,
+    WriterTransactions transactions,
+    AbandonedLockSweeper abandonedLocks,
+    InterruptedWrites interruptedWrites) {
 
   /**
    * Returns whether a change took effect. For a {@linkplain ChangeStep.Kind#isCommit commit} the

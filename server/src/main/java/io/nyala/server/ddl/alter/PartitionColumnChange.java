@@ -24,17 +24,8 @@ import java.util.Map;
  * column. Partition values are stored as strings. After the change, readers parse these strings as
  * the new type. Every existing value must therefore be valid for the new type.
  */
-final class PartitionColumnChange {
-  private final Catalog catalog;
-  private final TableEditor editor;
-  private final TableChangeCompiler changeCompiler;
-
-  PartitionColumnChange(
-      Catalog catalog, TableEditor tableEditor, TableChangeCompiler changeCompiler) {
-    this.changeCompiler = changeCompiler;
-    this.catalog = catalog;
-    this.editor = tableEditor;
-  }
+record PartitionColumnChange(
+    Catalog catalog, TableEditor editor, TableChangeCompiler changeCompiler) {
 
   CompiledStatement compile(
       StatementContext context,

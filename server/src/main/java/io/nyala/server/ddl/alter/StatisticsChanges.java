@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * statement removes the parameter COLUMN_STATS_ACCURATE, which marks statistics as exact. The
  * optimizer therefore uses the values only for estimates, and never to answer a query.
  */
-final class StatisticsChanges {
+record StatisticsChanges(
+    TableEditor editor, StatisticsWriter statisticsWriter, TableChangeCompiler changeCompiler) {
   private static final Set<String> TABLE_STATISTICS_KEYS =
       Set.of(StatisticsStore.ROW_COUNT_PARAMETER, StatisticsStore.RAW_DATA_SIZE_PARAMETER);
 
@@ -48,19 +49,6 @@ final class StatisticsChanges {
    */
   private static final Map<String, @Nullable String> ACCURACY_PARAMETER_REMOVAL =
       Collections.singletonMap(StatisticsStore.ACCURACY_PARAMETER, null);
-
-  private final TableEditor editor;
-  private final TableChangeCompiler changeCompiler;
-  private final StatisticsWriter statisticsWriter;
-
-  StatisticsChanges(
-      TableEditor tableEditor,
-      StatisticsWriter statisticsWriter,
-      TableChangeCompiler changeCompiler) {
-    this.editor = tableEditor;
-    this.changeCompiler = changeCompiler;
-    this.statisticsWriter = statisticsWriter;
-  }
 
   CompiledStatement compile(
       StatementContext context,

@@ -43,32 +43,18 @@ import org.jspecify.annotations.Nullable;
  * {@code 000000_0}), so files with other names are renamed first. After each rename, the table is
  * still a valid non-transactional table, so the renames need not be undone after a failure.
  */
-final class TransactionalConversion {
+record TransactionalConversion(
+    Catalog catalog,
+    TableEditor tableEditor,
+    DirectoryMoves directoryMoves,
+    HdfsAccess serviceHdfs,
+    TableChangeCompiler changeCompiler) {
   /** The file names that the metastore's TransactionalValidationListener accepts. */
   private static final Pattern HIVE_FILE_NAME =
       Pattern.compile("\\d{1,9}_\\d{1,6}(_copy_\\d{1,6})?");
 
   /** The maximum number of buckets. An ACID row id has 12 bits for the bucket number. */
   private static final int MAX_BUCKETS = 4_096;
-
-  private final Catalog catalog;
-  private final DirectoryMoves directoryMoves;
-  private final HdfsAccess serviceHdfs;
-  private final TableEditor tableEditor;
-  private final TableChangeCompiler changeCompiler;
-
-  TransactionalConversion(
-      Catalog catalog,
-      TableEditor tableEditor,
-      DirectoryMoves directoryMoves,
-      HdfsAccess hdfs,
-      TableChangeCompiler changeCompiler) {
-    this.catalog = catalog;
-    this.directoryMoves = directoryMoves;
-    this.serviceHdfs = hdfs;
-    this.tableEditor = tableEditor;
-    this.changeCompiler = changeCompiler;
-  }
 
   /**
    * Compiles a conversion. The user needs the UPDATE privilege on the table and the SELECT

@@ -27,15 +27,7 @@ import java.util.function.Predicate;
  * none. Readers therefore see either all rows or none. A coordinator crash leaves no partial
  * result.
  */
-final class TruncateStatement {
-
-  private final Catalog catalog;
-  private final TableFormats formats;
-
-  TruncateStatement(Catalog catalog, TableFormats formats) {
-    this.catalog = catalog;
-    this.formats = formats;
-  }
+record TruncateStatement(Catalog catalog, TableFormats formats) {
 
   /** Checks what TRUNCATE requires of tables of all kinds. */
   static void requireTruncatable(

@@ -35,14 +35,7 @@ import java.util.function.LongSupplier;
  * filters or masks. Other users see {@code unknown}, the text that Hive prints for an unavailable
  * value.
  */
-final class ShowTableExtended {
-  private final MetastoreCatalog metastore;
-  private final HdfsAccess hdfs;
-
-  ShowTableExtended(MetastoreCatalog metastore, HdfsAccess hdfs) {
-    this.metastore = metastore;
-    this.hdfs = hdfs;
-  }
+record ShowTableExtended(MetastoreCatalog metastore, HdfsAccess hdfs) {
 
   CompiledStatement compile(StatementContext context, ShowTableStatus statement) {
     String database =

@@ -45,25 +45,12 @@ import org.jspecify.annotations.Nullable;
  * Compiles SET LOCATION, PARTITION … RENAME TO and EXCHANGE PARTITION. These statements change
  * where data are stored.
  */
-public final class PartitionMoves {
-  private final TableEditor tableEditor;
-  private final HdfsAccess hdfs;
-  private final Catalog catalog;
-  private final DirectoryMoves directoryMoves;
-  private final TableChangeCompiler changeCompiler;
-
-  public PartitionMoves(
-      Catalog catalog,
-      TableEditor tableEditor,
-      DirectoryMoves directoryMoves,
-      HdfsAccess hdfs,
-      TableChangeCompiler changeCompiler) {
-    this.tableEditor = tableEditor;
-    this.hdfs = hdfs;
-    this.catalog = catalog;
-    this.directoryMoves = directoryMoves;
-    this.changeCompiler = changeCompiler;
-  }
+public record PartitionMoves(
+    Catalog catalog,
+    TableEditor tableEditor,
+    DirectoryMoves directoryMoves,
+    HdfsAccess hdfs,
+    TableChangeCompiler changeCompiler) {
 
   public CompiledStatement compileSetLocation(
       StatementContext context,

@@ -31,25 +31,12 @@ import org.apache.hadoop.fs.Path;
  * directory below that location is an error, unless the session's {@link
  * SessionSetting#MSCK_PATH_VALIDATION} says to skip it.
  */
-final class RepairStatement {
-  private final HdfsAccess hdfs;
-  private final CatalogEditor editor;
-  private final Catalog catalog;
-  private final DirectoryMoves pendingDirectoryMoves;
-  private final TableChangeCompiler changeCompiler;
-
-  RepairStatement(
-      Catalog catalog,
-      CatalogEditor catalogEditor,
-      DirectoryMoves directoryMoves,
-      HdfsAccess hdfs,
-      TableChangeCompiler changeCompiler) {
-    this.hdfs = hdfs;
-    this.editor = catalogEditor;
-    this.catalog = catalog;
-    this.pendingDirectoryMoves = directoryMoves;
-    this.changeCompiler = changeCompiler;
-  }
+record RepairStatement(
+    Catalog catalog,
+    CatalogEditor editor,
+    DirectoryMoves pendingDirectoryMoves,
+    HdfsAccess hdfs,
+    TableChangeCompiler changeCompiler) {
 
   CompiledStatement compile(StatementContext context, TableSnapshot table, RepairTable statement) {
     if (statement.dropsPartitions()) {

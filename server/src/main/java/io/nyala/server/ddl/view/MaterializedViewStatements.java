@@ -37,25 +37,12 @@ import java.util.Optional;
  * Compiles DROP, SHOW and ENABLE or DISABLE REWRITE for materialized views. CREATE and REBUILD run
  * the view's query, and are compiled in {@code server.query.MaterializedViews}.
  */
-public final class MaterializedViewStatements {
-  private final CatalogEditor editor;
-  private final MaterializedViewStore viewStore;
-  private final MetastoreCatalog metastore;
-  private final TableStatements tableStatements;
-  private final TableChangeCompiler changeCompiler;
-
-  public MaterializedViewStatements(
-      MetastoreCatalog metastore,
-      CatalogEditor catalogEditor,
-      MaterializedViewStore materializedViews,
-      TableChangeCompiler changeCompiler,
-      TableStatements tableStatements) {
-    this.editor = catalogEditor;
-    this.viewStore = materializedViews;
-    this.metastore = metastore;
-    this.tableStatements = tableStatements;
-    this.changeCompiler = changeCompiler;
-  }
+public record MaterializedViewStatements(
+    MetastoreCatalog metastore,
+    CatalogEditor editor,
+    MaterializedViewStore viewStore,
+    TableChangeCompiler changeCompiler,
+    TableStatements tableStatements) {
 
   /**
    * Authorizes and validates the creation of a materialized view, and returns the table that will

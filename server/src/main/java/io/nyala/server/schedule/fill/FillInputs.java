@@ -23,16 +23,7 @@ import java.util.function.Predicate;
  * statement waits. An input is represented as a parsed SHOW PARTITIONS statement, which holds the
  * table and the partition values.
  */
-final class FillInputs {
-  private final Catalog catalog;
-  private final HdfsAccess hdfs;
-  private final StatementContext context;
-
-  FillInputs(Catalog catalog, HdfsAccess hdfs, StatementContext context) {
-    this.catalog = catalog;
-    this.hdfs = hdfs;
-    this.context = context;
-  }
+record FillInputs(Catalog catalog, HdfsAccess hdfs, StatementContext context) {
 
   /**
    * Checks that the user may list the partitions of an input's table, and that the input's

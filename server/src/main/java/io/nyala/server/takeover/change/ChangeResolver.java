@@ -27,25 +27,13 @@ import org.slf4j.LoggerFactory;
  * ChangeRun}) records each step in ZooKeeper before the change is sent. A provisional table is the
  * table of a CREATE TABLE AS whose rows are not committed yet.
  */
-final class ChangeResolver {
+record ChangeResolver(
+    Catalog catalog,
+    InterruptedChanges interruptedChanges,
+    PrivilegeStore privileges,
+    TakeoverTimeLimits takeoverTimeLimits) {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeResolver.class);
   static final Duration RETRY_PAUSE = Duration.ofMillis(250);
-
-  private final Catalog catalog;
-  private final PrivilegeStore privileges;
-  private final InterruptedChanges interruptedChanges;
-  private final TakeoverTimeLimits takeoverTimeLimits;
-
-  ChangeResolver(
-      Catalog catalog,
-      InterruptedChanges interruptedChanges,
-      PrivilegeStore privileges,
-      TakeoverTimeLimits takeoverTimeLimits) {
-    this.privileges = privileges;
-    this.catalog = catalog;
-    this.interruptedChanges = interruptedChanges;
-    this.takeoverTimeLimits = takeoverTimeLimits;
-  }
 
   /**
    * Ends an attempt, and removes its locks and files. The caller must already have barred the

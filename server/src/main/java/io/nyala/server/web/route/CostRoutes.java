@@ -22,7 +22,7 @@ import java.util.function.Function;
  * with row filters, masks or hidden columns, because such a cost could reveal how much data is
  * hidden.
  */
-public final class CostRoutes {
+public record CostRoutes(CostLedger ledger, MonitoringAccess access) {
   private static final int DEFAULT_DAYS = 7;
   private static final int MAX_DAYS = 3660;
 
@@ -38,14 +38,6 @@ public final class CostRoutes {
    */
   public record CostSummary(
       List<CostSum> categories, List<CostSum> pools, List<CostSum> users, List<CostSum> days) {}
-
-  private final CostLedger ledger;
-  private final MonitoringAccess access;
-
-  public CostRoutes(CostLedger ledger, MonitoringAccess access) {
-    this.access = access;
-    this.ledger = ledger;
-  }
 
   public void addTo(WebRoutes routes) {
     routes.addGet("/api/ui/costs", this::summarize);
