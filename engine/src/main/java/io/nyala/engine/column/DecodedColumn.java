@@ -4,8 +4,10 @@ import io.nyala.spi.vector.ConstantVector;
 import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LazyVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,14 +64,17 @@ public record DecodedColumn(
 
   /** Returns the column that consists of the rows {@code positions[0…count-1]}. */
   public DecodedColumn select(int[] positions, int count) {
-    int[] selected = new int[count];
-    if (ids == null) {
-      System.arraycopy(positions, 0, selected, 0, count);
-    } else {
-      for (int i = 0; i < count; i++) {
-        selected[i] = ids[positions[i]];
-      }
-    }
+    int[] selected =
+        ids == null ? Arrays.copyOf(positions, count) : Selection.gather(ids, positions, count);
     return new DecodedColumn(base, selected, count);
+  }
+
+  /** Selects the same rows of each column. */
+  public static DecodedColumn[] select(DecodedColumn[] columns, int[] positions, int count) {
+    DecodedColumn[] selected = new DecodedColumn[columns.length];
+    for (int i = 0; i < columns.length; i++) {
+      selected[i] = columns[i].select(positions, count);
+    }
+    return selected;
   }
 }

@@ -64,11 +64,7 @@ public final class PartitionedPositions {
   /** Returns views of the columns that show the rows of one partition. */
   public DecodedColumn[] select(DecodedColumn[] columns, int partition) {
     int[] rows = Arrays.copyOfRange(positions, starts[partition], starts[partition + 1]);
-    DecodedColumn[] selected = new DecodedColumn[columns.length];
-    for (int i = 0; i < selected.length; i++) {
-      selected[i] = columns[i].select(rows, rows.length);
-    }
-    return selected;
+    return DecodedColumn.select(columns, rows, rows.length);
   }
 
   /** Returns the rows of one partition. */

@@ -26,10 +26,6 @@ public final class RowStore {
     return size;
   }
 
-  public int columnCount() {
-    return columns.length;
-  }
-
   public ColumnStore column(int index) {
     return columns[index];
   }

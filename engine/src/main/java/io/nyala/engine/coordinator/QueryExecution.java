@@ -15,6 +15,7 @@ import io.nyala.engine.profile.TaskProfile;
 import io.nyala.engine.scheduler.QuerySchedule;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.FutureFailures;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.memory.MemoryContext;
@@ -34,7 +35,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -304,10 +304,7 @@ public final class QueryExecution {
   }
 
   static NyalaException toNyalaException(Throwable error) {
-    Throwable cause = error;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = FutureFailures.unwrap(error);
     return cause instanceof NyalaException known
         ? known
         : new NyalaException(
@@ -515,10 +512,6 @@ public final class QueryExecution {
    */
   public void cancel(NyalaException reason) {
     endQuery(QueryState.CANCELED, reason);
-  }
-
-  public String queryId() {
-    return queryId;
   }
 
   public QueryState state() {

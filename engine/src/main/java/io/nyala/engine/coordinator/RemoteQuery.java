@@ -17,6 +17,7 @@ import io.nyala.engine.task.TaskProtocol;
 import io.nyala.spi.cost.Cost;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.FutureFailures;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.plan.OutputRouting;
 import io.nyala.spi.plan.PlanFragment;
@@ -32,7 +33,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -253,7 +253,7 @@ final class RemoteQuery {
         .orTimeout(responseTimeout.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             error -> {
-              if (unwrap(error) instanceof TimeoutException timeout) {
+              if (FutureFailures.unwrap(error) instanceof TimeoutException timeout) {
                 markSuspect();
                 throw executorLostError(
                     new NyalaException(
@@ -290,12 +290,6 @@ final class RemoteQuery {
   static boolean isRefusalByDrainingExecutor(NyalaException error) {
     return error.getCause() instanceof NyalaException cause
         && cause.code() == ErrorCode.EXECUTOR_DRAINING;
-  }
-
-  private static Throwable unwrap(Throwable error) {
-    return error instanceof CompletionException && error.getCause() != null
-        ? error.getCause()
-        : error;
   }
 
   /** Excludes the executor from scheduling until it answers again. */

@@ -1,6 +1,7 @@
 package io.nyala.engine.function;
 
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.FutureFailures;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.function.FunctionResource;
@@ -159,10 +160,7 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
 
   /** Returns the failure of a call with the function's name prepended to its message. */
   static NyalaException withFunctionName(UserFunction function, Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = FutureFailures.unwrap(failure);
     return cause instanceof NyalaException error
         ? new NyalaException(
             error.code(), "Function " + function.name() + ": " + error.getMessage(), error)
@@ -303,15 +301,6 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       throw FunctionProcess.userFunctionError("The jar " + uri + " cannot be read: " + reason, e);
     }
-  }
-
-  /**
-   * Reads a jar and returns its URI together with a digest of its current content. Blocks.
-   *
-   * @throws NyalaException USER_FUNCTION_FAILED if the jar cannot be read
-   */
-  public FunctionResource resolveWithDigest(String uri) {
-    return new FunctionResource(uri, Sha256.hex(readJar(uri)));
   }
 
   /**

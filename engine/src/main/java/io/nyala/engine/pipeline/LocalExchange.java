@@ -28,7 +28,6 @@ public final class LocalExchange implements AutoCloseable {
   private final MemoryContext memory;
   private final long limitBytes;
   private final List<ArrayDeque<QueuedBatch>> queues = new ArrayList<>();
-  private final int sourceCount;
 
   /**
    * The indexes of the queues whose source has closed. A batch for such a queue is dropped, because
@@ -57,7 +56,6 @@ public final class LocalExchange implements AutoCloseable {
     this.limitBytes = limitBytes;
     this.openSinkCount = sinkCount;
     this.openSourceCount = sourceCount;
-    this.sourceCount = sourceCount;
     for (int i = 0; i < (partitioned ? sourceCount : 1); i++) {
       queues.add(new ArrayDeque<>());
     }
@@ -65,10 +63,6 @@ public final class LocalExchange implements AutoCloseable {
 
   int partitionCount() {
     return queues.size();
-  }
-
-  int sourceCount() {
-    return sourceCount;
   }
 
   void add(int partition, VectorBatch batch) {

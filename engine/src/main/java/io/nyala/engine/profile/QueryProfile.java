@@ -90,10 +90,6 @@ public record QueryProfile(
     return allTasks().stream().mapToInt(TaskProfile::splitsDone).sum();
   }
 
-  public int splitsTotal() {
-    return allTasks().stream().mapToInt(TaskProfile::splitsTotal).sum();
-  }
-
   private List<TaskProfile> allTasks() {
     List<TaskProfile> all = new ArrayList<>();
     tasksByExecutor.values().forEach(all::addAll);

@@ -1,10 +1,9 @@
 package io.nyala.engine.spill;
 
-import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.FutureFailures;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,15 +52,7 @@ public final class SpillReader {
 
   /** Returns the result of a completed future, or throws its failure as a NyalaException. */
   static <T extends @Nullable Object> T joinOrThrow(CompletableFuture<T> done) {
-    try {
-      return done.join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof NyalaException known) {
-        throw new NyalaException(known.code(), String.valueOf(known.getMessage()), known);
-      }
-      throw new NyalaException(
-          ErrorCode.INTERNAL_ERROR, "Writing or reading a spill file failed unexpectedly", e);
-    }
+    return FutureFailures.join(done, "Writing or reading a spill file failed unexpectedly");
   }
 
   /**

@@ -156,7 +156,7 @@ final class FragmentPlanner {
             scan.id(),
             "RuntimeFilter",
             null,
-            identityProjections(scan.outputTypes()),
+            ColumnReference.listOf(scan.outputTypes(), 0),
             rowFiltersOf(scan));
   }
 
@@ -213,7 +213,7 @@ final class FragmentPlanner {
       projections = project.expressions();
       below = project.input();
     } else {
-      projections = identityProjections(node.outputTypes());
+      projections = ColumnReference.listOf(node.outputTypes(), 0);
       below = node;
     }
     List<Expression> predicates = new ArrayList<>();
@@ -256,14 +256,6 @@ final class FragmentPlanner {
       return predicates.isEmpty() ? null : predicates.get(0);
     }
     return new Expression.Special(Expression.Form.AND, DataType.BOOLEAN, predicates);
-  }
-
-  private static List<Expression> identityProjections(List<DataType> types) {
-    List<Expression> columns = new ArrayList<>();
-    for (int i = 0; i < types.size(); i++) {
-      columns.add(new ColumnReference(i, types.get(i)));
-    }
-    return columns;
   }
 
   private PipelineBuilder planAggregate(Aggregate aggregate) {

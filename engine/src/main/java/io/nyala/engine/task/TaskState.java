@@ -6,19 +6,9 @@ package io.nyala.engine.task;
  */
 public enum TaskState {
   /** The task's operators and buffers have been created, but the task has not been started. */
-  CREATED(false),
-  RUNNING(false),
+  CREATED,
+  RUNNING,
   /** The task has produced all its rows. Some rows may still be in the task's output buffer. */
-  FINISHED(true),
-  FAILED(true);
-
-  private final boolean terminal;
-
-  TaskState(boolean terminal) {
-    this.terminal = terminal;
-  }
-
-  public boolean isTerminal() {
-    return terminal;
-  }
+  FINISHED,
+  FAILED
 }

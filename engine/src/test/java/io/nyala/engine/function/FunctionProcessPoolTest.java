@@ -15,6 +15,7 @@ import io.nyala.spi.function.UserFunctionCall;
 import io.nyala.spi.function.UserFunctionKind;
 import io.nyala.spi.function.UserFunctionWorkers.Evaluation;
 import io.nyala.spi.function.UserFunctionWorkers.Signature;
+import io.nyala.spi.security.Sha256;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
@@ -59,7 +60,7 @@ class FunctionProcessPoolTest {
   static void start() throws IOException {
     Path file = FunctionJar.build(directory);
     pool = pool(Duration.ofMinutes(10));
-    jar = pool.resolveWithDigest(file.toString());
+    jar = new FunctionResource(file.toString(), Sha256.hex(Files.readAllBytes(file)));
   }
 
   private static FunctionProcessPool pool(Duration timeout) throws IOException {

@@ -211,7 +211,15 @@ final class WindowOperatorTest {
       WindowFrame frame = new WindowFrame(false, rowsAway(ends[0]), rowsAway(ends[1]));
       WindowCall call =
           new WindowCall(
-              "sum", List.of(1), List.of(DataType.BIGINT), 0, false, true, frame, DataType.BIGINT);
+              "sum",
+              List.of(1),
+              List.of(DataType.BIGINT),
+              0,
+              false,
+              true,
+              frame,
+              DataType.BIGINT,
+              "");
       PlanNode.Window window = window(List.of(0), List.of(), call);
       OperatorAssert operator =
           assertOperator(context -> new WindowOperator(context, window), TYPES, rows);

@@ -13,7 +13,6 @@ import io.nyala.planner.parser.DefinitionStatement.CreateView;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.Macro;
 import io.nyala.planner.parser.MaterializedViewStatement.CreateMaterializedView;
-import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.parser.reader.StatementParser;
 import io.nyala.planner.physical.OptimizerContext;
@@ -25,10 +24,7 @@ import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.security.AccessAction;
-import io.nyala.spi.source.WriteSpec;
-import io.nyala.spi.type.DataType;
 import java.util.List;
 
 /**
@@ -138,22 +134,6 @@ public final class Planner {
   }
 
   /**
-   * Returns the distributed plan of an analysed INSERT or CREATE TABLE AS.
-   *
-   * @param write describes the target and the staging directory to write to; the columns of {@code
-   *     write} must match the output columns of {@code analysis}
-   */
-  public PlannedQuery planWrite(
-      Analysis analysis, WriteSpec write, PlannerContext context, OptimizerSettings settings) {
-    return PhysicalPlanner.planWrite(analysis.root(), write, optimizerContext(context, settings));
-  }
-
-  private static OptimizerContext optimizerContext(
-      PlannerContext context, OptimizerSettings settings) {
-    return new OptimizerContext(context.catalog(), context.constants(), settings);
-  }
-
-  /**
    * Checks the query of a new view with the privileges of the user who creates the view. Returns
    * the columns and the text to store.
    */
@@ -246,21 +226,5 @@ public final class Planner {
           analyzer.validateMacro(macro, context);
           return true;
         });
-  }
-
-  /**
-   * Evaluates a value in a PARTITION clause, such as the 7 in {@code PARTITION (day = 7)}, and
-   * converts the value to the partition column's type.
-   *
-   * @throws io.nyala.spi.error.NyalaException if the expression is not a constant or cannot be
-   *     converted to {@code type}
-   */
-  public Literal evaluateConstant(SqlExpression expression, DataType type) {
-    boolean needsDeepStack =
-        expression instanceof SqlExpression.Call || expression instanceof SqlExpression.Cast;
-    return needsDeepStack
-        ? DeepStackExecutor.call(
-            "nyala-constant", () -> analyzer.evaluateConstant(expression, type))
-        : analyzer.evaluateConstant(expression, type);
   }
 }

@@ -1,11 +1,11 @@
 package io.nyala.security;
 
 import io.nyala.spi.config.ConfigKey;
+import io.nyala.spi.security.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.util.HexFormat;
-import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -22,13 +22,8 @@ public final class KeyFingerprint {
 
   /** Returns the fingerprint of the key in a file; see {@link KeyFile#read} for the errors. */
   public static String of(ConfigKey<String> setting, Path file) {
-    try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(KeyFile.read(setting, file), ALGORITHM));
-      byte[] digest = mac.doFinal("Nyala key fingerprint".getBytes(StandardCharsets.US_ASCII));
-      return HexFormat.of().formatHex(digest, 0, LENGTH_BYTES);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("The Java runtime lacks " + ALGORITHM, e);
-    }
+    Key key = new SecretKeySpec(KeyFile.read(setting, file), ALGORITHM);
+    byte[] digest = Sha256.hmac(key, "Nyala key fingerprint".getBytes(StandardCharsets.US_ASCII));
+    return HexFormat.of().formatHex(digest, 0, LENGTH_BYTES);
   }
 }

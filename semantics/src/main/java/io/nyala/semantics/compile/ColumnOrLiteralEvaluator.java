@@ -1,9 +1,9 @@
 package io.nyala.semantics.compile;
 
-import io.nyala.semantics.vector.LazyRowViews;
 import io.nyala.semantics.vector.Literals;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.vector.LazyVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ record ColumnOrLiteralEvaluator(Expression expression) implements ExpressionEval
     if (column instanceof LazyVector lazy) {
       column = lazy.load();
     }
-    return rows == null ? column : LazyRowViews.select(column, rows);
+    return rows == null ? column : Selection.selectRowsLazily(column, rows);
   }
 
   @Override

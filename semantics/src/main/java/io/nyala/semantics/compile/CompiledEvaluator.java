@@ -10,6 +10,7 @@ import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.DictionaryVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LazyVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
@@ -288,10 +289,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     FlatVector entries = dictionary.dictionary();
     FlatVector[] results = projectionResultsByEntry;
     if (entries != cachedDictionary || results == null) {
-      int[] all = new int[entries.size()];
-      for (int i = 0; i < all.length; i++) {
-        all[i] = i;
-      }
+      int[] all = Selection.allPositions(entries.size());
       results = projectDictionaryEntries(entries, all);
       cachedDictionary = entries;
       projectionResultsByEntry = results;

@@ -2,11 +2,11 @@ package io.nyala.semantics.compile;
 
 import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.interpret.Interpreter;
-import io.nyala.semantics.vector.LazyRowViews;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.ErrorKind;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ final class ErrorOriginProcessor implements BatchProcessor {
     try {
       return delegate.project(batch, selected, count);
     } catch (NyalaException e) {
-      throw withOrigin(e, projections, LazyRowViews.select(batch, selected, count));
+      throw withOrigin(e, projections, Selection.selectRowsLazily(batch, selected, count));
     }
   }
 

@@ -2,9 +2,9 @@ package io.nyala.semantics.compile;
 
 import io.nyala.semantics.EvaluationContext;
 import io.nyala.semantics.interpret.Interpreter;
-import io.nyala.semantics.vector.LazyRowViews;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.expression.Expression;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 
@@ -22,7 +22,7 @@ final class InterpretedEvaluator implements ExpressionEvaluator {
 
   @Override
   public Vector project(VectorBatch batch, int[] rows, int count) {
-    return interpreter.evaluate(LazyRowViews.select(batch, rows, count));
+    return interpreter.evaluate(Selection.selectRowsLazily(batch, rows, count));
   }
 
   @Override

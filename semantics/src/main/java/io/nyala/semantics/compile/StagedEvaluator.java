@@ -1,11 +1,11 @@
 package io.nyala.semantics.compile;
 
 import io.nyala.semantics.EvaluationContext;
-import io.nyala.semantics.vector.LazyRowViews;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.ErrorKind;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class StagedEvaluator implements ExpressionEvaluator {
       columns[column] =
           count == batch.size()
               ? batch.column(column)
-              : LazyRowViews.select(batch.column(column), rows, count);
+              : Selection.selectRowsLazily(batch.column(column), rows, count);
     }
     for (int i = 0; i < inputColumnCount; i++) {
       if (columns[i] == null) {
@@ -72,7 +72,8 @@ final class StagedEvaluator implements ExpressionEvaluator {
   @Override
   public Vector project(VectorBatch batch, int[] rows, int count) {
     try {
-      return secondStage.project(withPartResults(batch, rows, count), allPositions(count), count);
+      return secondStage.project(
+          withPartResults(batch, rows, count), Selection.allPositions(count), count);
     } catch (NyalaException e) {
       rethrowUnlessInterpreterMaySucceed(e, count);
       return fallbackInterpreter.project(batch, rows, count);
@@ -86,7 +87,7 @@ final class StagedEvaluator implements ExpressionEvaluator {
     try {
       matches =
           secondStage.filter(
-              withPartResults(batch, rows, count), allPositions(count), count, found);
+              withPartResults(batch, rows, count), Selection.allPositions(count), count, found);
     } catch (NyalaException e) {
       rethrowUnlessInterpreterMaySucceed(e, count);
       return fallbackInterpreter.filter(batch, rows, count, selectedRows);
@@ -113,13 +114,5 @@ final class StagedEvaluator implements ExpressionEvaluator {
     if (!tooLarge && !causedByValue) {
       throw e;
     }
-  }
-
-  private static int[] allPositions(int count) {
-    int[] rows = new int[count];
-    for (int i = 0; i < count; i++) {
-      rows[i] = i;
-    }
-    return rows;
   }
 }

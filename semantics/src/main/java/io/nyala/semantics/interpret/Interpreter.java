@@ -10,7 +10,6 @@ import io.nyala.semantics.hash.LiteralSet;
 import io.nyala.semantics.nested.NestedCast;
 import io.nyala.semantics.value.BytesBuilder;
 import io.nyala.semantics.vector.FlatVectorBuilder;
-import io.nyala.semantics.vector.LazyRowViews;
 import io.nyala.semantics.vector.Literals;
 import io.nyala.semantics.vector.ValueSizeEstimates;
 import io.nyala.semantics.vector.VectorView;
@@ -20,6 +19,7 @@ import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.LazyVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.ArrayList;
@@ -216,11 +216,12 @@ public final class Interpreter {
     int size = batch.size();
     FlatVectorBuilder result = new FlatVectorBuilder(DataType.BOOLEAN, size);
     boolean[] sawNull = new boolean[size];
-    int[] undecidedRows = allRows(size);
+    int[] undecidedRows = Selection.allPositions(size);
     int count = size;
     for (Expression argument : arguments) {
       VectorView view =
-          VectorView.of(evaluate(argument, LazyRowViews.select(batch, undecidedRows, count)));
+          VectorView.of(
+              evaluate(argument, Selection.selectRowsLazily(batch, undecidedRows, count)));
       int nextCount = 0;
       int[] next = new int[count];
       for (int i = 0; i < count; i++) {
@@ -243,14 +244,6 @@ public final class Interpreter {
       }
     }
     return result.build();
-  }
-
-  private static int[] allRows(int size) {
-    int[] rows = new int[size];
-    for (int i = 0; i < size; i++) {
-      rows[i] = i;
-    }
-    return rows;
   }
 
   private static Vector evaluateNot(Vector input, int size) {
@@ -278,10 +271,10 @@ public final class Interpreter {
   private Vector evaluateCase(Expression.Special node, VectorBatch batch) {
     List<Expression> arguments = node.arguments();
     FlatVectorBuilder result = new FlatVectorBuilder(node.type(), batch.size());
-    int[] undecidedRows = allRows(batch.size());
+    int[] undecidedRows = Selection.allPositions(batch.size());
     int count = batch.size();
     for (int branch = 0; branch + 1 < arguments.size(); branch += 2) {
-      VectorBatch rows = LazyRowViews.select(batch, undecidedRows, count);
+      VectorBatch rows = Selection.selectRowsLazily(batch, undecidedRows, count);
       VectorView condition = VectorView.of(evaluate(arguments.get(branch), rows));
       int[] taken = new int[count];
       int[] remainingRows = new int[count];
@@ -305,7 +298,7 @@ public final class Interpreter {
   private void evaluateBranch(
       FlatVectorBuilder result, Expression value, VectorBatch batch, int[] rows, int count) {
     if (count > 0) {
-      Vector values = evaluate(value, LazyRowViews.select(batch, rows, count));
+      Vector values = evaluate(value, Selection.selectRowsLazily(batch, rows, count));
       // The values stay in memory until the other branches have been evaluated.
       trackIntermediateSize(values);
       VectorView view = VectorView.of(values);
@@ -317,10 +310,10 @@ public final class Interpreter {
 
   private Vector evaluateCoalesce(Expression.Special node, VectorBatch batch) {
     FlatVectorBuilder result = new FlatVectorBuilder(node.type(), batch.size());
-    int[] undecidedRows = allRows(batch.size());
+    int[] undecidedRows = Selection.allPositions(batch.size());
     int count = batch.size();
     for (Expression argument : node.arguments()) {
-      Vector values = evaluate(argument, LazyRowViews.select(batch, undecidedRows, count));
+      Vector values = evaluate(argument, Selection.selectRowsLazily(batch, undecidedRows, count));
       trackIntermediateSize(values);
       VectorView view = VectorView.of(values);
       int[] remainingRows = new int[count];

@@ -2,7 +2,6 @@ package io.nyala.semantics.nested;
 
 import io.nyala.semantics.function.ColumnCall;
 import io.nyala.semantics.vector.FlatVectorBuilder;
-import io.nyala.semantics.vector.LazyRowViews;
 import io.nyala.semantics.vector.ValueComparison;
 import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.type.DataType;
@@ -11,6 +10,7 @@ import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.PhysicalKind;
 import io.nyala.spi.vector.ArrayVector;
 import io.nyala.spi.vector.FlatVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import java.util.Arrays;
 
@@ -77,15 +77,8 @@ public final class AccessKernels {
     int[] ids = view.ids(size);
     return ids == null && values.size() == size
         ? values
-        : LazyRowViews.select(values, ids == null ? identityRowMapping(size) : ids, size);
-  }
-
-  private static int[] identityRowMapping(int size) {
-    int[] rows = new int[size];
-    for (int i = 0; i < size; i++) {
-      rows[i] = i;
-    }
-    return rows;
+        : Selection.selectRowsLazily(
+            values, ids == null ? Selection.allPositions(size) : ids, size);
   }
 
   /**
@@ -111,7 +104,8 @@ public final class AccessKernels {
     }
     VectorView values = nested.child(isMap ? 1 : 0);
     if (allFound) {
-      return LazyRowViews.select(nested.flat().children().get(isMap ? 1 : 0), found, found.length);
+      return Selection.selectRowsLazily(
+          nested.flat().children().get(isMap ? 1 : 0), found, found.length);
     }
     FlatVectorBuilder result = call.newResultBuilder();
     for (int row = 0; row < found.length; row++) {

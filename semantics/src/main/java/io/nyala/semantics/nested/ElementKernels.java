@@ -11,6 +11,7 @@ import io.nyala.spi.vector.ArrayVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.MapVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import java.util.ArrayList;
 import java.util.List;
@@ -404,8 +405,6 @@ public final class ElementKernels {
             ((MapVector) maps).lengths(),
             maps.children().get(child));
     int[] ids = view.ids(call.rowCount());
-    return ids == null
-        ? arrays
-        : io.nyala.semantics.vector.LazyRowViews.select(arrays, ids, call.rowCount());
+    return ids == null ? arrays : Selection.selectRowsLazily(arrays, ids, call.rowCount());
   }
 }

@@ -307,7 +307,7 @@ public final class Int128 {
     subtract(quotient);
   }
 
-  private static long unsignedMultiplyHigh(long a, long b) {
+  public static long unsignedMultiplyHigh(long a, long b) {
     return Math.multiplyHigh(a, b) + (a >> 63 & b) + (b >> 63 & a);
   }
 
@@ -360,14 +360,6 @@ public final class Int128 {
       lowPart = lowPart.add(BigInteger.ONE.shiftLeft(64));
     }
     return BigInteger.valueOf(high).shiftLeft(64).add(lowPart);
-  }
-
-  /** Returns the nearest double. */
-  public double toDouble() {
-    if (fitsLong()) {
-      return (double) low;
-    }
-    return toBigInteger().doubleValue();
   }
 
   @Override

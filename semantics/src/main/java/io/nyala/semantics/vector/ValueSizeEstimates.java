@@ -4,6 +4,7 @@ import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.ConstantVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.RangeVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,7 @@ public final class ValueSizeEstimates {
     for (Vector field : values.children()) {
       bytes +=
           estimateFieldBytes.applyAsLong(
-              ids == null ? field : LazyRowViews.select(field, ids, count));
+              ids == null ? field : Selection.selectRowsLazily(field, ids, count));
     }
     return bytes;
   }

@@ -58,7 +58,9 @@ final class ImportedDefinition {
         location,
         properties,
         List.of(),
-        TransactionalKeyword.NONE);
+        TransactionalKeyword.NONE,
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static List<ColumnDefinition> toColumnDefinitions(List<Column> columns) {

@@ -1,6 +1,7 @@
 package io.nyala.spi.expression;
 
 import io.nyala.spi.type.DataType;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,17 @@ public sealed interface Expression {
     @Override
     public List<Expression> children() {
       return List.of();
+    }
+
+    /**
+     * Returns references to consecutive columns of the given types, from column {@code first} on.
+     */
+    public static List<Expression> listOf(List<DataType> types, int first) {
+      List<Expression> columns = new ArrayList<>();
+      for (DataType type : types) {
+        columns.add(new ColumnReference(first + columns.size(), type));
+      }
+      return columns;
     }
   }
 

@@ -12,6 +12,7 @@ import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.MapVector;
 import io.nyala.spi.vector.RangeVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.StructVector;
 import io.nyala.spi.vector.TimestampVector;
 import io.nyala.spi.vector.Vector;
@@ -123,18 +124,8 @@ public final class WorkerColumnCodec {
   }
 
   private static void writeLongs(WireWriter out, long[] values, int @Nullable [] rows, int count) {
-    out.writeFixedWidth(selectValues(values, rows, count), count, 0, LONG_BYTES);
-  }
-
-  private static long[] selectValues(long[] values, int @Nullable [] rows, int count) {
-    if (rows == null) {
-      return values;
-    }
-    long[] selectedValues = new long[count];
-    for (int i = 0; i < count; i++) {
-      selectedValues[i] = values[rows[i]];
-    }
-    return selectedValues;
+    out.writeFixedWidth(
+        rows == null ? values : Selection.gather(values, rows, count), count, 0, LONG_BYTES);
   }
 
   private static void writeInts(WireWriter out, int[] values, int @Nullable [] rows, int count) {

@@ -30,21 +30,43 @@ public sealed interface PlanNode {
    */
   PlanNode withInputs(List<PlanNode> newInputs);
 
+  /** An operator without inputs. */
+  sealed interface Leaf extends PlanNode {
+    @Override
+    default List<PlanNode> inputs() {
+      return List.of();
+    }
+
+    @Override
+    default PlanNode withInputs(List<PlanNode> newInputs) {
+      return this;
+    }
+  }
+
+  /** An operator with one input. */
+  sealed interface Unary extends PlanNode {
+    PlanNode input();
+
+    @Override
+    default List<PlanNode> inputs() {
+      return List.of(input());
+    }
+  }
+
+  /** An operator that drops or reorders the rows of its input, and keeps their columns. */
+  sealed interface RowSelection extends Unary {
+    @Override
+    default List<DataType> outputTypes() {
+      return input().outputTypes();
+    }
+  }
+
   /**
    * Reads the splits that the scheduler assigns to this node. {@code decision} is the signed proof
    * that the scan is authorized. The executor runs the scan only if this proof is valid.
    */
   record TableScan(int id, String table, ScanSpec scanSpec, AccessDecision decision)
-      implements PlanNode {
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of();
-    }
-
-    @Override
-    public PlanNode withInputs(List<PlanNode> newInputs) {
-      return this;
-    }
+      implements Leaf {
 
     @Override
     public List<DataType> outputTypes() {
@@ -55,20 +77,10 @@ public sealed interface PlanNode {
   }
 
   /** Produces literal rows. */
-  record Values(int id, List<DataType> outputTypes, List<List<Literal>> rows) implements PlanNode {
+  record Values(int id, List<DataType> outputTypes, List<List<Literal>> rows) implements Leaf {
     public Values {
       outputTypes = List.copyOf(outputTypes);
       rows = rows.stream().map(List::copyOf).toList();
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of();
-    }
-
-    @Override
-    public PlanNode withInputs(List<PlanNode> newInputs) {
-      return this;
     }
   }
 
@@ -88,7 +100,7 @@ public sealed interface PlanNode {
       List<DataType> outputTypes,
       List<SortKey> mergeKeys,
       OptionalInt readerIndex)
-      implements PlanNode {
+      implements Leaf {
     /** Creates a node that is the only consumer of its source fragments. */
     public ExchangeSource(
         int id, List<Integer> fragments, List<DataType> outputTypes, List<SortKey> mergeKeys) {
@@ -100,45 +112,21 @@ public sealed interface PlanNode {
       outputTypes = List.copyOf(outputTypes);
       mergeKeys = List.copyOf(mergeKeys);
     }
-
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of();
-    }
-
-    @Override
-    public PlanNode withInputs(List<PlanNode> newInputs) {
-      return this;
-    }
   }
 
   /** Passes the rows for which the predicate is true. */
-  record Filter(int id, PlanNode input, Expression predicate) implements PlanNode {
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
-    }
+  record Filter(int id, PlanNode input, Expression predicate) implements RowSelection {
 
     @Override
     public PlanNode withInputs(List<PlanNode> newInputs) {
       return new Filter(id, newInputs.get(0), predicate);
     }
-
-    @Override
-    public List<DataType> outputTypes() {
-      return input.outputTypes();
-    }
   }
 
   /** Computes one output column per expression. */
-  record Project(int id, PlanNode input, List<Expression> expressions) implements PlanNode {
+  record Project(int id, PlanNode input, List<Expression> expressions) implements Unary {
     public Project {
       expressions = List.copyOf(expressions);
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
     }
 
     @Override
@@ -164,16 +152,11 @@ public sealed interface PlanNode {
       List<Integer> groupKeys,
       List<AggregateCall> calls,
       List<DataType> outputTypes)
-      implements PlanNode {
+      implements Unary {
     public Aggregate {
       groupKeys = List.copyOf(groupKeys);
       calls = List.copyOf(calls);
       outputTypes = List.copyOf(outputTypes);
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
     }
 
     @Override
@@ -261,46 +244,26 @@ public sealed interface PlanNode {
   }
 
   /** Sorts all input rows. */
-  record Sort(int id, PlanNode input, List<SortKey> keys) implements PlanNode {
+  record Sort(int id, PlanNode input, List<SortKey> keys) implements RowSelection {
     public Sort {
       keys = List.copyOf(keys);
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
     }
 
     @Override
     public PlanNode withInputs(List<PlanNode> newInputs) {
       return new Sort(id, newInputs.get(0), keys);
     }
-
-    @Override
-    public List<DataType> outputTypes() {
-      return input.outputTypes();
-    }
   }
 
   /** Returns the first {@code count} rows in sort order. */
-  record TopN(int id, PlanNode input, List<SortKey> keys, long count) implements PlanNode {
+  record TopN(int id, PlanNode input, List<SortKey> keys, long count) implements RowSelection {
     public TopN {
       keys = List.copyOf(keys);
     }
 
     @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
-    }
-
-    @Override
     public PlanNode withInputs(List<PlanNode> newInputs) {
       return new TopN(id, newInputs.get(0), keys, count);
-    }
-
-    @Override
-    public List<DataType> outputTypes() {
-      return input.outputTypes();
     }
   }
 
@@ -319,7 +282,7 @@ public sealed interface PlanNode {
       SortKey orderKey,
       int maxRank,
       boolean isDense)
-      implements PlanNode {
+      implements RowSelection {
     /** The largest {@code maxRank}. The cost of each kept row grows with that number. */
     public static final int MAX_RANK = 1000;
 
@@ -332,18 +295,8 @@ public sealed interface PlanNode {
     }
 
     @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
-    }
-
-    @Override
     public PlanNode withInputs(List<PlanNode> newInputs) {
       return new RankPrefilter(id, newInputs.get(0), partitionKeys, orderKey, maxRank, isDense);
-    }
-
-    @Override
-    public List<DataType> outputTypes() {
-      return input.outputTypes();
     }
   }
 
@@ -362,16 +315,11 @@ public sealed interface PlanNode {
       List<Integer> partitionKeys,
       List<SortKey> orderKeys,
       List<WindowCall> calls)
-      implements PlanNode {
+      implements Unary {
     public Window {
       partitionKeys = List.copyOf(partitionKeys);
       orderKeys = List.copyOf(orderKeys);
       calls = List.copyOf(calls);
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
     }
 
     @Override
@@ -398,11 +346,7 @@ public sealed interface PlanNode {
    */
   record Unnest(
       int id, PlanNode input, int column, boolean keepsRowsWithoutElements, boolean hasIndexColumn)
-      implements PlanNode {
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
-    }
+      implements Unary {
 
     @Override
     public PlanNode withInputs(List<PlanNode> newInputs) {
@@ -428,14 +372,9 @@ public sealed interface PlanNode {
    *
    * @param keys the grouping columns; if empty, all rows form one group
    */
-  record GroupedRows(int id, PlanNode input, List<Integer> keys) implements PlanNode {
+  record GroupedRows(int id, PlanNode input, List<Integer> keys) implements Unary {
     public GroupedRows {
       keys = List.copyOf(keys);
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
     }
 
     @Override
@@ -455,14 +394,9 @@ public sealed interface PlanNode {
    * Evaluates user-defined functions in worker processes. The output has the input columns, then
    * one column per call.
    */
-  record UserFunctions(int id, PlanNode input, List<UserFunctionCall> calls) implements PlanNode {
+  record UserFunctions(int id, PlanNode input, List<UserFunctionCall> calls) implements Unary {
     public UserFunctions {
       calls = List.copyOf(calls);
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
     }
 
     @Override
@@ -479,20 +413,11 @@ public sealed interface PlanNode {
   }
 
   /** Skips {@code offset} rows, then passes {@code count} rows. */
-  record Limit(int id, PlanNode input, long offset, long count) implements PlanNode {
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
-    }
+  record Limit(int id, PlanNode input, long offset, long count) implements RowSelection {
 
     @Override
     public PlanNode withInputs(List<PlanNode> newInputs) {
       return new Limit(id, newInputs.get(0), offset, count);
-    }
-
-    @Override
-    public List<DataType> outputTypes() {
-      return input.outputTypes();
     }
   }
 
@@ -514,11 +439,7 @@ public sealed interface PlanNode {
    * column that describes the written files and the statistics. The coordinator then commits these
    * files and statistics. {@link SinkReportCodec} defines the column's encoding.
    */
-  record TableWrite(int id, PlanNode input, WriteSpec writeSpec) implements PlanNode {
-    @Override
-    public List<PlanNode> inputs() {
-      return List.of(input);
-    }
+  record TableWrite(int id, PlanNode input, WriteSpec writeSpec) implements Unary {
 
     @Override
     public PlanNode withInputs(List<PlanNode> newInputs) {

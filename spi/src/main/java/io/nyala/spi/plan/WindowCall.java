@@ -36,14 +36,13 @@ public record WindowCall(
     argumentTypes = List.copyOf(argumentTypes);
   }
 
-  /** Creates a call from the user's own statement, as opposed to one from a view or policy. */
+  /** Creates a call without DISTINCT from the user's own statement. */
   public WindowCall(
       String function,
       List<Integer> arguments,
       List<DataType> argumentTypes,
       long offsetOrBucketCount,
       boolean ignoreNulls,
-      boolean distinct,
       WindowFrame frame,
       DataType type) {
     this(
@@ -52,21 +51,9 @@ public record WindowCall(
         argumentTypes,
         offsetOrBucketCount,
         ignoreNulls,
-        distinct,
+        false,
         frame,
         type,
         "");
-  }
-
-  /** Creates a call without DISTINCT. */
-  public WindowCall(
-      String function,
-      List<Integer> arguments,
-      List<DataType> argumentTypes,
-      long offsetOrBucketCount,
-      boolean ignoreNulls,
-      WindowFrame frame,
-      DataType type) {
-    this(function, arguments, argumentTypes, offsetOrBucketCount, ignoreNulls, false, frame, type);
   }
 }

@@ -1,9 +1,12 @@
 package io.nyala.spi.security;
 
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import javax.crypto.Mac;
 
 /** Computes SHA-256 digests. Hexadecimal digits are in lower case, and text is hashed as UTF-8. */
 public final class Sha256 {
@@ -23,5 +26,16 @@ public final class Sha256 {
 
   public static String hex(String text) {
     return hex(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Returns the HMAC-SHA256 of a message. */
+  public static byte[] hmac(Key key, byte[] message) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(key);
+      return mac.doFinal(message);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("The Java runtime lacks HmacSHA256", e);
+    }
   }
 }

@@ -33,17 +33,8 @@ public sealed interface DataType extends TypeProperties {
   SimpleType INTERVAL_YEAR_MONTH = new SimpleType(TypeKind.INTERVAL_YEAR_MONTH);
   SimpleType INTERVAL_DAY_TIME = new SimpleType(TypeKind.INTERVAL_DAY_TIME);
 
-  TypeKind kind();
-
   /** Returns the type as Hive prints it, for example {@code decimal(10,2)}. */
   String hiveName();
-
-  /**
-   * Returns the representation in which vectors store values of this type.
-   *
-   * @throws IllegalStateException for an {@link UnsupportedType}
-   */
-  PhysicalKind physical();
 
   /** A type without parameters. */
   record SimpleType(TypeKind kind) implements DataType {
@@ -61,26 +52,6 @@ public sealed interface DataType extends TypeProperties {
       return kind == TypeKind.TIMESTAMPLOCALTZ
           ? "timestamp with local time zone"
           : kind.name().toLowerCase(Locale.ROOT);
-    }
-
-    @Override
-    public PhysicalKind physical() {
-      return kind.physical();
-    }
-
-    @Override
-    public boolean isInteger() {
-      return kind.isInteger();
-    }
-
-    @Override
-    public boolean isNumeric() {
-      return kind.isInteger() || kind == TypeKind.FLOAT || kind == TypeKind.DOUBLE;
-    }
-
-    @Override
-    public boolean isCharacter() {
-      return kind == TypeKind.STRING;
     }
 
     @Override
@@ -118,11 +89,6 @@ public sealed interface DataType extends TypeProperties {
     }
 
     @Override
-    public boolean isNumeric() {
-      return true;
-    }
-
-    @Override
     public String toString() {
       return hiveName();
     }
@@ -147,16 +113,6 @@ public sealed interface DataType extends TypeProperties {
     @Override
     public String hiveName() {
       return "varchar(" + length + ")";
-    }
-
-    @Override
-    public PhysicalKind physical() {
-      return PhysicalKind.BYTES;
-    }
-
-    @Override
-    public boolean isCharacter() {
-      return true;
     }
 
     @Override
@@ -185,16 +141,6 @@ public sealed interface DataType extends TypeProperties {
     }
 
     @Override
-    public PhysicalKind physical() {
-      return PhysicalKind.BYTES;
-    }
-
-    @Override
-    public boolean isCharacter() {
-      return true;
-    }
-
-    @Override
     public String toString() {
       return hiveName();
     }
@@ -214,16 +160,6 @@ public sealed interface DataType extends TypeProperties {
     @Override
     public String hiveName() {
       return "array<" + element.hiveName() + ">";
-    }
-
-    @Override
-    public PhysicalKind physical() {
-      return PhysicalKind.ARRAY;
-    }
-
-    @Override
-    public boolean isNested() {
-      return true;
     }
 
     @Override
@@ -256,16 +192,6 @@ public sealed interface DataType extends TypeProperties {
     @Override
     public String hiveName() {
       return "map<" + key.hiveName() + "," + value.hiveName() + ">";
-    }
-
-    @Override
-    public PhysicalKind physical() {
-      return PhysicalKind.MAP;
-    }
-
-    @Override
-    public boolean isNested() {
-      return true;
     }
 
     @Override
@@ -342,16 +268,6 @@ public sealed interface DataType extends TypeProperties {
     }
 
     @Override
-    public PhysicalKind physical() {
-      return PhysicalKind.STRUCT;
-    }
-
-    @Override
-    public boolean isNested() {
-      return true;
-    }
-
-    @Override
     public List<DataType> children() {
       return fields.stream().map(Field::type).toList();
     }
@@ -390,16 +306,6 @@ public sealed interface DataType extends TypeProperties {
       return members.stream()
           .map(DataType::hiveName)
           .collect(Collectors.joining(",", "uniontype<", ">"));
-    }
-
-    @Override
-    public PhysicalKind physical() {
-      return PhysicalKind.STRUCT;
-    }
-
-    @Override
-    public boolean isNested() {
-      return true;
     }
 
     /** Returns the type of the tag, followed by the member types. */

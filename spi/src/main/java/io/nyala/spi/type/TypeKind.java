@@ -42,10 +42,23 @@ public enum TypeKind {
           PhysicalKind.LONG;
       case FLOAT, DOUBLE -> PhysicalKind.DOUBLE;
       case TIMESTAMP, TIMESTAMPLOCALTZ, INTERVAL_DAY_TIME -> PhysicalKind.TIMESTAMP;
-      case STRING, BINARY -> PhysicalKind.BYTES;
-      case DECIMAL, VARCHAR, CHAR, ARRAY, MAP, STRUCT, UNION, UNSUPPORTED ->
+      case STRING, VARCHAR, CHAR, BINARY -> PhysicalKind.BYTES;
+      case ARRAY -> PhysicalKind.ARRAY;
+      case MAP -> PhysicalKind.MAP;
+      case STRUCT, UNION -> PhysicalKind.STRUCT;
+      case DECIMAL, UNSUPPORTED ->
           throw new IllegalStateException(
               "The physical representation of " + this + " depends on the type's parameters");
+    };
+  }
+
+  /** Returns the largest value of an integer type; that of BIGINT for all other kinds. */
+  public long maxInteger() {
+    return switch (this) {
+      case TINYINT -> Byte.MAX_VALUE;
+      case SMALLINT -> Short.MAX_VALUE;
+      case INT -> Integer.MAX_VALUE;
+      default -> Long.MAX_VALUE;
     };
   }
 }

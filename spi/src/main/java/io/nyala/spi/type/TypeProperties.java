@@ -9,24 +9,41 @@ import java.util.List;
  * constants in turn need the implementing classes. Two threads could then wait for each other.
  */
 public sealed interface TypeProperties permits DataType {
+  TypeKind kind();
+
+  /**
+   * Returns the representation in which vectors store values of this type.
+   *
+   * @throws IllegalStateException for an {@link DataType.UnsupportedType}
+   */
+  default PhysicalKind physical() {
+    return kind().physical();
+  }
+
   /** Returns true for TINYINT, SMALLINT, INT and BIGINT. */
   default boolean isInteger() {
-    return false;
+    return kind().isInteger();
   }
 
   /** Returns true for the integer types, FLOAT, DOUBLE and DECIMAL. */
   default boolean isNumeric() {
-    return false;
+    return switch (kind()) {
+      case FLOAT, DOUBLE, DECIMAL -> true;
+      default -> isInteger();
+    };
   }
 
   /** Returns true for STRING, VARCHAR and CHAR. */
   default boolean isCharacter() {
-    return false;
+    return kind() == TypeKind.STRING || kind() == TypeKind.VARCHAR || kind() == TypeKind.CHAR;
   }
 
   /** Returns true for ARRAY, MAP, STRUCT and UNIONTYPE. */
   default boolean isNested() {
-    return false;
+    return switch (kind()) {
+      case ARRAY, MAP, STRUCT, UNION -> true;
+      default -> false;
+    };
   }
 
   /**

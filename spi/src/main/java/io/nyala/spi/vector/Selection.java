@@ -1,6 +1,7 @@
 package io.nyala.spi.vector;
 
 import java.util.Arrays;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -21,6 +22,13 @@ public final class Selection {
     }
   }
 
+  /** Returns a new array with the positions 0 to {@code count - 1}. */
+  public static int[] allPositions(int count) {
+    int[] positions = new int[count];
+    selectAll(positions, count);
+    return positions;
+  }
+
   /** Returns whether the first {@code count} elements are 0, 1, 2 and so on. */
   static boolean isEveryRow(int[] positions, int count) {
     for (int i = FIRST_POSITIONS.length; i < count; i++) {
@@ -34,12 +42,7 @@ public final class Selection {
 
   /** Returns the rows {@code positions[0…count-1]} of the batch. */
   public static VectorBatch rows(VectorBatch batch, int[] positions, int count) {
-    int[] selectedPositions = Arrays.copyOf(positions, count);
-    Vector[] columns = new Vector[batch.columnCount()];
-    for (int i = 0; i < columns.length; i++) {
-      columns[i] = rows(batch.column(i), selectedPositions);
-    }
-    return new VectorBatch(count, columns);
+    return selectInEachColumn(batch, positions, count, Selection::rows);
   }
 
   /**
@@ -47,16 +50,19 @@ public final class Selection {
    * reads it.
    */
   public static VectorBatch selectRowsLazily(VectorBatch batch, int[] positions, int count) {
-    int[] selectedPositions = Arrays.copyOf(positions, count);
-    Vector[] columns = new Vector[batch.columnCount()];
-    for (int i = 0; i < columns.length; i++) {
-      Vector column = batch.column(i);
-      columns[i] =
-          column instanceof LazyVector lazy && !lazy.isLoaded()
-              ? new LazyVector(count, lazy.kind(), () -> rows(lazy.load(), selectedPositions))
-              : rows(column, selectedPositions);
-    }
-    return new VectorBatch(count, columns);
+    return selectInEachColumn(batch, positions, count, Selection::selectRowsLazily);
+  }
+
+  /** Selects the rows {@code positions[0…count-1]} of a vector. A lazy vector is not loaded. */
+  public static Vector selectRowsLazily(Vector vector, int[] positions, int count) {
+    return selectRowsLazily(vector, Arrays.copyOf(positions, count));
+  }
+
+  /** Like {@link #rows(Vector, int[])}, but does not load a lazy vector. */
+  public static Vector selectRowsLazily(Vector vector, int[] positions) {
+    return vector instanceof LazyVector lazy && !lazy.isLoaded()
+        ? new LazyVector(positions.length, lazy.kind(), () -> rows(lazy.load(), positions))
+        : rows(vector, positions);
   }
 
   /**
@@ -71,22 +77,19 @@ public final class Selection {
    */
   public static VectorBatch selectRowsForFurtherFiltering(
       VectorBatch batch, int[] positions, int count) {
-    int[] selectedPositions = Arrays.copyOf(positions, count);
-    Vector[] columns = new Vector[batch.columnCount()];
-    for (int i = 0; i < columns.length; i++) {
-      Vector column = batch.column(i);
-      columns[i] =
-          column instanceof LazyVector lazy && !lazy.isLoaded()
-              ? new LazyVector(
-                  count,
-                  lazy.kind(),
-                  () -> rows(lazy.load(), selectedPositions),
-                  (rows, wantedCount) ->
-                      selectRowsWithPartialDecoding(
-                          lazy, originalPositions(selectedPositions, rows, wantedCount)))
-              : rows(column, selectedPositions);
-    }
-    return new VectorBatch(count, columns);
+    return selectInEachColumn(
+        batch,
+        positions,
+        count,
+        (column, selected) ->
+            column instanceof LazyVector lazy && !lazy.isLoaded()
+                ? new LazyVector(
+                    count,
+                    lazy.kind(),
+                    () -> rows(lazy.load(), selected),
+                    (rows, wantedCount) ->
+                        selectRowsWithPartialDecoding(lazy, gather(selected, rows, wantedCount)))
+                : rows(column, selected));
   }
 
   /**
@@ -97,25 +100,42 @@ public final class Selection {
    */
   public static VectorBatch selectRowsWithPartialDecoding(
       VectorBatch batch, int[] positions, int count) {
+    return selectInEachColumn(
+        batch,
+        positions,
+        count,
+        (column, selected) ->
+            column instanceof LazyVector lazy && !lazy.isLoaded()
+                ? new LazyVector(
+                    count, lazy.kind(), () -> selectRowsWithPartialDecoding(lazy, selected))
+                : rows(column, selected));
+  }
+
+  private static VectorBatch selectInEachColumn(
+      VectorBatch batch, int[] positions, int count, BiFunction<Vector, int[], Vector> select) {
     int[] selectedPositions = Arrays.copyOf(positions, count);
     Vector[] columns = new Vector[batch.columnCount()];
     for (int i = 0; i < columns.length; i++) {
-      Vector column = batch.column(i);
-      columns[i] =
-          column instanceof LazyVector lazy && !lazy.isLoaded()
-              ? new LazyVector(
-                  count, lazy.kind(), () -> selectRowsWithPartialDecoding(lazy, selectedPositions))
-              : rows(column, selectedPositions);
+      columns[i] = select.apply(batch.column(i), selectedPositions);
     }
     return new VectorBatch(count, columns);
   }
 
-  private static int[] originalPositions(int[] selected, int[] rows, int count) {
-    int[] positions = new int[count];
+  /** Returns a new array with the elements of {@code values} at {@code positions[0…count-1]}. */
+  public static int[] gather(int[] values, int[] positions, int count) {
+    int[] selected = new int[count];
     for (int i = 0; i < count; i++) {
-      positions[i] = selected[rows[i]];
+      selected[i] = values[positions[i]];
     }
-    return positions;
+    return selected;
+  }
+
+  public static long[] gather(long[] values, int[] positions, int count) {
+    long[] selected = new long[count];
+    for (int i = 0; i < count; i++) {
+      selected[i] = values[positions[i]];
+    }
+    return selected;
   }
 
   private static Vector selectRowsWithPartialDecoding(LazyVector lazy, int[] positions) {
@@ -132,11 +152,7 @@ public final class Selection {
       return new DictionaryVector(positions.length, flat, positions);
     }
     if (vector instanceof DictionaryVector dictionary) {
-      int[] ids = dictionary.ids();
-      int[] selected = new int[positions.length];
-      for (int i = 0; i < selected.length; i++) {
-        selected[i] = ids[positions[i]];
-      }
+      int[] selected = gather(dictionary.ids(), positions, positions.length);
       return new DictionaryVector(positions.length, dictionary.dictionary(), selected);
     }
     if (vector instanceof ConstantVector constant) {

@@ -45,11 +45,6 @@ public final class WireReader {
             + ". Check that all processes run the same version of Nyala.");
   }
 
-  /** Returns the number of bytes that have not been read. */
-  public int remaining() {
-    return in.remaining();
-  }
-
   /** Checks that enough bytes remain. Call this before an allocation of that size. */
   public void requireRemaining(long bytes) {
     if (bytes < 0 || bytes > in.remaining()) {

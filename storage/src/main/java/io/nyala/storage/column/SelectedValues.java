@@ -5,6 +5,7 @@ import io.nyala.spi.vector.Decimal128Vector;
 import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.TimestampVector;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public final class SelectedValues {
   public static FlatVector copyOf(FlatVector source, int[] positions, int count) {
     boolean[] nulls = gatherNulls(source, positions, count);
     if (source instanceof LongVector longs) {
-      return new LongVector(count, nulls, gather(longs.values(), positions, count));
+      return new LongVector(count, nulls, Selection.gather(longs.values(), positions, count));
     }
     if (source instanceof DoubleVector doubles) {
       double[] values = new double[count];
@@ -40,15 +41,15 @@ public final class SelectedValues {
       return new Decimal128Vector(
           count,
           nulls,
-          gather(wide.high(), positions, count),
-          gather(wide.low(), positions, count));
+          Selection.gather(wide.high(), positions, count),
+          Selection.gather(wide.low(), positions, count));
     }
     if (source instanceof TimestampVector times) {
       return new TimestampVector(
           count,
           nulls,
-          gather(times.seconds(), positions, count),
-          gather(times.nanos(), positions, count));
+          Selection.gather(times.seconds(), positions, count),
+          Selection.gather(times.nanos(), positions, count));
     }
     return gatherStrings((BytesVector) source, positions, count, nulls);
   }
@@ -67,25 +68,9 @@ public final class SelectedValues {
     return any ? nulls : null;
   }
 
-  private static long[] gather(long[] source, int[] positions, int count) {
-    long[] values = new long[count];
-    for (int i = 0; i < count; i++) {
-      values[i] = source[positions[i]];
-    }
-    return values;
-  }
-
-  private static int[] gather(int[] source, int[] positions, int count) {
-    int[] values = new int[count];
-    for (int i = 0; i < count; i++) {
-      values[i] = source[positions[i]];
-    }
-    return values;
-  }
-
   private static BytesVector gatherStrings(
       BytesVector source, int[] positions, int count, boolean @Nullable [] nulls) {
-    int[] lengths = gather(source.lengths(), positions, count);
+    int[] lengths = Selection.gather(source.lengths(), positions, count);
     long total = Arrays.stream(lengths).asLongStream().sum();
     BatchLimits.checkStringBytes(total);
     byte[] data = new byte[(int) total];

@@ -1,5 +1,7 @@
 package io.nyala.storage.format;
 
+import io.nyala.semantics.kernel.DecimalKernels;
+import io.nyala.semantics.value.Int128;
 import org.apache.hadoop.hive.common.type.HiveDecimal;
 import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
 
@@ -14,15 +16,6 @@ public final class Decimal128Converter {
    * largest power of ten that fits in a long.
    */
   private static final int MAX_DIGITS_PER_STEP = 18;
-
-  private static final long[] POWERS_OF_TEN = new long[MAX_DIGITS_PER_STEP + 1];
-
-  static {
-    POWERS_OF_TEN[0] = 1;
-    for (int i = 1; i < POWERS_OF_TEN.length; i++) {
-      POWERS_OF_TEN[i] = 10 * POWERS_OF_TEN[i - 1];
-    }
-  }
 
   private final long[] scratchLongs = new long[HiveDecimal.SCRATCH_LONGS_LEN];
   private final byte[] bytes = new byte[HiveDecimal.SCRATCH_BUFFER_LEN_BIG_INTEGER_BYTES];
@@ -42,18 +35,13 @@ public final class Decimal128Converter {
     int missingDigits = scale - value.scale();
     while (missingDigits > 0) {
       int step = Math.min(missingDigits, MAX_DIGITS_PER_STEP);
-      long factor = POWERS_OF_TEN[step];
-      top = top * factor + unsignedMultiplyHigh(bottom, factor);
+      long factor = DecimalKernels.powerOfTen(step);
+      top = top * factor + Int128.unsignedMultiplyHigh(bottom, factor);
       bottom *= factor;
       missingDigits -= step;
     }
     high[row] = top;
     low[row] = bottom;
-  }
-
-  /** Returns the high half of the product of an unsigned number and a positive factor. */
-  private static long unsignedMultiplyHigh(long unsigned, long factor) {
-    return Math.multiplyHigh(unsigned, factor) + ((unsigned >> 63) & factor);
   }
 
   /**

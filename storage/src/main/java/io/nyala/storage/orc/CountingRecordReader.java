@@ -9,19 +9,17 @@ import org.apache.orc.impl.RecordReaderImpl;
 
 /**
  * Extends the record reader of the ORC library (orc-core). Counts how many row groups the search
- * argument (ORC's pushed-down filter) selects, and how many it skips.
+ * argument (ORC's pushed-down filter) skips.
  */
-// The counters have no initializers. The super constructor already calls pickRowGroups, and
-// initializers would run afterwards and reset the counters.
+// The counter has no initializer. The super constructor already calls pickRowGroups, and
+// an initializer would run afterwards and reset the counter.
 @SuppressWarnings("InitializeInline")
 final class CountingRecordReader extends RecordReaderImpl {
-  private final int rowsPerGroup;
-  private long selectedGroups;
+
   private long skippedGroups;
 
   CountingRecordReader(ReaderImpl file, Reader.Options options) throws IOException {
     super(file, options);
-    this.rowsPerGroup = file.getRowIndexStride();
   }
 
   @Override
@@ -29,9 +27,7 @@ final class CountingRecordReader extends RecordReaderImpl {
     boolean[] groups = super.pickRowGroups();
     if (groups != null) {
       for (boolean group : groups) {
-        if (group) {
-          selectedGroups++;
-        } else {
+        if (!group) {
           skippedGroups++;
         }
       }
@@ -39,18 +35,9 @@ final class CountingRecordReader extends RecordReaderImpl {
     return groups;
   }
 
-  /** Returns the number of row groups that the search argument selected. */
-  long selectedGroups() {
-    return selectedGroups;
-  }
-
   /** Returns the number of row groups that the search argument skipped. */
   long skippedGroups() {
     return skippedGroups;
-  }
-
-  int rowsPerGroup() {
-    return rowsPerGroup;
   }
 
   /**

@@ -61,17 +61,17 @@ final class ParquetConversions {
       return null;
     }
     if (tableType.isInteger() && fileType.isInteger()) {
-      long max = maxValueOf(tableType);
-      return max >= maxValueOf(fileType)
+      long max = tableType.kind().maxInteger();
+      return max >= fileType.kind().maxInteger()
           ? UnaryOperator.identity()
           : vector -> narrowIntegers(vector, max);
     }
     if (tableType.isInteger() && fileType.physical() == PhysicalKind.DOUBLE) {
-      long max = maxValueOf(tableType);
+      long max = tableType.kind().maxInteger();
       return vector -> floatingPointToIntegers((DoubleVector) vector, max);
     }
     if (tableType.isInteger() && fileType instanceof DecimalType from) {
-      long max = maxValueOf(tableType);
+      long max = tableType.kind().maxInteger();
       return vector -> DecimalToIntegerConversion.convert(vector, from.scale(), max);
     }
     if (tableType.kind() == TypeKind.FLOAT && fileType.kind() == TypeKind.DOUBLE) {
@@ -122,15 +122,6 @@ final class ParquetConversions {
             new Expression.Cast(new Expression.ColumnReference(0, from), to),
             new EvaluationContext(Instant.EPOCH, ZoneOffset.UTC, "", 0));
     return vector -> (FlatVector) interpreter.evaluate(new VectorBatch(vector.size(), vector));
-  }
-
-  private static long maxValueOf(DataType integer) {
-    return switch (integer.kind()) {
-      case TINYINT -> Byte.MAX_VALUE;
-      case SMALLINT -> Short.MAX_VALUE;
-      case INT -> Integer.MAX_VALUE;
-      default -> Long.MAX_VALUE;
-    };
   }
 
   static boolean[] copyNulls(boolean @Nullable [] nulls, int size) {

@@ -1,5 +1,6 @@
 package io.nyala.storage.text;
 
+import io.nyala.semantics.kernel.DecimalKernels;
 import java.nio.charset.StandardCharsets;
 import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
 
@@ -18,15 +19,6 @@ final class TextNumbers {
 
   /** Any integer with at most this many digits fits in a long. */
   private static final int MAX_LONG_DIGITS = 18;
-
-  private static final long[] LONG_POWERS_OF_TEN = new long[19];
-
-  static {
-    LONG_POWERS_OF_TEN[0] = 1;
-    for (int i = 1; i < LONG_POWERS_OF_TEN.length; i++) {
-      LONG_POWERS_OF_TEN[i] = 10 * LONG_POWERS_OF_TEN[i - 1];
-    }
-  }
 
   private TextNumbers() {}
 
@@ -201,8 +193,8 @@ final class TextNumbers {
         && count > 0
         && fractionDigits <= scale
         && count + scale - fractionDigits <= MAX_LONG_DIGITS) {
-      long value = digits * LONG_POWERS_OF_TEN[scale - fractionDigits];
-      nulls[row] = value >= LONG_POWERS_OF_TEN[precision];
+      long value = digits * DecimalKernels.powerOfTen(scale - fractionDigits);
+      nulls[row] = value >= DecimalKernels.powerOfTen(precision);
       return negative ? -value : value;
     }
     if (!parseDecimal(data, start, length, precision, scale, scratch)) {

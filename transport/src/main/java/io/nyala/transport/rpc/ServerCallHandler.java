@@ -6,12 +6,12 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.FutureFailures;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.rpc.RpcCaller;
 import io.nyala.spi.rpc.RpcHandler;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -144,8 +144,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
     if (reply != null) {
       return new RpcFrame.Reply(request.callId(), reply);
     }
-    Throwable cause =
-        error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+    Throwable cause = FutureFailures.unwrap(error);
     if (cause instanceof NyalaException nyalaError) {
       return new RpcFrame.Failure(
           request.callId(),

@@ -80,9 +80,4 @@ public final class UnauthenticatedConnections {
   public synchronized void onAuthenticated(Channel channel) {
     addressesByConnection.remove(channel);
   }
-
-  /** Returns the number of unauthenticated connections. */
-  public synchronized int size() {
-    return addressesByConnection.size();
-  }
 }

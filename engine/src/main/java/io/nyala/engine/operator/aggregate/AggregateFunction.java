@@ -9,6 +9,7 @@ import io.nyala.spi.plan.AggregateCall;
 import io.nyala.spi.plan.PlanNode.AggregateStep;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.LongVector;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.ArrayList;
@@ -64,16 +65,16 @@ final class AggregateFunction {
     if (filterColumn >= 0) {
       int[] positions = new int[count];
       rows = findTrueRows(DecodedColumn.of(batch.column(filterColumn)), count, positions);
-      columns = select(columns, positions, rows);
-      rowGroups = select(rowGroups, positions, rows);
+      columns = DecodedColumn.select(columns, positions, rows);
+      rowGroups = Selection.gather(rowGroups, positions, rows);
     }
     if (distinctValues != null && rows > 0) {
       int[] positions = new int[rows];
       int before = rows;
       rows = findFirstOccurrences(distinctValues, columns, rowGroups, rows, positions);
       if (rows < before) {
-        columns = select(columns, positions, rows);
-        rowGroups = select(rowGroups, positions, rows);
+        columns = DecodedColumn.select(columns, positions, rows);
+        rowGroups = Selection.gather(rowGroups, positions, rows);
       }
     }
     if (rows > 0) {
@@ -123,22 +124,6 @@ final class AggregateFunction {
     keys[0] = DecodedColumn.of(new LongVector(count, null, groupKeys));
     System.arraycopy(columns, 0, keys, 1, columns.length);
     return DistinctRows.findFirstOccurrences(seen, keys, count, positions);
-  }
-
-  private static DecodedColumn[] select(DecodedColumn[] columns, int[] positions, int count) {
-    DecodedColumn[] selected = new DecodedColumn[columns.length];
-    for (int i = 0; i < columns.length; i++) {
-      selected[i] = columns[i].select(positions, count);
-    }
-    return selected;
-  }
-
-  private static int[] select(int[] groups, int[] positions, int count) {
-    int[] selected = new int[count];
-    for (int i = 0; i < count; i++) {
-      selected[i] = groups[positions[i]];
-    }
-    return selected;
   }
 
   /**

@@ -50,13 +50,7 @@ public final class FilterProjectOperator implements Operator {
   private int lastInputRowCount;
   private boolean finishing;
 
-  public FilterProjectOperator(OperatorContext context, FilterProjectProcessor processor) {
-    this(context, processor, RuntimeRowFilter.NONE);
-  }
-
   /**
-   * Creates an operator that also applies runtime filters.
-   *
    * @param runtimeRowFilter runtime filters of the scan directly below this operator
    */
   public FilterProjectOperator(

@@ -86,10 +86,7 @@ public final class InterpretedExpressions implements ProcessorFactory {
 
   private static VectorBatch applyRuntimeFilters(
       VectorBatch rows, RuntimeRowFilter runtimeRowFilter) {
-    int[] positions = new int[rows.size()];
-    for (int i = 0; i < positions.length; i++) {
-      positions[i] = i;
-    }
+    int[] positions = Selection.allPositions(rows.size());
     int count = runtimeRowFilter.retainMatching(rows, positions, positions.length);
     return count == positions.length ? rows : Selection.selectRowsLazily(rows, positions, count);
   }

@@ -161,21 +161,13 @@ public final class JoinBuildOperator extends SpillingOperator {
     if (keysSeen != null) {
       positionsToAdd = new int[rowCount];
       DecodedColumn[] selectedKeys =
-          positions == null ? keys : selectRows(keys, positions, rowCount);
+          positions == null ? keys : DecodedColumn.select(keys, positions, rowCount);
       added = DistinctRows.findFirstOccurrences(keysSeen, selectedKeys, rowCount, positionsToAdd);
       for (int i = 0; i < added && positions != null; i++) {
         positionsToAdd[i] = positions[positionsToAdd[i]];
       }
     }
     store.append(columns, positionsToAdd, added);
-  }
-
-  private static DecodedColumn[] selectRows(DecodedColumn[] columns, int[] positions, int count) {
-    DecodedColumn[] selected = new DecodedColumn[columns.length];
-    for (int i = 0; i < columns.length; i++) {
-      selected[i] = columns[i].select(positions, count);
-    }
-    return selected;
   }
 
   /**

@@ -4,6 +4,7 @@ import io.nyala.engine.operator.Operator;
 import io.nyala.engine.plan.AssignedSplit;
 import io.nyala.engine.plan.Locality;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.FutureFailures;
 import io.nyala.spi.error.NyalaException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -201,8 +201,7 @@ public final class SplitQueue {
 
   private synchronized void onRequestFailed(Throwable error) {
     pendingBorrowRequestCount--;
-    Throwable cause =
-        error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+    Throwable cause = FutureFailures.unwrap(error);
     failure =
         cause instanceof NyalaException known
             ? known

@@ -5,6 +5,7 @@ import io.nyala.engine.column.DecodedColumn;
 import io.nyala.engine.column.RowStore;
 import io.nyala.spi.plan.SortKey;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.vector.Selection;
 import java.util.Arrays;
 import java.util.List;
 
@@ -33,10 +34,7 @@ public final class RowOrder {
   /** Returns the row numbers of the store in sorted order. Equal rows keep their order. */
   public int[] sort(RowStore rows, CancellationToken cancellation) {
     int size = rows.size();
-    int[] order = new int[size];
-    for (int i = 0; i < size; i++) {
-      order[i] = i;
-    }
+    int[] order = Selection.allPositions(size);
     if (sortColumnIndexes.length > 0 && size > 1) {
       new RowSort(rows, this, order, cancellation).sort();
     }

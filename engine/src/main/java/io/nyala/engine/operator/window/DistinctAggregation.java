@@ -250,7 +250,7 @@ final class DistinctAggregation {
           positions[count++] = changedRow[change];
         }
         if (count == groups.length || change == changeCount) {
-          DecodedColumn[] selected = PartialResultBuilder.select(all, positions, count);
+          DecodedColumn[] selected = DecodedColumn.select(all, positions, count);
           partialResultBuilder.add(states, groups, count, changeCount + 1, selected, otherBytes);
           count = 0;
         }

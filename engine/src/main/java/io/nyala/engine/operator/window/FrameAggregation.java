@@ -136,7 +136,7 @@ final class FrameAggregation {
           groups[kept++] = groups[i];
         }
       }
-      arguments = PartialResultBuilder.select(arguments, positions, kept);
+      arguments = DecodedColumn.select(arguments, positions, kept);
     }
     partialResultBuilder.add(target, groups, kept, groupCount, arguments, heldBytes);
   }
@@ -324,7 +324,7 @@ final class FrameAggregation {
         int[] targets = targetPositionsByLevel.get(level).elements;
         int[] sources = nodesByLevel.get(level).elements;
         if (level == 0) {
-          DecodedColumn[] selected = PartialResultBuilder.select(arguments, sources, count);
+          DecodedColumn[] selected = DecodedColumn.select(arguments, sources, count);
           partialResultBuilder.add(result, targets, count, groups, selected, heldBytes);
         } else {
           partialResultBuilder.merge(

@@ -51,6 +51,6 @@ final class LagLeadFunction extends WindowFunction {
       boolean exists = target >= rows.partitionStart()[i] && target < rows.partitionEnd()[i];
       source[i] = exists ? rows.order()[(int) target] : RowValueResult.NO_SOURCE_ROW;
     }
-    return new RowValueResult(rows, column, type, source);
+    return new RowValueResult(rows, column, type, source, null, null);
   }
 }

@@ -91,7 +91,7 @@ final class PartialResultBuilder {
       DecodedColumn[] states,
       int[] positions,
       long otherBytes) {
-    DecodedColumn[] selected = select(states, positions, count);
+    DecodedColumn[] selected = DecodedColumn.select(states, positions, count);
     cancellation.check();
     memoryReserver.accept(
         otherBytes + target.heapBytes() + target.growthBytes(selected, groupCount, count));
@@ -110,14 +110,6 @@ final class PartialResultBuilder {
       columns[i] = DecodedColumn.of(state[i]);
     }
     return columns;
-  }
-
-  static DecodedColumn[] select(DecodedColumn[] columns, int[] positions, int count) {
-    DecodedColumn[] selected = new DecodedColumn[columns.length];
-    for (int i = 0; i < columns.length; i++) {
-      selected[i] = columns[i].select(positions, count);
-    }
-    return selected;
   }
 
   static long bytes(DecodedColumn[] columns) {

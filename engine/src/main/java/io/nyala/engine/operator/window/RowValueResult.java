@@ -33,16 +33,6 @@ final class RowValueResult implements WindowResult {
   private final @Nullable Vector spilledRowValue;
 
   /**
-   * Creates a result whose source rows are all in memory.
-   *
-   * @param sourceRows for each position, the index of its source row in {@code rows.rows()}, or
-   *     {@link #NO_SOURCE_ROW}
-   */
-  RowValueResult(SortedRows rows, int column, DataType type, int[] sourceRows) {
-    this(rows, column, type, sourceRows, null, null);
-  }
-
-  /**
    * Creates a result that can also use values of rows outside of memory.
    *
    * @param sourceRows for each position, the index of its source row in {@code rows.rows()}, or one

@@ -5,6 +5,7 @@ import io.nyala.engine.column.DecodedColumn;
 import io.nyala.engine.column.RowStore;
 import io.nyala.spi.plan.SortKey;
 import io.nyala.spi.type.PhysicalKind;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.Vector;
 import java.util.Arrays;
 import java.util.List;
@@ -51,10 +52,7 @@ record SortedRows(
       List<Integer> partitionKeys,
       List<SortKey> orderKeys,
       PartitionContext partitionContext) {
-    int[] order = new int[size];
-    for (int i = 0; i < size; i++) {
-      order[i] = i;
-    }
+    int[] order = Selection.allPositions(size);
     boolean[] changes = new boolean[size];
     partitionKeys.forEach(key -> rows.column(key).markChanges(size, changes));
     int[] partitionStart = startsFromChanges(changes);

@@ -2,8 +2,7 @@ package io.nyala.engine.operator.write;
 
 import io.nyala.engine.operator.Operator;
 import io.nyala.engine.operator.OperatorContext;
-import io.nyala.spi.error.ErrorCode;
-import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.error.FutureFailures;
 import io.nyala.spi.plan.SinkReportCodec;
 import io.nyala.spi.source.BatchSink;
 import io.nyala.spi.source.SinkReport;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,15 +126,7 @@ public final class TableWriteOperator implements Operator {
   }
 
   private static <T> T joinOrThrow(CompletableFuture<T> future) {
-    try {
-      return future.join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof NyalaException failure) {
-        throw new NyalaException(failure.code(), String.valueOf(failure.getMessage()), failure);
-      }
-      throw new NyalaException(
-          ErrorCode.INTERNAL_ERROR, "Writing the table's files failed. See the executor's log.", e);
-    }
+    return FutureFailures.join(future, "Writing the table's files failed. See the executor's log.");
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.engine.operator.Operator;
+import io.nyala.engine.runtimefilter.RuntimeRowFilter;
 import io.nyala.engine.testing.Contexts;
 import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.semantics.vector.Literals;
@@ -54,7 +55,8 @@ class FilterProjectOperatorTest {
             throw new NyalaException(ErrorCode.BATCH_TOO_LARGE, "The strings are too long");
           }
           return result;
-        });
+        },
+        RuntimeRowFilter.NONE);
   }
 
   @Test

@@ -134,7 +134,9 @@ final class MaterializedViewAnalyzer {
             create.location(),
             definition.properties(),
             List.of(),
-            TransactionalKeyword.NONE);
+            TransactionalKeyword.NONE,
+            Optional.empty(),
+            Optional.empty());
     return new CreateTableAsSelect(table, create.partitionColumns(), definition.query());
   }
 

@@ -23,7 +23,6 @@ import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.Macro;
 import io.nyala.planner.parser.MaterializedViewStatement.CreateMaterializedView;
 import io.nyala.planner.parser.RowChange;
-import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.parser.reader.StatementParser;
 import io.nyala.semantics.function.FunctionRegistry;
@@ -34,7 +33,6 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.ErrorKind;
 import io.nyala.spi.error.NyalaException;
-import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
@@ -509,10 +507,5 @@ public final class StatementAnalyzer {
   public void validateMacro(Macro macro, PlannerContext context) {
     new MacroExpander(createAnalysisContext(context, AccessTracker.create(context)))
         .validate(macro);
-  }
-
-  /** See {@link io.nyala.planner.Planner#evaluateConstant}. */
-  public Literal evaluateConstant(SqlExpression expression, DataType type) {
-    return partitionValueEvaluator.evaluate(expression, type);
   }
 }

@@ -1,6 +1,7 @@
 package io.nyala.planner.explain;
 
 import io.nyala.planner.logical.DistributeAndSort;
+import io.nyala.planner.logical.NyalaWindowFunction;
 import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.logical.Unnest;
 import io.nyala.planner.logical.UserFunctionCalls;
@@ -25,7 +26,6 @@ import org.apache.calcite.rel.core.Values;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.rex.RexShuttle;
 
 /**
  * Prints the optimised relational tree: one line per node, with the estimated number of rows. A
@@ -201,13 +201,11 @@ public final class LogicalPlanPrinter {
     List<String> fields = input.getRowType().getFieldNames();
     List<String> functions = new ArrayList<>();
     RexNode withoutOver =
-        rex.accept(
-            new RexShuttle() {
-              @Override
-              public RexNode visitOver(RexOver over) {
-                functions.add(printWindowCall(rel, over, input));
-                return new RexInputRef(fields.size() + functions.size() - 1, over.getType());
-              }
+        NyalaWindowFunction.replaceCalls(
+            rex,
+            over -> {
+              functions.add(printWindowCall(rel, over, input));
+              return new RexInputRef(fields.size() + functions.size() - 1, over.getType());
             });
     return ExpressionPrinter.print(
         new RexTranslator(rel.getCluster().getRexBuilder()).translate(withoutOver),

@@ -7,6 +7,7 @@ import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.util.ImmutableBitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates aggregate nodes. Calcite's {@code RelBuilder} is not used, because it queries Calcite's
@@ -38,7 +39,7 @@ public final class AggregateBuilder {
       SqlAggFunction function,
       boolean distinct,
       List<Integer> arguments,
-      String name) {
+      @Nullable String name) {
     return AggregateCall.create(
         function,
         distinct,
@@ -53,5 +54,11 @@ public final class AggregateBuilder {
         input,
         null,
         name);
+  }
+
+  /** Creates a call without DISTINCT whose result type assumes that no group is empty. */
+  public static AggregateCall createGroupedCall(
+      SqlAggFunction function, List<Integer> arguments, RelNode input, String name) {
+    return createCall(input, 1, function, false, arguments, name);
   }
 }

@@ -3,6 +3,10 @@ package io.nyala.planner.logical;
 import io.nyala.spi.type.DataType;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexOver;
+import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlKind;
@@ -41,5 +45,16 @@ public final class NyalaWindowFunction extends SqlAggFunction {
   @Override
   public int hashCode() {
     return Objects.hash(getName(), returnType);
+  }
+
+  /** Replaces each outermost window call of an expression by the function's result for the call. */
+  public static RexNode replaceCalls(RexNode expression, Function<RexOver, RexNode> replacement) {
+    return expression.accept(
+        new RexShuttle() {
+          @Override
+          public RexNode visitOver(RexOver over) {
+            return replacement.apply(over);
+          }
+        });
   }
 }

@@ -122,41 +122,6 @@ public sealed interface DefinitionStatement extends Statement {
       partitionColumns = List.copyOf(partitionColumns);
       properties = Map.copyOf(properties);
     }
-
-    /** Creates the statement for a table without STORED BY. */
-    public CreateTable(
-        QualifiedName name,
-        boolean temporary,
-        boolean external,
-        boolean ifNotExists,
-        List<ColumnDefinition> columns,
-        List<ColumnDefinition> partitionColumns,
-        Optional<BucketDefinition> buckets,
-        Optional<AlterStatement.SetSkew> skew,
-        StorageClause storage,
-        Optional<String> comment,
-        Optional<String> location,
-        Map<String, String> properties,
-        List<TableConstraint> constraints,
-        TransactionalKeyword transactionalKeyword) {
-      this(
-          name,
-          temporary,
-          external,
-          ifNotExists,
-          columns,
-          partitionColumns,
-          buckets,
-          skew,
-          storage,
-          comment,
-          location,
-          properties,
-          constraints,
-          transactionalKeyword,
-          Optional.empty(),
-          Optional.empty());
-    }
   }
 
   /** The kinds of constraints that a table can declare. */
@@ -288,29 +253,6 @@ public sealed interface DefinitionStatement extends Statement {
       int queryStart,
       List<Identifier> partitionColumns)
       implements DefinitionStatement {
-    /** Creates the statement for a view without PARTITIONED ON. */
-    public CreateView(
-        QualifiedName name,
-        boolean orReplace,
-        boolean ifNotExists,
-        List<ViewColumn> columns,
-        Optional<String> comment,
-        Map<String, String> properties,
-        Query query,
-        String queryText,
-        int queryStart) {
-      this(
-          name,
-          orReplace,
-          ifNotExists,
-          columns,
-          comment,
-          properties,
-          query,
-          queryText,
-          queryStart,
-          List.of());
-    }
 
     public CreateView {
       partitionColumns = List.copyOf(partitionColumns);

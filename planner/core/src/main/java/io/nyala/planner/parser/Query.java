@@ -211,11 +211,6 @@ public record Query(
         Optional<VersionSelector> version,
         Optional<Identifier> alias)
         implements Relation {
-      /** Creates a reference to the current version of the table. */
-      public TableReference(
-          QualifiedName name, Optional<Sample> sample, Optional<Identifier> alias) {
-        this(name, sample, Optional.empty(), alias);
-      }
 
       @Override
       public Location location() {

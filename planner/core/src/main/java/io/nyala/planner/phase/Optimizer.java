@@ -110,10 +110,6 @@ public final class Optimizer {
         || disabledPhases.contains(phase.name().replace("-again", ""));
   }
 
-  public List<Phase> phases() {
-    return phases;
-  }
-
   /**
    * Returns the optimised tree. Its fields have the same types as those of {@code rel}, except that
    * nullability can differ. The inner tree of a protected scan is never rewritten to use

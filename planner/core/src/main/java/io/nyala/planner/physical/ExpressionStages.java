@@ -9,7 +9,6 @@ import io.nyala.spi.expression.Expression.Call;
 import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.expression.Expression.Special;
 import io.nyala.spi.plan.PlanNode;
-import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +65,7 @@ final class ExpressionStages {
     }
     recordExplainDetail(filter, staged.input(), 0);
     return new PlanNode.Project(
-        fragments.allocateNodeId(), filter, columnReferences(input.outputTypes()));
+        fragments.allocateNodeId(), filter, ColumnReference.listOf(input.outputTypes(), 0));
   }
 
   /**
@@ -92,21 +91,13 @@ final class ExpressionStages {
     List<Expression> remainder = expressions.stream().map(splitter::split).toList();
     PlanNode stageInput = input;
     for (List<Expression> parts : splitter.partsByStage) {
-      List<Expression> stageColumns = columnReferences(stageInput.outputTypes());
+      List<Expression> stageColumns = ColumnReference.listOf(stageInput.outputTypes(), 0);
       stageColumns.addAll(parts);
       PlanNode stage = new PlanNode.Project(fragments.allocateNodeId(), stageInput, stageColumns);
       recordExplainDetail(stage, stageInput, parts.size());
       stageInput = stage;
     }
     return new StagedExpressions(stageInput, remainder);
-  }
-
-  private static List<Expression> columnReferences(List<DataType> types) {
-    List<Expression> columns = new ArrayList<>();
-    for (int i = 0; i < types.size(); i++) {
-      columns.add(new ColumnReference(i, types.get(i)));
-    }
-    return columns;
   }
 
   private void recordExplainDetail(PlanNode node, PlanNode stageInput, int parts) {

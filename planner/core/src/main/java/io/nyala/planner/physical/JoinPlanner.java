@@ -188,7 +188,7 @@ final class JoinPlanner {
     if (computed.isEmpty()) {
       return new Side(input, fields, columns);
     }
-    List<Expression> expressions = columnReferences(input.types(), 0);
+    List<Expression> expressions = ColumnReference.listOf(input.types(), 0);
     expressions.addAll(computed);
     PlanNode node = new ExpressionStages(fragments).createProject(input.node(), expressions);
     List<String> names = new ArrayList<>(rel.getRowType().getFieldNames());
@@ -197,14 +197,6 @@ final class JoinPlanner {
     }
     fragments.recordDetail(node, new NodeDetail(names, input.estimate().rows(), List.of()));
     return new Side(input.withNode(node, input.estimate()), fields, columns);
-  }
-
-  private static List<Expression> columnReferences(List<DataType> types, int first) {
-    List<Expression> expressions = new ArrayList<>();
-    for (int i = 0; i < types.size(); i++) {
-      expressions.add(new ColumnReference(first + i, types.get(i)));
-    }
-    return expressions;
   }
 
   private boolean shouldSwapInputs(

@@ -5,6 +5,7 @@ import io.nyala.planner.fragment.NodeDetail;
 import io.nyala.planner.fragment.PhysicalRel;
 import io.nyala.planner.logical.IndexedList;
 import io.nyala.planner.logical.NyalaAggregate;
+import io.nyala.planner.logical.NyalaWindowFunction;
 import io.nyala.planner.logical.RelTypes;
 import io.nyala.planner.stats.RelEstimate;
 import io.nyala.planner.translate.LiteralTranslator;
@@ -109,13 +110,8 @@ final class WindowPlanner {
     List<RexNode> expressions = new ArrayList<>();
     for (RexNode expression : project.getProjects()) {
       expressions.add(
-          expression.accept(
-              new RexShuttle() {
-                @Override
-                public RexNode visitOver(RexOver over) {
-                  return new RexInputRef(resultColumnsByCall.get(over), over.getType());
-                }
-              }));
+          NyalaWindowFunction.replaceCalls(
+              expression, over -> new RexInputRef(resultColumnsByCall.get(over), over.getType())));
     }
     return planner.planProjection(current, expressions, project.getRowType(), estimate);
   }

@@ -15,7 +15,6 @@ import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -266,12 +265,6 @@ final class JoinPredicates {
    * has the type of {@code key}.
    */
   private static RexNode replaceColumn(RexNode predicate, int column, RexInputRef key) {
-    return predicate.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitInputRef(RexInputRef reference) {
-            return new RexInputRef(column, key.getType());
-          }
-        });
+    return RelNodes.replaceFields(predicate, reference -> new RexInputRef(column, key.getType()));
   }
 }

@@ -20,7 +20,6 @@ import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
@@ -83,13 +82,8 @@ final class JoinScanConditions {
       return Stream.empty();
     }
     RexNode forNulls =
-        condition.accept(
-            new RexShuttle() {
-              @Override
-              public RexNode visitInputRef(RexInputRef reference) {
-                return builder.makeNullLiteral(reference.getType());
-              }
-            });
+        RelNodes.replaceFields(
+            condition, reference -> builder.makeNullLiteral(reference.getType()));
     return Stream.of(builder.makeCall(SqlStdOperatorTable.OR, condition, forNulls));
   }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.plan.Contexts;
 import org.apache.calcite.rel.RelNode;
@@ -188,22 +189,24 @@ public final class RelNodes {
 
   /** Replaces each field reference by the expression at that position in {@code replacements}. */
   public static RexNode substitute(RexNode rex, List<? extends RexNode> replacements) {
-    return rex.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitInputRef(RexInputRef reference) {
-            return replacements.get(reference.getIndex());
-          }
-        });
+    return replaceFields(rex, reference -> replacements.get(reference.getIndex()));
   }
 
   /** Replaces the index i of each field reference by {@code newIndex(i)}. */
   public static RexNode remapFields(RexNode rex, java.util.function.IntUnaryOperator newIndex) {
+    return replaceFields(
+        rex,
+        reference ->
+            new RexInputRef(newIndex.applyAsInt(reference.getIndex()), reference.getType()));
+  }
+
+  /** Replaces each field reference by the expression that the function returns for it. */
+  static RexNode replaceFields(RexNode rex, Function<RexInputRef, RexNode> replacement) {
     return rex.accept(
         new RexShuttle() {
           @Override
           public RexNode visitInputRef(RexInputRef reference) {
-            return new RexInputRef(newIndex.applyAsInt(reference.getIndex()), reference.getType());
+            return replacement.apply(reference);
           }
         });
   }

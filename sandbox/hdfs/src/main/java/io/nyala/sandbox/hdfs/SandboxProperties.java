@@ -33,11 +33,6 @@ final class SandboxProperties {
     }
   }
 
-  /** Returns the configuration directory that contains {@code sandbox.properties}. */
-  Path directory() {
-    return directory;
-  }
-
   String get(String key) {
     String value = properties.getProperty(key);
     if (value == null || value.isBlank()) {

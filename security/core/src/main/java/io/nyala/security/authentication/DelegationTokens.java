@@ -6,13 +6,11 @@ import io.nyala.spi.security.Sha256;
 import io.nyala.spi.security.UserIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.OptionalLong;
-import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import org.apache.hadoop.io.Text;
 import org.apache.hadoop.security.token.Token;
@@ -28,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DelegationTokens {
   private static final Logger LOG = LoggerFactory.getLogger(DelegationTokens.class);
-  private static final String MAC_ALGORITHM = "HmacSHA256";
 
   /** The service name under which Hive's drivers look for the token among a job's credentials. */
   private static final Text TOKEN_SERVICE_NAME = new Text("hiveserver2ClientToken");
@@ -123,7 +120,8 @@ public final class DelegationTokens {
         owner.user(),
         renewer);
     try {
-      return new Token<>(bytes, computeMac(bytes), TokenIdentifier.KIND, TOKEN_SERVICE_NAME)
+      return new Token<>(
+              bytes, Sha256.hmac(macKey, bytes), TokenIdentifier.KIND, TOKEN_SERVICE_NAME)
           .encodeToUrlString();
     } catch (IOException e) {
       throw new NyalaException(
@@ -200,7 +198,7 @@ public final class DelegationTokens {
    */
   public byte[] secretOf(byte[] identifier) {
     parseAndRequireUnexpired(identifier);
-    return computeMac(identifier);
+    return Sha256.hmac(macKey, identifier);
   }
 
   /**
@@ -214,7 +212,7 @@ public final class DelegationTokens {
     } catch (IOException | RuntimeException e) {
       throw invalidTokenError();
     }
-    if (!MessageDigest.isEqual(token.getPassword(), computeMac(token.getIdentifier()))) {
+    if (!MessageDigest.isEqual(token.getPassword(), Sha256.hmac(macKey, token.getIdentifier()))) {
       throw invalidTokenError();
     }
     return token.getIdentifier();
@@ -252,15 +250,5 @@ public final class DelegationTokens {
 
   private static String ownerId(String user) {
     return Sha256.hex(user.getBytes(StandardCharsets.UTF_8)).substring(0, 16);
-  }
-
-  private byte[] computeMac(byte[] identifier) {
-    try {
-      Mac mac = Mac.getInstance(MAC_ALGORITHM);
-      mac.init(macKey);
-      return mac.doFinal(identifier);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("The Java runtime lacks " + MAC_ALGORITHM, e);
-    }
   }
 }

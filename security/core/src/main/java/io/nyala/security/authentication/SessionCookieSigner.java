@@ -1,8 +1,8 @@
 package io.nyala.security.authentication;
 
 import io.nyala.security.identity.AuthenticatedName;
+import io.nyala.spi.security.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Optional;
-import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -90,13 +89,7 @@ public final class SessionCookieSigner {
   }
 
   private byte[] computeMac(String content) {
-    try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(key);
-      return mac.doFinal(content.getBytes(StandardCharsets.UTF_8));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("The Java runtime lacks " + ALGORITHM, e);
-    }
+    return Sha256.hmac(key, content.getBytes(StandardCharsets.UTF_8));
   }
 
   private static String encode(byte[] bytes) {

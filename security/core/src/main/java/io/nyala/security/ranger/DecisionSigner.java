@@ -4,17 +4,16 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.security.DecisionVerifier;
+import io.nyala.spi.security.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
-import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -60,13 +59,13 @@ public final class DecisionSigner implements DecisionVerifier {
         lostHours <= 0
             ? unsigned
             : unsigned.withExpiry(unsigned.expiresAtMillis() + TimeUnit.HOURS.toMillis(lostHours));
-    return decision.withMac(HexFormat.of().formatHex(computeMac(encode(decision))));
+    return decision.withMac(HexFormat.of().formatHex(Sha256.hmac(key, encode(decision))));
   }
 
   /** Signs a stored record. The prefix keeps the signed bytes apart from those of any decision. */
   public String signRecord(String text) {
     return HexFormat.of()
-        .formatHex(computeMac(("record " + text).getBytes(StandardCharsets.UTF_8)));
+        .formatHex(Sha256.hmac(key, ("record " + text).getBytes(StandardCharsets.UTF_8)));
   }
 
   @Override
@@ -85,7 +84,7 @@ public final class DecisionSigner implements DecisionVerifier {
   private boolean hasValidMac(AccessDecision decision) {
     try {
       return MessageDigest.isEqual(
-          HexFormat.of().parseHex(decision.mac()), computeMac(encode(decision)));
+          HexFormat.of().parseHex(decision.mac()), Sha256.hmac(key, encode(decision)));
     } catch (IllegalArgumentException notHex) {
       return false;
     }
@@ -95,16 +94,6 @@ public final class DecisionSigner implements DecisionVerifier {
     return new NyalaException(
         ErrorCode.INVALID_DECISION,
         "The access decision for table " + decision.table() + " " + problem + ".");
-  }
-
-  private byte[] computeMac(byte[] message) {
-    try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(key);
-      return mac.doFinal(message);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("The Java runtime lacks " + ALGORITHM, e);
-    }
   }
 
   private static byte[] encode(AccessDecision decision) {

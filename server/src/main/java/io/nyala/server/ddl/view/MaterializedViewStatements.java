@@ -75,7 +75,9 @@ public record MaterializedViewStatements(
             create.location(),
             properties,
             List.of(),
-            TransactionalKeyword.NONE),
+            TransactionalKeyword.NONE,
+            Optional.empty(),
+            Optional.empty()),
         analysis.definition().columns().subList(0, dataColumnCount),
         analysis
             .definition()

@@ -3,6 +3,8 @@ package io.nyala.storage.orc.stream;
 import static io.nyala.storage.orc.stream.IntegerRunDecoder.CONTINUATION_BITS;
 import static io.nyala.storage.orc.stream.IntegerRunDecoder.joinSevenBitGroups;
 
+import io.nyala.semantics.kernel.DecimalKernels;
+import io.nyala.semantics.value.Int128;
 import io.nyala.spi.vector.Decimal128Vector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
@@ -21,15 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class DecimalDecoder implements ValueDecoder {
   private static final int MAX_LONG_DIGITS = 18;
   private static final int MAX_VARINT_BYTES = 19;
-
-  private static final long[] POWERS_OF_TEN = new long[MAX_LONG_DIGITS + 1];
-
-  static {
-    POWERS_OF_TEN[0] = 1;
-    for (int i = 1; i < POWERS_OF_TEN.length; i++) {
-      POWERS_OF_TEN[i] = 10 * POWERS_OF_TEN[i - 1];
-    }
-  }
 
   private final ByteWindow window;
   private final IntegerRunDecoder scaleDecoder;
@@ -150,7 +143,7 @@ final class DecimalDecoder implements ValueDecoder {
     }
     return missingDigits > MAX_LONG_DIGITS
         ? requireZero(value)
-        : value * POWERS_OF_TEN[missingDigits];
+        : value * DecimalKernels.powerOfTen(missingDigits);
   }
 
   private long readVarint() {
@@ -309,8 +302,8 @@ final class DecimalDecoder implements ValueDecoder {
       }
       while (missingDigits > 0) {
         int step = Math.min(missingDigits, MAX_LONG_DIGITS);
-        long factor = POWERS_OF_TEN[step];
-        high[i] = high[i] * factor + unsignedMultiplyHigh(low[i], factor);
+        long factor = DecimalKernels.powerOfTen(step);
+        high[i] = high[i] * factor + Int128.unsignedMultiplyHigh(low[i], factor);
         low[i] *= factor;
         missingDigits -= step;
       }
@@ -350,11 +343,6 @@ final class DecimalDecoder implements ValueDecoder {
       }
     }
     throw new CorruptStreamException("a decimal is longer than 128 bits");
-  }
-
-  /** Returns the high half of the product of an unsigned number and a positive factor. */
-  private static long unsignedMultiplyHigh(long unsigned, long factor) {
-    return Math.multiplyHigh(unsigned, factor) + ((unsigned >> 63) & factor);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.nyala.storage.orc.stream;
 
-import io.nyala.semantics.vector.LazyRowViews;
+import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.StructVector;
 import io.nyala.spi.vector.Vector;
 import java.util.List;
@@ -37,7 +37,7 @@ record StructDecoder(List<NullableColumnDecoder> fields) implements ValueDecoder
                 field ->
                     field.supportsSelectiveRead()
                         ? field.read(count, rows, selectedCount)
-                        : LazyRowViews.select(field.read(count), rows, selectedCount))
+                        : Selection.selectRowsLazily(field.read(count), rows, selectedCount))
             .toList());
   }
 

@@ -62,13 +62,7 @@ final class LiteralConversion {
   }
 
   private static Optional<Literal> toInteger(BigDecimal value, DataType type) {
-    long limit =
-        switch (type.kind()) {
-          case TINYINT -> Byte.MAX_VALUE;
-          case SMALLINT -> Short.MAX_VALUE;
-          case INT -> Integer.MAX_VALUE;
-          default -> Long.MAX_VALUE;
-        };
+    long limit = type.kind().maxInteger();
     boolean fits =
         value.compareTo(BigDecimal.valueOf(limit)) <= 0
             && value.compareTo(BigDecimal.valueOf(-limit - 1)) >= 0

@@ -144,13 +144,7 @@ final class LiteralParser {
 
   private static Literal integerLiteral(DataType type, String digits, boolean negative) {
     long value = new BigInteger(digits).longValueExact();
-    long limit =
-        switch (type.kind()) {
-          case TINYINT -> Byte.MAX_VALUE;
-          case SMALLINT -> Short.MAX_VALUE;
-          case INT -> Integer.MAX_VALUE;
-          default -> Long.MAX_VALUE;
-        };
+    long limit = type.kind().maxInteger();
     if (value > limit) {
       throw new ArithmeticException("the number is too large for " + type.hiveName());
     }

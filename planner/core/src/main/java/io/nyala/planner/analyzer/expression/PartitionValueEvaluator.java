@@ -129,13 +129,7 @@ public final class PartitionValueEvaluator {
 
   private static Object toInteger(BigDecimal number, DataType type) {
     long value = number.longValueExact();
-    long limit =
-        switch (type.kind()) {
-          case TINYINT -> Byte.MAX_VALUE;
-          case SMALLINT -> Short.MAX_VALUE;
-          case INT -> Integer.MAX_VALUE;
-          default -> Long.MAX_VALUE;
-        };
+    long limit = type.kind().maxInteger();
     if (value > limit || value < -limit - 1) {
       throw new ArithmeticException("the number is out of range for " + type.hiveName());
     }

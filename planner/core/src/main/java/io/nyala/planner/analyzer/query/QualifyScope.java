@@ -2,6 +2,7 @@ package io.nyala.planner.analyzer.query;
 
 import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.logical.IndexedList;
+import io.nyala.planner.logical.NyalaWindowFunction;
 import io.nyala.planner.logical.Projection;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,6 @@ import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.rex.RexShuttle;
 
 /**
  * Plans the QUALIFY clause of a query block. QUALIFY filters rows by the results of window
@@ -63,14 +63,11 @@ final class QualifyScope {
 
   /** Replaces the window functions of an expression by references to their computed columns. */
   RexNode replaceWindowCalls(RexNode node) {
-    return node.accept(
-        new RexShuttle() {
-          @Override
-          public RexNode visitOver(RexOver over) {
-            int index =
-                inputScope.rel().getRowType().getFieldCount() + windowCalls.addIfAbsent(over);
-            return new RexInputRef(index, over.getType());
-          }
+    return NyalaWindowFunction.replaceCalls(
+        node,
+        over -> {
+          int index = inputScope.rel().getRowType().getFieldCount() + windowCalls.addIfAbsent(over);
+          return new RexInputRef(index, over.getType());
         });
   }
 }

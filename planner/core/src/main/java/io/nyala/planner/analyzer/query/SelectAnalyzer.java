@@ -16,6 +16,7 @@ import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.logical.IndexedList;
 import io.nyala.planner.logical.Projection;
+import io.nyala.planner.logical.ReferencedFields;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.QualifiedName;
 import io.nyala.planner.parser.Query;
@@ -43,7 +44,6 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexUtil;
-import org.apache.calcite.rex.RexVisitorImpl;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -461,18 +461,7 @@ final class SelectAnalyzer {
   }
 
   private static boolean containsAggregate(RexNode node, AggregateCollector aggregates) {
-    List<RexInputRef> found = new ArrayList<>();
-    node.accept(
-        new RexVisitorImpl<@Nullable Void>(true) {
-          @Override
-          public @Nullable Void visitInputRef(RexInputRef reference) {
-            if (reference.getIndex() >= aggregates.firstPlaceholderPosition()) {
-              found.add(reference);
-            }
-            return null;
-          }
-        });
-    return !found.isEmpty();
+    return !ReferencedFields.of(node).areAllBelow(aggregates.firstPlaceholderPosition());
   }
 
   private @Nullable RexNode analyzeHaving(

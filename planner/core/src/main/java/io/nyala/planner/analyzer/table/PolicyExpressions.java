@@ -17,7 +17,6 @@ import io.nyala.spi.type.DataType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.logical.LogicalFilter;
@@ -140,9 +139,5 @@ final class PolicyExpressions {
     return columns.stream()
         .filter(policy.masks()::containsKey)
         .collect(java.util.stream.Collectors.toUnmodifiableSet());
-  }
-
-  Optional<String> rowFilter() {
-    return policy.rowFilter();
   }
 }

@@ -298,7 +298,8 @@ final class AlterReader {
             Map.of(),
             queryReader.readQuery(query),
             treeReader.sourceText(location),
-            location.start()));
+            location.start(),
+            List.of()));
   }
 
   /** Reads ALTER DATABASE. The node's children are the name and the new value. */

@@ -71,7 +71,8 @@ final class MaterializedViewReader {
             properties,
             queryReader.readQuery(query),
             treeReader.sourceText(queryLocation),
-            queryLocation.start());
+            queryLocation.start(),
+            List.of());
     return new MaterializedViewStatement.CreateMaterializedView(
         definition,
         isRewriteEnabled,

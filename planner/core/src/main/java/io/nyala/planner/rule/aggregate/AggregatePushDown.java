@@ -1,6 +1,7 @@
 package io.nyala.planner.rule.aggregate;
 
 import com.google.common.collect.ImmutableList;
+import io.nyala.planner.logical.AggregateBuilder;
 import io.nyala.planner.logical.HiveRexBuilder;
 import io.nyala.planner.logical.ReferencedFields;
 import io.nyala.planner.logical.RelClusters;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
-import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
 import org.apache.calcite.rel.core.AggregateCall;
@@ -34,7 +34,6 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
-import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.SqlTypeFamily;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -377,10 +376,14 @@ public final class AggregatePushDown {
       List<AggregateCall> calls = new ArrayList<>();
       for (int i = 0; i < arguments.size(); i++) {
         AggregateCall call = aggregate.getAggCallList().get(i);
-        calls.add(createCall(call.getAggregation(), arguments.get(i), rows, "p" + i));
+        calls.add(
+            AggregateBuilder.createGroupedCall(
+                call.getAggregation(), arguments.get(i), rows, "p" + i));
       }
       for (int sum : indexesOfSumsThatMayOverflow()) {
-        calls.add(createCall(SqlStdOperatorTable.COUNT, arguments.get(sum), rows, "n" + sum));
+        calls.add(
+            AggregateBuilder.createGroupedCall(
+                SqlStdOperatorTable.COUNT, arguments.get(sum), rows, "n" + sum));
       }
       ImmutableBitSet keys = ImmutableBitSet.range(groupKeyCount);
       return LogicalAggregate.create(rows, ImmutableList.of(), keys, ImmutableList.of(keys), calls);
@@ -442,7 +445,7 @@ public final class AggregatePushDown {
       for (AggregateCall call : aggregate.getAggCallList()) {
         SqlAggFunction function = call.getAggregation();
         mergingCalls.add(
-            createCall(
+            AggregateBuilder.createGroupedCall(
                 function.equals(SqlStdOperatorTable.COUNT) ? SqlStdOperatorTable.SUM : function,
                 List.of(originalGroupKeys.size() + mergingCalls.size()),
                 rows,
@@ -450,7 +453,9 @@ public final class AggregatePushDown {
       }
       for (int sum : indexesOfSumsThatMayOverflow()) {
         List<Integer> overflowColumn = List.of(originalGroupKeys.size() + mergingCalls.size());
-        mergingCalls.add(createCall(SqlStdOperatorTable.MAX, overflowColumn, rows, "l" + sum));
+        mergingCalls.add(
+            AggregateBuilder.createGroupedCall(
+                SqlStdOperatorTable.MAX, overflowColumn, rows, "l" + sum));
       }
       return mergingCalls;
     }
@@ -485,25 +490,6 @@ public final class AggregatePushDown {
                 : builder.makeAbstractCast(targetType, cast, false));
       }
       return RelNodes.project(merged, columns, aggregate.getRowType().getFieldNames());
-    }
-
-    private static AggregateCall createCall(
-        SqlAggFunction function, List<Integer> arguments, RelNode rows, String name) {
-      return AggregateCall.create(
-          SqlParserPos.ZERO,
-          function,
-          false,
-          false,
-          false,
-          ImmutableList.of(),
-          arguments,
-          -1,
-          null,
-          RelCollations.EMPTY,
-          false,
-          rows,
-          null,
-          name);
     }
 
     private static List<String> columnNames(int count) {

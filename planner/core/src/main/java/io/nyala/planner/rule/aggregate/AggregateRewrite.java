@@ -1,6 +1,7 @@
 package io.nyala.planner.rule.aggregate;
 
 import com.google.common.collect.ImmutableList;
+import io.nyala.planner.logical.AggregateBuilder;
 import io.nyala.planner.logical.IndexedList;
 import io.nyala.planner.rule.RelNodes;
 import java.util.ArrayList;
@@ -145,20 +146,12 @@ public final class AggregateRewrite {
   }
 
   private static AggregateCall countStarCall(Aggregate aggregate) {
-    return AggregateCall.create(
-        org.apache.calcite.sql.parser.SqlParserPos.ZERO,
+    return AggregateBuilder.createCall(
+        aggregate.getInput(),
+        aggregate.getGroupCount(),
         SqlStdOperatorTable.COUNT,
         false,
-        false,
-        false,
-        ImmutableList.of(),
-        ImmutableList.of(),
-        -1,
-        null,
-        org.apache.calcite.rel.RelCollations.EMPTY,
-        aggregate.getGroupCount() == 0,
-        aggregate.getInput(),
-        null,
+        List.of(),
         "c");
   }
 

@@ -1,6 +1,7 @@
 package io.nyala.planner.rule.aggregate;
 
 import com.google.common.collect.ImmutableList;
+import io.nyala.planner.logical.AggregateBuilder;
 import io.nyala.planner.logical.HiveRexBuilder;
 import io.nyala.planner.logical.NyalaAggregate;
 import io.nyala.planner.logical.NyalaFunction;
@@ -14,7 +15,6 @@ import io.nyala.spi.type.DataType.DecimalType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
 import org.apache.calcite.rel.core.AggregateCall;
@@ -22,7 +22,6 @@ import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
-import org.apache.calcite.sql.parser.SqlParserPos;
 
 /**
  * Replaces AVG by SUM divided by COUNT. Unlike averages, partial sums and partial counts can be
@@ -79,21 +78,8 @@ public final class AverageRewrite {
 
   private static AggregateCall createCall(
       Aggregate aggregate, SqlAggFunction function, AggregateCall average, int number) {
-    return AggregateCall.create(
-        SqlParserPos.ZERO,
-        function,
-        false,
-        false,
-        false,
-        ImmutableList.of(),
-        average.getArgList(),
-        -1,
-        null,
-        RelCollations.EMPTY,
-        false,
-        aggregate.getInput(),
-        null,
-        "v" + number);
+    return AggregateBuilder.createGroupedCall(
+        function, average.getArgList(), aggregate.getInput(), "v" + number);
   }
 
   /** Returns whether the call is an AVG without DISTINCT and without FILTER. */

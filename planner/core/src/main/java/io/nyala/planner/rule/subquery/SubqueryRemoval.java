@@ -1,5 +1,6 @@
 package io.nyala.planner.rule.subquery;
 
+import io.nyala.planner.logical.AggregateBuilder;
 import io.nyala.planner.logical.NyalaAggregate;
 import io.nyala.planner.rule.BottomUpRewriter;
 import io.nyala.planner.rule.RelNodes;
@@ -12,7 +13,6 @@ import org.apache.calcite.plan.RelOptRule;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.plan.hep.HepPlanner;
 import org.apache.calcite.plan.hep.HepProgram;
-import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelHomogeneousShuttle;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
@@ -94,20 +94,8 @@ public final class SubqueryRemoval {
     // Calcite keeps the row of an empty input only if the aggregate has a COUNT.
     List<AggregateCall> withCount = new ArrayList<>(calls);
     withCount.add(
-        AggregateCall.create(
-            SqlStdOperatorTable.COUNT,
-            false,
-            false,
-            false,
-            List.of(),
-            List.of(),
-            -1,
-            null,
-            RelCollations.EMPTY,
-            true,
-            aggregate.getInput(),
-            null,
-            null));
+        AggregateBuilder.createCall(
+            aggregate.getInput(), 0, SqlStdOperatorTable.COUNT, false, List.of(), null));
     RelNode counted =
         aggregate.copy(
             rel.getTraitSet(), aggregate.getInput(), aggregate.getGroupSet(), null, withCount);

@@ -40,12 +40,7 @@ public final class HiveGrammar {
    * The syntax tree and the tokens of a parsed text. The token indexes of a node, such as {@link
    * ASTNode#getTokenStartIndex()}, are positions in {@code tokens}.
    */
-  public record Parsed(ASTNode tree, TokenRewriteStream tokens) {
-    /** Returns the original text of a node, from its first to its last token. */
-    public String text(ASTNode node) {
-      return tokens.toOriginalString(node.getTokenStartIndex(), node.getTokenStopIndex());
-    }
-  }
+  public record Parsed(ASTNode tree, TokenRewriteStream tokens) {}
 
   /** Parses one statement without a trailing semicolon. */
   public Parsed statement(String text) throws GrammarException {

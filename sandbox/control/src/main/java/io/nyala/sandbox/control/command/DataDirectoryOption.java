@@ -4,20 +4,10 @@ import io.nyala.cli.command.SandboxDirectoryOption;
 import io.nyala.sandbox.control.Installation;
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxLayout;
-import java.io.IOException;
 
 /** The option {@code --data-dir} of the sandbox's own commands, which control all its processes. */
 final class DataDirectoryOption extends SandboxDirectoryOption {
   Sandbox sandbox() {
     return new Sandbox(new SandboxLayout(path()), Installation.current());
-  }
-
-  /** Returns the sandbox, or throws if none of its processes is running. */
-  Sandbox runningSandbox() throws IOException {
-    Sandbox sandbox = sandbox();
-    if (!sandbox.isRunning()) {
-      throw notRunningError();
-    }
-    return sandbox;
   }
 }

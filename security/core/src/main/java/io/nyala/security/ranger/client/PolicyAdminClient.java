@@ -92,7 +92,7 @@ public final class PolicyAdminClient {
     this.retryDuration = retryDuration;
   }
 
-  private static HttpClient newHttpClient(Optional<SSLContext> sslContext) {
+  static HttpClient newHttpClient(Optional<SSLContext> sslContext) {
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)

@@ -122,12 +122,7 @@ public final class RestPolicySource implements PolicySource {
       String pluginId,
       Optional<SSLContext> sslContext,
       Runnable onQuestionsPending) {
-    HttpClient.Builder builder =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5));
-    sslContext.ifPresent(builder::sslContext);
-    this.client = builder.build();
+    this.client = PolicyAdminClient.newHttpClient(sslContext);
     this.baseUri = URI.create(url.endsWith("/") ? url.substring(0, url.length() - 1) : url);
     this.serviceName = serviceName;
     this.login = login;

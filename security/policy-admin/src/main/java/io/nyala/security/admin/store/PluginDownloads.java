@@ -48,22 +48,14 @@ public final class PluginDownloads {
    * Returns the policies of a service (a named set of policies). If the service is linked to a tag
    * service, the result also contains the tag-based policies of that tag service.
    *
+   * <p>The plugin counts as up to date only if both its version and its update time match.
+   *
    * @param knownVersion the version from the plugin's last download; -1 for the first download
    * @param acceptsDeltas whether the plugin accepts an incremental download. Such a download is
    *     possible if only policies have changed since {@code knownVersion}.
-   * @throws PolicyAdminException 404 if there is no such service
-   */
-  public Optional<ServicePolicies> policiesIfChanged(
-      String name, long knownVersion, boolean acceptsDeltas) {
-    return policiesIfChanged(name, knownVersion, null, acceptsDeltas);
-  }
-
-  /**
-   * Returns the policies of a service, like {@link #policiesIfChanged(String, long, boolean)}. The
-   * plugin counts as up to date only if both its version and its update time match.
-   *
    * @param knownUpdateMillis the time of the last change of the plugin's policies, in epoch
    *     milliseconds; null if the plugin sent no time
+   * @throws PolicyAdminException 404 if there is no such service
    */
   public Optional<ServicePolicies> policiesIfChanged(
       String name, long knownVersion, @Nullable Long knownUpdateMillis, boolean acceptsDeltas) {
@@ -243,21 +235,13 @@ public final class PluginDownloads {
   }
 
   /**
-   * Returns the tags of a service's resources.
+   * Returns the tags of a service's resources. The plugin counts as up to date only if both its
+   * version and its update time match.
    *
    * @param knownVersion the version from the plugin's last download; -1 for the first download
-   * @throws PolicyAdminException 404 if there is no such service
-   */
-  public Optional<ServiceTags> tagsIfChanged(String name, long knownVersion) {
-    return tagsIfChanged(name, knownVersion, null);
-  }
-
-  /**
-   * Returns the tags of a service's resources, like {@link #tagsIfChanged(String, long)}. The
-   * plugin counts as up to date only if both its version and its update time match.
-   *
    * @param knownUpdateMillis the time of the last change of the plugin's tags, in epoch
    *     milliseconds; null if the plugin sent no time
+   * @throws PolicyAdminException 404 if there is no such service
    */
   public Optional<ServiceTags> tagsIfChanged(
       String name, long knownVersion, @Nullable Long knownUpdateMillis) {

@@ -77,7 +77,7 @@ class PolicyStoreTest {
   }
 
   private ServicePolicies download(long known) {
-    return store.downloads().policiesIfChanged(SERVICE, known, true).orElseThrow();
+    return store.downloads().policiesIfChanged(SERVICE, known, null, true).orElseThrow();
   }
 
   private static String users(PolicySet policies) {
