@@ -2,83 +2,54 @@ package io.nyala.inprocess.engines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.spi.catalog.PartitionSnapshot;
-import io.nyala.spi.catalog.TableCapability;
+import io.nyala.inprocess.engines.delta.ToyDeltaTables;
+import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.TableName;
-import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TableTraits;
-import io.nyala.storage.snapshot.PinnedTables;
-import io.nyala.storage.snapshot.ScanRequest;
-import io.nyala.storage.snapshot.TableReads;
-import io.nyala.storage.split.SplitPlanner;
-import io.nyala.storage.split.SplitPlanner.PlannedSplits;
-import io.nyala.storage.table.TableFormat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A kind of table needs one class and one registration, and is never treated as plain. */
+/** A kind of table needs one package and one registration, and is never treated as plain. */
 final class NewTableFormatTest {
-  /** Claims Delta Lake tables, and reads the rows 7 and 8 from each of them. */
-  private record TwoRowFormat(SplitPlanner splitPlanner) implements TableFormat, PinnedTables {
-    @Override
-    public String name() {
-      return "delta";
-    }
-
-    @Override
-    public Optional<TableSnapshot> recognize(TableSnapshot stored) {
-      TableTraits traits =
-          new TableTraits(
-              name(),
-              "the Delta Lake table %s. Use Spark",
-              Set.of(TableCapability.FILES),
-              List.of());
-      return Optional.of(stored)
-          .filter(table -> name().equals(table.parameters().get("table_type")))
-          .map(table -> table.withTraits(traits, table.columns()));
-    }
-
-    @Override
-    public TableReads reads() {
-      return query -> this;
-    }
-
-    @Override
-    public PlannedSplits planSplits(ScanRequest scan) {
-      SplitPlanner.Collector splits = splitPlanner.newScan(scan.table());
-      splits.addLines(PartitionSnapshot.ofFormat(scan.table().storage()), List.of("7", "8"));
-      return splits.finish(1, 0);
-    }
-  }
-
   @Test
-  void aRegisteredFormatReadsItsTablesAndRefusesAllChanges(@TempDir Path directory)
-      throws Exception {
+  void aRegisteredKindIsReadAndWrittenAndRefusesAllElse(@TempDir Path directory) throws Exception {
     try (SharedMetastoreLab lab = new SharedMetastoreLab(directory)) {
-      lab.server
-          .storage()
-          .commits()
-          .formats()
-          .register(new TwoRowFormat(lab.server.storage().splitPlanner()));
+      ToyDeltaTables kind = new ToyDeltaTables();
+      lab.server.addKind(kind);
       lab.run(
           "create table t (id int) stored as textfile",
           "insert into t values (1)",
           "create table plain (id int) stored as textfile",
           "insert into plain values (2)");
       lab.server.alter("t", Map.of("table_type", "delta"));
-      List<Path> files = SharedMetastoreLab.filesBelow(directory.resolve("warehouse"));
+      LocalServer.Client ann =
+          lab.server.client(
+              "ann",
+              new TestAccessControl()
+                  .allow("ann", "default/t")
+                  .rowFilter("ann", "default.t", "id > 7"));
 
-      assertThat(lab.rows("select sum(id) from t")).isEqualTo(lab.rows("select 15L"));
+      lab.run("insert into t values (7), (8)", "insert into t select id + 2 from t");
+
+      assertThat(lab.rows("select id from t order by id")).isEqualTo("[[7], [8], [9], [10]]");
+      assertThat(ann.ask("select id from t order by id").text()).isEqualTo("[[8], [9], [10]]");
+      assertThat(
+              lab.server
+                  .client("bob", new TestAccessControl())
+                  .ask("insert into t values (3)")
+                  .error())
+          .startsWith("ACCESS_DENIED");
+      assertThat(kind.openedSinks).hasValueGreaterThanOrEqualTo(2);
+      assertThat(kind.openedSources).hasValueGreaterThanOrEqualTo(5);
+      List<Path> files = SharedMetastoreLab.filesBelow(directory.resolve("warehouse"));
       lab.assertRefused(
           "t",
           "",
           "select * from $ for system_version as of 1",
-          "insert into $ values (2)",
+          "update $ set id = 2",
           "insert overwrite table $ values (2)",
           "load data inpath '" + lab.server.location("plain") + "' overwrite into table $",
           "delete from $",

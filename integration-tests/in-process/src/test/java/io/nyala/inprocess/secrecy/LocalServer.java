@@ -61,6 +61,7 @@ import io.nyala.storage.metastore.StoredFunction;
 import io.nyala.storage.metastore.TableLock;
 import io.nyala.storage.metastore.WriterTransactions.WriteOperation;
 import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.service.TableProvider;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.table.TableIoRegistry;
 import java.io.IOException;
@@ -113,6 +114,8 @@ public final class LocalServer implements AutoCloseable {
   private final LocalMetastore metastore;
   private final CoordinatorStorage storage;
   private final IoPools pools;
+  private final StorageConfig config;
+  private final TableIoRegistry tables;
   private final TestCluster cluster;
   private final long planCacheBytes;
   private final Map<String, Runnable> faults = new ConcurrentHashMap<>();
@@ -233,7 +236,7 @@ public final class LocalServer implements AutoCloseable {
                 "nyala.catalog.events.poll.interval",
                 "0"));
     site.putAll(settings);
-    StorageConfig config = StorageConfig.from(new SiteConfiguration(site));
+    this.config = StorageConfig.from(new SiteConfiguration(site));
     this.storage =
         new CoordinatorStorage(hadoop, config, hadoop.get(NAME_KEY, "local"), "nyala", this::reach);
     storage
@@ -243,7 +246,8 @@ public final class LocalServer implements AutoCloseable {
     this.secondStorage =
         () -> new CoordinatorStorage(hadoop, config, "second", "nyala", point -> {});
     this.pools = new IoPools(4, 4);
-    TableIoRegistry tables =
+
+    this.tables =
         ExecutorStorage.create(
             new HdfsAccess(hadoop, config.fileSystems()),
             config,
@@ -264,6 +268,12 @@ public final class LocalServer implements AutoCloseable {
     public void reach(String name, CancellationToken cancellation) {
       executorFaults.reach(name, cancellation);
     }
+  }
+
+  /** Registers a kind of table with the coordinator and the executor. */
+  public void addKind(TableProvider provider) {
+    storage.addKind(provider);
+    tables.register(provider.kind(), provider.createIo(storage.hdfs(), config, pools));
   }
 
   /** Sets the faults of the executor's operators, sources and sinks. */
@@ -729,6 +739,7 @@ public final class LocalServer implements AutoCloseable {
   public void close() {
     cluster.close();
     storage.close();
+    tables.close();
     pools.close();
     metastore.close();
   }
