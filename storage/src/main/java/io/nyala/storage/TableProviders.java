@@ -1,6 +1,6 @@
 package io.nyala.storage;
 
-import io.nyala.storage.iceberg.table.IcebergProvider;
+import io.nyala.storage.iceberg.provider.IcebergProvider;
 import io.nyala.storage.remote.table.RemoteProvider;
 import io.nyala.storage.service.TableProvider;
 import java.util.List;
