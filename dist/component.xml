@@ -16,11 +16,11 @@
       <outputDirectory>conf</outputDirectory>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../server/target/dependency</directory>
+      <directory>${project.basedir}/../server/coordinator/target/dependency</directory>
       <outputDirectory>lib/coordinator</outputDirectory>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../server/target</directory>
+      <directory>${project.basedir}/../server/coordinator/target</directory>
       <outputDirectory>lib/coordinator</outputDirectory>
       <includes><include>nyala-*-${project.version}.jar</include></includes>
     </fileSet>

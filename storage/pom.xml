@@ -7,37 +7,38 @@
     <artifactId>nyala-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>nyala-storage</artifactId>
+  <artifactId>nyala-storage-parent</artifactId>
+  <packaging>pom</packaging>
   <name>Nyala :: Storage</name>
+  <!-- A module depends only on modules that stand before it here. -->
+  <modules>
+    <module>files</module>
+    <module>formats</module>
+    <module>metastore</module>
+    <module>tables</module>
+    <module>iceberg</module>
+    <module>remote</module>
+    <module>assembly</module>
+  </modules>
   <dependencies>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-spi</artifactId></dependency>
-    <dependency><groupId>io.nyala</groupId><artifactId>nyala-semantics</artifactId></dependency>
-    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.apache.orc</groupId><artifactId>orc-core</artifactId></dependency>
-    <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-hadoop</artifactId></dependency>
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-    <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId></dependency>
-    <dependency><groupId>org.brotli</groupId><artifactId>dec</artifactId></dependency>
-    <!-- bzip2 in sequence and RC files; the version is the one that Avro brings -->
-    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>${commons-compress.version}</version></dependency>
-    <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
-    <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-api</artifactId></dependency>
-    <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId></dependency>
-    <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
-    <dependency><groupId>org.apache.hive</groupId><artifactId>hive-storage-api</artifactId></dependency>
-    <dependency><groupId>org.apache.hive</groupId><artifactId>hive-standalone-metastore-common</artifactId></dependency>
-    <dependency><groupId>org.apache.thrift</groupId><artifactId>libthrift</artifactId></dependency>
-    <dependency><groupId>org.apache.thrift</groupId><artifactId>libfb303</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.datasketches</groupId><artifactId>datasketches-java</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- tests use the fixtures of the modules below them -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -11,18 +11,7 @@
   <name>Nyala :: Import and export of files</name>
 
   <dependencies>
-    <!-- only its readers and writers of ORC, Parquet and Avro files -->
-    <dependency>
-      <groupId>io.nyala</groupId><artifactId>nyala-storage</artifactId>
-      <exclusions>
-        <exclusion><groupId>org.apache.iceberg</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>com.github.ben-manes.caffeine</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>org.apache.kafka</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>org.apache.hive</groupId><artifactId>hive-standalone-metastore-common</artifactId></exclusion>
-        <exclusion><groupId>org.apache.thrift</groupId><artifactId>libfb303</artifactId></exclusion>
-        <exclusion><groupId>org.apache.httpcomponents.core5</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-formats</artifactId><version>${project.version}</version></dependency>
     <!-- one jar with all that it needs inside -->
     <dependency>
       <groupId>io.nyala</groupId><artifactId>nyala-jdbc</artifactId>

@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <!-- DirectoryEntry, whose test needs a real NameNode -->
-      <groupId>io.nyala</groupId><artifactId>nyala-storage</artifactId><scope>test</scope>
+      <groupId>io.nyala</groupId><artifactId>nyala-storage-files</artifactId><version>${project.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <!-- the protocol itself, for clients that no driver would be -->

@@ -6,7 +6,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.type.TimestampValue;
-import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.text.check.TextStorabilityCheck;
 import io.nyala.transfer.value.ValueText;
@@ -89,15 +89,15 @@ public final class TargetLimits {
       return new TargetLimits(null, Set.of(), 1);
     }
     String serde = classes.getOrDefault("SerDe Library:", "");
+    String inputFormat = classes.getOrDefault("InputFormat:", "");
     StorageFormat format =
-        StorageFormats.withRealFileKind(
-            new StorageFormat(
-                    StorageFormat.Kind.UNSUPPORTED,
-                    classes.getOrDefault("InputFormat:", ""),
-                    classes.getOrDefault("OutputFormat:", ""),
-                    serde,
-                    serdeProperties)
-                .withTableParameters(tableParameters));
+        new StorageFormat(
+                FileFormat.kindOf(inputFormat, serde),
+                inputFormat,
+                classes.getOrDefault("OutputFormat:", ""),
+                serde,
+                serdeProperties)
+            .withTableParameters(tableParameters);
     boolean keepsMillis =
         serde.toLowerCase(Locale.ROOT).contains("avro")
             && !tableParameters

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads Iceberg tables by SQL, with policies and in old versions, and tries to change them. */
 final class IcebergTablesTest {
-  private static final Path SAMPLES = Path.of("../../storage/src/test/resources/iceberg");
+  private static final Path SAMPLES = Path.of("../../storage/iceberg/src/test/resources/iceberg");
   private static final String WAREHOUSE = "hdfs://nyala/warehouse/iceberg/";
 
   /** The first snapshot of the table evolved. Its column a is now called label. */

@@ -177,7 +177,7 @@ final class FileMergeTest {
     Files.createDirectories(server.location("t"));
     for (String name : List.of("a", "b")) {
       Files.copy(
-          Path.of("../../storage/src/test/resources/serdes/hive", sample),
+          Path.of("../../storage/tables/src/test/resources/serdes/hive", sample),
           server.location("t").resolve(name));
     }
     String before = ids();

@@ -22,7 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TransactionalTablesTest {
   /** Hive's rows after inserts, an update, deletes, a MERGE, an aborted and an open write. */
   private static final Path SAMPLE =
-      Path.of("../../storage/src/test/resources/transactional/basic").toAbsolutePath().normalize();
+      Path.of("../../storage/tables/src/test/resources/transactional/basic")
+          .toAbsolutePath()
+          .normalize();
 
   @TempDir private static Path directory;
   private static LocalServer server;

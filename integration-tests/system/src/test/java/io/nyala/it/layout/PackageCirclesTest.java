@@ -34,7 +34,8 @@ class PackageCirclesTest {
         Files.find(TOP, DEPTH, (path, attributes) -> attributes.isDirectory())) {
       modules =
           folders
-              .filter(folder -> !EXCLUDED.contains(folder))
+              .filter(
+                  folder -> !EXCLUDED.contains(folder) && Files.isDirectory(folder.resolve("src")))
               .map(folder -> folder.resolve("target").resolve("classes"))
               .filter(Files::isDirectory)
               .toList();

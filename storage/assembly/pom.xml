@@ -1,0 +1,22 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.nyala</groupId>
+    <artifactId>nyala-storage-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>nyala-storage</artifactId>
+  <name>Nyala :: Storage :: Assembly</name>
+  <dependencies>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-iceberg</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-remote</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-files</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-formats</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-metastore</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-tables</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-iceberg</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+</project>
