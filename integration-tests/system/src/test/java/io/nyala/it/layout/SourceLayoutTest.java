@@ -12,14 +12,18 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Class names are unique, packages are small, and Hive's phrases come from one factory. */
+/**
+ * Class names are unique, packages and modules are small, and Hive's phrases come from one factory.
+ */
 class SourceLayoutTest {
   private static final Path TOP = Path.of("..", "..").toAbsolutePath().normalize();
   private static final int MAX_CLASSES = 30;
+  private static final int MAX_MODULE_LINES = 50_000;
   private static final String PACKAGE_INFO = "package-info.java";
 
   /** The description of a larger package has these words, followed by the reason. */
@@ -79,6 +83,17 @@ class SourceLayoutTest {
     assertThat(unexplained)
         .as("split these, or write '%s …' in %s", REASON, PACKAGE_INFO)
         .isEmpty();
+  }
+
+  @Test
+  void modulesStaySmall() throws IOException {
+    Map<String, Integer> lines = new TreeMap<>();
+    for (Path file : production()) {
+      String module = TOP.relativize(file).toString().replaceFirst("/src/main/.*", "");
+      lines.merge(module, Files.readAllLines(file).size(), Integer::sum);
+    }
+    assertThat(lines)
+        .allSatisfy((module, count) -> assertThat(count).as(module).isLessThan(MAX_MODULE_LINES));
   }
 
   private static boolean givesReason(Path folder) throws IOException {
