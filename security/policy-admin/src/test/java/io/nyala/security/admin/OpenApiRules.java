@@ -28,7 +28,7 @@ final class OpenApiRules {
     rules.require(api.path("openapi").asText().matches("3\\.0\\.\\d"), "openapi");
     rules.require(api.at("/info/title").isTextual(), "info.title");
     rules.require(api.at("/info/version").isTextual(), "info.version");
-    api.path("paths").fields().forEachRemaining(each -> rules.path(each.getKey(), each.getValue()));
+    api.path("paths").properties().forEach(each -> rules.path(each.getKey(), each.getValue()));
     for (JsonNode way : api.path("security")) {
       way.fieldNames()
           .forEachRemaining(
@@ -53,8 +53,8 @@ final class OpenApiRules {
             .results()
             .map((MatchResult result) -> result.group(1))
             .collect(Collectors.toSet());
-    item.fields()
-        .forEachRemaining(
+    item.properties()
+        .forEach(
             each -> {
               require(METHODS.contains(each.getKey()), path + ": " + each.getKey());
               operation(each.getKey() + " " + path, names, each.getValue());
@@ -86,8 +86,8 @@ final class OpenApiRules {
     require(operation.path("responses").size() > 0, where + ": no responses");
     operation
         .path("responses")
-        .fields()
-        .forEachRemaining(
+        .properties()
+        .forEach(
             each -> {
               require(each.getKey().matches("[1-5]\\d\\d|default"), where + ": " + each.getKey());
               require(each.getValue().path("description").isTextual(), where + ": description");
@@ -97,8 +97,8 @@ final class OpenApiRules {
 
   private void content(String where, JsonNode content) {
     content
-        .fields()
-        .forEachRemaining(
+        .properties()
+        .forEach(
             each -> {
               require(each.getKey().matches("[\\w-]+/[\\w-]+"), where + ": " + each.getKey());
               schema(where, each.getValue().path("schema"));
