@@ -154,6 +154,22 @@ final class ExportPrivilegesTest {
     assertThat(admin.rows("select id from loaded")).isEqualTo("[[1]]");
   }
 
+  @Test
+  void aPrivilegeThatIsRevokedBeforeTheCommitStopsALoadThatInserts() throws IOException {
+    admin.run("create table bucketed_load (id int) clustered by (id) into 2 buckets stored as textfile");
+    Path file = Files.writeString(directory.resolve("inserted.txt"), "1\n");
+    String load = "load data inpath 'file:" + file + "' into table bucketed_load";
+    Supplier<TestAccessControl> loader =
+        () ->
+            new TestAccessControl()
+                .allow("bob", READ, "file:" + file)
+                .allow("bob", UPDATE, "default/bucketed_load");
+    assertDeniedAfter(loader.get(), load, now -> now.revoke("bob", READ, "file:" + file));
+    TestAccessControl kept = loader.get();
+    assertThat(server.client("bob", kept).ask(load, kept::changed).error()).isEmpty();
+    assertThat(admin.rows("select id from bucketed_load")).isEqualTo("[[1]]");
+  }
+
   /** Changes the policies after bob's statement is authorized, and expects it to be denied. */
   private static void assertDeniedAfter(
       TestAccessControl policies, String statement, Consumer<TestAccessControl> change) {

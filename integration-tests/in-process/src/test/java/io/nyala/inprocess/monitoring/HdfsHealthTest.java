@@ -93,6 +93,17 @@ final class HdfsHealthTest {
   }
 
   @Test
+  void noMergeIsAdvisedForAForeignTable() throws Exception {
+    run("create external table delta (a int)");
+    addFiles(server.location("delta"), 12);
+    assertThat(smallFileRemedy("delta")).isPresent();
+    server.alter("delta", Map.of("spark.sql.sources.provider", "delta"));
+    run("refresh delta");
+    assertThat(smallFileRemedy("delta")).isEmpty();
+    run("drop table delta");
+  }
+
+  @Test
   void filesOfOldIcebergSnapshotsAreNotSmallFiles() {
     run("create table ice (a int) stored by iceberg");
     for (int i = 0; i < 10; i++) {

@@ -4,6 +4,7 @@ import static io.nyala.server.health.BlockAdvice.formatCount;
 import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
 import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
+import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.server.health.TableHealth.Finding;
 import io.nyala.server.health.TableHealth.Kind;
 import io.nyala.spi.catalog.BucketSpec;
@@ -49,6 +50,7 @@ final class SmallFiles {
 
   /**
    * Returns the report about the table's small files; empty if no partition has enough small files.
+   * Also empty for a foreign table, whose files only its own engine can merge.
    *
    * @param partitionCount the number of all partitions of the table
    */
@@ -59,7 +61,7 @@ final class SmallFiles {
             .filter(entry -> entry.getValue().files >= FileMergeAdvice.MIN_FILES + buckets - 1L)
             .sorted(Comparator.comparingLong(entry -> -entry.getValue().files))
             .toList();
-    if (partitionsToMerge.isEmpty()) {
+    if (partitionsToMerge.isEmpty() || ForeignObjects.describe(table).isPresent()) {
       return Optional.empty();
     }
     long files = partitionsToMerge.stream().mapToLong(entry -> entry.getValue().files).sum();

@@ -114,10 +114,11 @@ final class InsertRunner {
    * A write target, paired with the query that produces its rows.
    *
    * @param copy the query of {@link WriteProtocol#copyQuery}, if the write needs one
+   * @param privilegeCheck throws if the user has lost a privilege that the analysis does not list
    */
-  record PlannedWrite(WriteTarget target, WriteSource source, Optional<WriteSource> copy) {
+  record PlannedWrite(WriteTarget target, WriteSource source, Optional<WriteSource> copy, Runnable privilegeCheck) {
     PlannedWrite(WriteTarget target, WriteSource source) {
-      this(target, source, Optional.empty());
+      this(target, source, Optional.empty(), () -> {});
     }
 
     Stream<WriteSource> sources() {
@@ -192,6 +193,7 @@ final class InsertRunner {
         ReadSummary.hiddenPlanNodeIds(planned, source.analysis().grantedAccess());
     ReadPlan readPlan = plans.planSplits(planned, source, hiddenNodes, cancellation);
     ReadSummary.logScans(planned, hiddenNodes, readPlan, source.listener());
+    open.addPrivilegeCheck(write.privilegeCheck());
     open.beforeQuery(new PrivilegeCheck(access, source.scope().context().session(), clock));
     SinkReport report =
         run(planned, readPlan, source, cancellation, open.write()::deleteUnlessCommitted);

@@ -315,8 +315,7 @@ final class LoadStatement {
         new TargetFill(
             target,
             open -> {
-              open.addPrivilegeCheck(
-                  context.recheckAfterChange(policyVersion, this::authorizeMove));
+              open.addPrivilegeCheck(privilegeCheck());
               List<String> staged =
                   statement.local()
                       ? sourceFiles.copyInto(open.location(), sourceListing.files(), cancellation)
@@ -341,12 +340,19 @@ final class LoadStatement {
     }
   }
 
-  private void authorizeMove(StatementContext current) {
+  /** Returns the check that the user still has the rights to the source paths and the table. */
+  Runnable privilegeCheck() {
+    return context.recheckAfterChange(policyVersion, this::authorizeAgain);
+  }
+
+  private void authorizeAgain(StatementContext current) {
     current.authorizedLoadTarget(table.name());
     if (!statement.local()) {
       for (String path : sourcePaths) {
         current.requireLocationAccess(AccessAction.READ, current.locations().normalize(path));
-        current.requireLocationAccess(AccessAction.WRITE, path);
+        if (removesSourceFiles) {
+current.requireLocationAccess(AccessAction.WRITE, path);
+}
       }
     }
   }

@@ -347,7 +347,7 @@ final class QueryBasedStatements {
     return writeStatements.get(0) instanceof RowChange change
         ? writes.compileRowChange(
             change, sources.get(0), () -> plannerContexts.createContexts(context, 2).get(1))
-        : writes.compileInserts(sources, () -> {});
+        : writes.compileInserts(sources);
   }
 
   /**
@@ -439,9 +439,7 @@ final class QueryBasedStatements {
     PlannerContext plannerContext =
         load.sourceTable().addTo(plannerContexts.createContext(context));
     Analysis analysis = planner.analyze(insert(load), plannerContext);
-    return writes.compileInserts(
-        List.of(new WriteSource(analysis, plannerContext, scope)),
-        () -> load.deleteSourceFiles(scope.listener()));
+    return writes.compileLoad(load, new WriteSource(analysis, plannerContext, scope));
   }
 
   /** Builds the INSERT that replaces a LOAD DATA whose files cannot be moved. */

@@ -65,15 +65,17 @@ final class WriteStatements {
     long run(CancellationToken cancellation, CommitPoint commitPoint);
   }
 
-  /**
-   * Compiles the INSERTs of a statement, which write to existing tables or to directories.
-   *
-   * @param afterCommit runs after the commit
-   */
-  CompiledStatement compileInserts(List<WriteSource> sources, Runnable afterCommit) {
+  /** Compiles the INSERTs of a statement, which write to existing tables or to directories. */
+  CompiledStatement compileInserts(List<WriteSource> sources) {
     return compile(
         sources.stream().map(source -> new PlannedWrite(targetOfInsert(source), source)).toList(),
-        afterCommit);
+        () -> {});
+  }
+
+  /** Compiles the INSERT that replaces a LOAD DATA. */
+  CompiledStatement compileLoad(LoadStatement load, WriteSource source) {
+    PlannedWrite write = new PlannedWrite(targetOfInsert(source), source, Optional.empty(), load.privilegeCheck());
+    return compile(List.of(write), () -> load.deleteSourceFiles(source.listener()));
   }
 
   private static WriteTarget targetOfInsert(WriteSource source) {
@@ -104,7 +106,7 @@ final class WriteStatements {
     }
     WriteTarget target = new WriteTarget(change.table(), source.queryId(), mode);
     Optional<WriteSource> copy = analyzeCopyQuery(target, copyContext, source.scope());
-    return compile(List.of(new PlannedWrite(target, source, copy)), () -> {});
+    return compile(List.of(new PlannedWrite(target, source, copy, () -> {})), () -> {});
   }
 
   private CompiledStatement compile(List<PlannedWrite> writes, Runnable afterCommit) {

@@ -3,6 +3,7 @@ package io.nyala.server.ddl.partition;
 import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 import static io.nyala.spi.catalog.TableCapability.PLAIN_DIRECTORIES;
 
+import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.planner.parser.AlterStatement.ExchangePartition;
 import io.nyala.planner.parser.AlterStatement.RenamePartition;
 import io.nyala.planner.parser.AlterStatement.SetLocation;
@@ -200,6 +201,11 @@ public record PartitionMoves(
     ForeignObjects.requireWritable(target);
     requireExchangeable(source, target);
     source.require(PLAIN_DIRECTORIES, "EXCHANGE PARTITION");
+    if (TemporaryMetastore.isTemporary(target.name())) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "EXCHANGE PARTITION is not supported for temporary tables. Copy the rows with INSERT");
+    }
     Map<String, String> values = leadingPartitionValues(source, exchange.partition());
     Predicate<PartitionSnapshot> isExchanged =
         PartitionSpecs.specFilter(source, exchange.partition());

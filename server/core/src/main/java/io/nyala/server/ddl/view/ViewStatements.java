@@ -134,7 +134,7 @@ public final class ViewStatements {
   }
 
   public CompiledStatement compileDrop(StatementContext context, DropView statement) {
-    TableName name = context.qualify(statement.name());
+    TableName name = context.resolve(statement.name());
     context.require(AccessAction.DROP, name);
     Optional<TableSnapshot> view = context.snapshot().table(name);
     if (view.isEmpty()) {
