@@ -43,6 +43,12 @@ public final class NyalaException extends RuntimeException {
     return new NyalaException(message);
   }
 
+  /** Returns the error for an interrupted wait, and sets the thread's interrupt flag again. */
+  public static NyalaException interrupted(String message, InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new NyalaException(ErrorCode.CANCELED, message, cause);
+  }
+
   /**
    * Returns the same error, marked as coming from an expression in the text of a view or a policy.
    *

@@ -1,5 +1,7 @@
 package io.nyala.spi.process;
 
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -26,5 +28,10 @@ public final class DaemonThreads {
   public static ThreadFactory numberedFactory(String prefix, int firstNumber) {
     AtomicInteger next = new AtomicInteger(firstNumber);
     return task -> create(task, prefix + next.getAndIncrement());
+  }
+
+  /** Returns a scheduler with one thread. */
+  public static ScheduledExecutorService newScheduler(String name) {
+    return Executors.newSingleThreadScheduledExecutor(namedFactory(name));
   }
 }

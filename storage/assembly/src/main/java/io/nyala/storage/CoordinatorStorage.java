@@ -362,11 +362,6 @@ public final class CoordinatorStorage implements AutoCloseable {
     interruptedChanges.outcomeNoteFiles().purgeOldNotes();
   }
 
-  /** Returns the bounded thread pools for blocking I/O. */
-  public IoPools ioPools() {
-    return ioPools;
-  }
-
   @Override
   public void close() {
     files.compactionWorkers().close();

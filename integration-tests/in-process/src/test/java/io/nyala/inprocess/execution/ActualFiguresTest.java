@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +119,8 @@ class ActualFiguresTest {
             .run(
                 planned.plan(),
                 splits,
-                new RunOptions(0, false, false, 0, 0, hidden),
+                new RunOptions(
+                    0, false, false, 0, 0, hidden, Optional.empty(), true, Optional.empty()),
                 batch -> {},
                 ExecutionListener.NONE,
                 new CancellationToken());

@@ -156,7 +156,8 @@ final class ExportPrivilegesTest {
 
   @Test
   void aPrivilegeThatIsRevokedBeforeTheCommitStopsALoadThatInserts() throws IOException {
-    admin.run("create table bucketed_load (id int) clustered by (id) into 2 buckets stored as textfile");
+    admin.run(
+        "create table bucketed_load (id int) clustered by (id) into 2 buckets stored as textfile");
     Path file = Files.writeString(directory.resolve("inserted.txt"), "1\n");
     String load = "load data inpath 'file:" + file + "' into table bucketed_load";
     Supplier<TestAccessControl> loader =

@@ -141,7 +141,8 @@ final class LogicTestServer implements AutoCloseable {
 
   private record Select(QueryLab lab, PlannedQuery planned, ExecutionListener listener)
       implements CompiledStatement {
-    private static final RunOptions OPTIONS = new RunOptions(0, true, false, 0, 0, Set.of());
+    private static final RunOptions OPTIONS =
+        new RunOptions(0, true, false, 0, 0, Set.of(), Optional.empty(), true, Optional.empty());
 
     @Override
     public Optional<ResultSchema> schema() {

@@ -29,6 +29,7 @@ import io.nyala.spi.session.CancellationToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,8 @@ final class DistributedAdviceTest {
         .run(
             planned.plan(),
             lab.splits(planned),
-            new RunOptions(0, false, false, 0, 0, hiddenNodes)
+            new RunOptions(
+                    0, false, false, 0, 0, hiddenNodes, Optional.empty(), true, Optional.empty())
                 .withProfiledPlan(new ProfiledPlan(planned, Map.of(), true, text -> text)),
             ResultConsumer.DISCARDING,
             ExecutionListener.NONE,

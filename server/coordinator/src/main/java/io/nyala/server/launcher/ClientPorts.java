@@ -53,8 +53,6 @@ import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import javax.security.sasl.SaslException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The ports that serve HiveServer2's Thrift protocol to clients: SASL with Kerberos, SASL with
@@ -62,7 +60,6 @@ import org.slf4j.LoggerFactory;
  * that nobody can trick a client of the Kerberos port into sending a password.
  */
 final class ClientPorts implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientPorts.class);
   private static final Map<String, LoginMethod> LOGINS_BY_NAME =
       Map.of("kerberos", LoginMethod.KERBEROS, "ldap", LoginMethod.PASSWORD);
 
@@ -116,18 +113,6 @@ final class ClientPorts implements AutoCloseable {
       ports.close();
       throw e;
     }
-  }
-
-  /** Opens the ports without the HTTP endpoint for row ingestion. */
-  static ClientPorts open(
-      SiteConfiguration configuration,
-      KerberosLogin login,
-      KerberosLogin httpLogin,
-      IdentityResolver identities,
-      Optional<DelegationTokens> tokens,
-      ThriftEndpoint endpoint)
-      throws IOException {
-    return open(configuration, login, httpLogin, identities, tokens, endpoint, Optional.empty());
   }
 
   /**
@@ -429,13 +414,6 @@ final class ClientPorts implements AutoCloseable {
 
   @Override
   public void close() {
-    while (!ports.isEmpty()) {
-      AutoCloseable port = ports.pop();
-      try {
-        port.close();
-      } catch (Exception e) {
-        LOG.warn("{} did not close cleanly", port.getClass().getSimpleName(), e);
-      }
-    }
+    Coordinator.closeAll(ports);
   }
 }

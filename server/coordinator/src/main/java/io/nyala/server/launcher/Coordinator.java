@@ -108,7 +108,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -606,8 +605,7 @@ public final class Coordinator implements AutoCloseable {
   /** Runs a task periodically on its own thread, until the coordinator is closed. */
   private void runPeriodically(
       String name, long initialDelayMillis, long pauseMillis, Runnable task) {
-    ScheduledExecutorService scheduler =
-        Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory(name));
+    ScheduledExecutorService scheduler = DaemonThreads.newScheduler(name);
     closeOnShutdown(scheduler::shutdownNow);
     var unused =
         scheduler.scheduleWithFixedDelay(
@@ -773,8 +771,13 @@ public final class Coordinator implements AutoCloseable {
   /** Cancels all running statements and releases all resources. Idempotent. */
   @Override
   public void close() {
-    while (!openComponents.isEmpty()) {
-      AutoCloseable part = openComponents.pop();
+    closeAll(openComponents);
+  }
+
+  /** Empties a stack of components and closes each. A failure is only logged. */
+  static void closeAll(Deque<AutoCloseable> components) {
+    while (!components.isEmpty()) {
+      AutoCloseable part = components.pop();
       try {
         part.close();
       } catch (Exception e) {

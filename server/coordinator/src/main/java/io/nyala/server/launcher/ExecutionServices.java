@@ -26,8 +26,6 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The services through which the coordinator reaches its executors: cluster membership in
@@ -35,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * opened and closed together.
  */
 final class ExecutionServices implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ExecutionServices.class);
 
   /**
    * The total disk space for results is divided by this number to get the disk space that one
@@ -158,13 +155,6 @@ final class ExecutionServices implements AutoCloseable {
 
   @Override
   public void close() {
-    while (!openComponents.isEmpty()) {
-      AutoCloseable part = openComponents.pop();
-      try {
-        part.close();
-      } catch (Exception e) {
-        LOG.warn("{} did not close cleanly", part.getClass().getSimpleName(), e);
-      }
-    }
+    Coordinator.closeAll(openComponents);
   }
 }

@@ -25,7 +25,6 @@ import io.nyala.storage.metastore.client.SystemTables.RowStorage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -55,7 +54,7 @@ final class PoolServices implements AutoCloseable {
   private final PoolLimitedRunner runner;
   private final PoolReport report;
   private final ScheduledExecutorService refreshThread =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory("nyala-pool-refresh"));
+      DaemonThreads.newScheduler("nyala-pool-refresh");
 
   /**
    * Whether the last reload of the pool definitions has failed. Used to log a persistent failure

@@ -71,7 +71,8 @@ final class BalancerPrincipalsTest {
         KerberosLogin.logInAsAcceptor("HTTP/localhost@NYALA.TEST", keytab),
         TestEndpoint.identities(),
         Optional.empty(),
-        endpoint.calls);
+        endpoint.calls,
+        Optional.empty());
   }
 
   @AfterAll

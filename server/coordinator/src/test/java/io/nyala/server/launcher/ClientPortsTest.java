@@ -129,7 +129,8 @@ final class ClientPortsTest {
         http,
         TestEndpoint.identities(),
         tokens,
-        endpoint.calls);
+        endpoint.calls,
+        Optional.empty());
   }
 
   @AfterAll

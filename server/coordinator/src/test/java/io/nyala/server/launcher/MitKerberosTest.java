@@ -76,7 +76,8 @@ class MitKerberosTest {
         http,
         TestEndpoint.identities(),
         Optional.empty(),
-        endpoint.calls);
+        endpoint.calls,
+        Optional.empty());
   }
 
   private static String url(ClientPorts ports, String port, String server, Path keytab) {

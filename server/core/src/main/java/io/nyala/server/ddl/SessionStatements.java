@@ -38,17 +38,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Compiles USE, SET, RESET, ADD JAR, LIST JARS, DELETE JAR and KILL QUERY. */
-final class SessionStatements {
-  private final JarAccessCheck jarAccess;
-  private final KillStatement killStatement;
-  private final SiteDefaults siteDefaults;
-
-  SessionStatements(
-      JarAccessCheck jarAccess, KillStatement killStatement, SiteDefaults siteDefaults) {
-    this.siteDefaults = siteDefaults;
-    this.jarAccess = jarAccess;
-    this.killStatement = killStatement;
-  }
+record SessionStatements(
+    JarAccessCheck jarAccess, KillStatement killStatement, SiteDefaults siteDefaults) {
 
   void addTo(StatementRegistry table) {
     table

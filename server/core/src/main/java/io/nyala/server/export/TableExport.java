@@ -299,7 +299,9 @@ final class TableExport implements CompiledStatement {
       // The rewrite query derives partition names from typed values. For an INT column, the rows of
       // month=01 are therefore written to month=1.
       String name =
-          rewriteQuery.isPresent() ? canonicalPartitionName(table, partition) : partition.name();
+          rewriteQuery.isPresent()
+              ? PartitionNames.canonicalName(table, partition)
+              : partition.name();
       exported.put(
           name,
           new PartitionSnapshot(
@@ -314,13 +316,6 @@ final class TableExport implements CompiledStatement {
             .map(cached -> cached.description().skew())
             .orElse(NewTable.Skew.NONE),
         List.copyOf(exported.values()));
-  }
-
-  /** Returns the name that INSERT gives to the partition with the values of {@code partition}. */
-  static String canonicalPartitionName(TableSnapshot table, PartitionSnapshot partition) {
-    return PartitionNames.buildName(
-        table.partitionColumns().stream().map(Column::name).toList(),
-        partition.values().stream().map(PartitionValues::format).toList());
   }
 
   /** Returns a non-transactional table that describes the exported files. */

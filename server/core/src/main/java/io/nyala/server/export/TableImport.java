@@ -208,7 +208,7 @@ final class TableImport {
     try {
       Map<String, PartitionSnapshot> targets = new LinkedHashMap<>();
       for (PartitionSnapshot partition : source.partitions()) {
-        String name = TableExport.canonicalPartitionName(table, partition);
+        String name = PartitionNames.canonicalName(table, partition);
         String location = table.location() + (name.isEmpty() ? "" : "/" + name);
         targets.put(
             name,
@@ -216,8 +216,7 @@ final class TableImport {
       }
       List<PartitionSnapshot> checked = new ArrayList<>(targets.values());
       current.partitions(table).stream()
-          .filter(
-              existing -> targets.containsKey(TableExport.canonicalPartitionName(table, existing)))
+          .filter(existing -> targets.containsKey(PartitionNames.canonicalName(table, existing)))
           .forEach(checked::add);
       List<List<DataFile>> files = current.files(table, checked);
       for (int i = 0; i < checked.size(); i++) {
@@ -257,7 +256,7 @@ final class TableImport {
             stagingLocation,
             context.access().queryId());
     for (int i = 0; i < source.partitions().size(); i++) {
-      String name = TableExport.canonicalPartitionName(table, source.partitions().get(i));
+      String name = PartitionNames.canonicalName(table, source.partitions().get(i));
       source.files(i).forEach(file -> copies.add(file, name, source.rowCountOf(file)));
     }
     return new SinkReport(copies.copyAll(cancellation), List.of());

@@ -2,7 +2,6 @@ package io.nyala.server.function;
 
 import io.nyala.planner.context.UserFunctionCatalog;
 import io.nyala.planner.parser.Macro;
-import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression;
 import io.nyala.spi.function.UserFunction;
@@ -111,9 +110,8 @@ public final class StatementFunctions implements UserFunctionCatalog {
     } catch (ExecutionException | NyalaException e) {
       return Optional.empty();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(
-          ErrorCode.CANCELED, "The statement was cancelled while partitions were being pruned", e);
+      throw NyalaException.interrupted(
+          "The statement was cancelled while partitions were being pruned", e);
     }
   }
 }

@@ -4,10 +4,10 @@ import static io.nyala.server.health.BlockAdvice.formatCount;
 import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
 import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
-import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.server.health.TableHealth.Finding;
 import io.nyala.server.health.TableHealth.Kind;
 import io.nyala.spi.catalog.BucketSpec;
+import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.storage.health.FileMergeAdvice;
 import java.util.Comparator;

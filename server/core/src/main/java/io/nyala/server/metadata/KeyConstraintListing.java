@@ -17,19 +17,8 @@ import org.jspecify.annotations.Nullable;
  * as GetPrimaryKeys. Leaves out a key completely if the user may not see one of its columns; a
  * partial key would reveal that hidden columns exist.
  */
-final class KeyConstraintListing {
-  private final CatalogListing catalog;
-  private final AccessControl access;
-  private final AccessContext context;
-  private final Session session;
-
-  KeyConstraintListing(
-      CatalogListing catalog, AccessControl access, AccessContext context, Session session) {
-    this.catalog = catalog;
-    this.access = access;
-    this.context = context;
-    this.session = session;
-  }
+record KeyConstraintListing(
+    CatalogListing catalog, AccessControl access, AccessContext context, Session session) {
 
   /**
    * Builds a table name from the arguments of a metadata call; empty if the table argument is null

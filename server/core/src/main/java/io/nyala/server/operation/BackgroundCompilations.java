@@ -2,7 +2,6 @@ package io.nyala.server.operation;
 
 import io.nyala.planner.parser.reader.StatementOutline;
 import io.nyala.server.session.Session;
-import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.time.Duration;
 import java.util.Map;
@@ -145,8 +144,7 @@ final class BackgroundCompilations {
     } catch (TimeoutException e) {
       return false;
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "The server is stopping", e);
+      throw NyalaException.interrupted("The server is stopping", e);
     } catch (ExecutionException e) {
       throw new IllegalStateException(
           "A compilation's future completed exceptionally. It must complete normally and hold any"

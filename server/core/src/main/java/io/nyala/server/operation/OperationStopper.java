@@ -8,7 +8,6 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import java.time.Duration;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +27,7 @@ final class OperationStopper implements AutoCloseable {
 
   private static final long RUN_TIME_CHECK_INTERVAL_MILLIS = 200;
 
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory("nyala-query-timeout"));
+  private final ScheduledExecutorService timer = DaemonThreads.newScheduler("nyala-query-timeout");
 
   /**
    * Schedules a stop after the requested timeout or the session's query timeout, whichever is

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Keeps a record of the statements that ended most recently, even after their clients closed them.
@@ -115,11 +114,5 @@ public final class QueryJournal {
     List<QueryRecord> all = new ArrayList<>(recordsWithProfiles);
     all.addAll(recordsWithoutProfiles);
     return all;
-  }
-
-  public synchronized Optional<QueryRecord> find(String queryId) {
-    return Stream.concat(recordsWithProfiles.stream(), recordsWithoutProfiles.stream())
-        .filter(query -> query.queryId().equals(queryId))
-        .findFirst();
   }
 }

@@ -268,8 +268,7 @@ public final class ResultSpool implements ResultConsumer {
         signalChange();
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "The operation was interrupted", e);
+      throw NyalaException.interrupted("The operation was interrupted", e);
     } finally {
       registration.close();
     }
@@ -616,8 +615,7 @@ public final class ResultSpool implements ResultConsumer {
           lock.wait();
         }
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new NyalaException(ErrorCode.CANCELED, "The fetch was interrupted", e);
+        throw NyalaException.interrupted("The fetch was interrupted", e);
       }
       if (discardReason != null) {
         throw new NyalaException(discardReason.code(), String.valueOf(discardReason.getMessage()));

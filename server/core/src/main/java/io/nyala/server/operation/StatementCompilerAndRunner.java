@@ -20,27 +20,15 @@ import java.util.function.Predicate;
  * Performs the two steps of a statement, compilation and execution, on the calling thread, and
  * writes the operation's log. {@link OperationService} decides when and on which thread the steps
  * run. Thread-safe.
+ *
+ * @param isOpen returns whether an operation has not been closed
+ * @param onEnded is called after the execution, whatever its outcome
  */
-final class StatementCompilerAndRunner {
-  private final OperationLimits limits;
-  private final ResultMemory resultMemory;
-  private final Predicate<Operation> isOpen;
-  private final Consumer<Operation> onEnded;
-
-  /**
-   * @param isOpen returns whether an operation has not been closed
-   * @param onEnded is called after the execution, whatever its outcome
-   */
-  StatementCompilerAndRunner(
-      OperationLimits limits,
-      ResultMemory resultMemory,
-      Predicate<Operation> isOpen,
-      Consumer<Operation> onEnded) {
-    this.limits = limits;
-    this.resultMemory = resultMemory;
-    this.isOpen = isOpen;
-    this.onEnded = onEnded;
-  }
+record StatementCompilerAndRunner(
+    OperationLimits limits,
+    ResultMemory resultMemory,
+    Predicate<Operation> isOpen,
+    Consumer<Operation> onEnded) {
 
   /** Compiles the statement of an operation, and creates the buffer for its rows. */
   CompiledStatement compile(

@@ -59,25 +59,12 @@ import java.util.stream.Stream;
  * Runs the queries of statements that write rows, such as INSERT, and passes their output to the
  * {@link WriteRunner}. Thread-safe.
  */
-final class InsertRunner {
-  private final WriteRunner writeRunner;
-  private final FileMerges fileMerges;
-  private final QueryPlans plans;
-  private final QueryRunner queryRunner;
-  private final InstantSource clock;
-
-  InsertRunner(
-      WriteRunner writeRunner,
-      FileMerges fileMerges,
-      QueryPlans plans,
-      QueryRunner queryRunner,
-      InstantSource clock) {
-    this.writeRunner = writeRunner;
-    this.fileMerges = fileMerges;
-    this.plans = plans;
-    this.queryRunner = queryRunner;
-    this.clock = clock;
-  }
+record InsertRunner(
+    WriteRunner writeRunner,
+    FileMerges fileMerges,
+    QueryPlans plans,
+    QueryRunner queryRunner,
+    InstantSource clock) {
 
   /** The source of the rows of one write: the analysed query and the context in which it runs. */
   record WriteSource(Analysis analysis, PlannerContext context, StatementScope scope) {
@@ -116,7 +103,8 @@ final class InsertRunner {
    * @param copy the query of {@link WriteProtocol#copyQuery}, if the write needs one
    * @param privilegeCheck throws if the user has lost a privilege that the analysis does not list
    */
-  record PlannedWrite(WriteTarget target, WriteSource source, Optional<WriteSource> copy, Runnable privilegeCheck) {
+  record PlannedWrite(
+      WriteTarget target, WriteSource source, Optional<WriteSource> copy, Runnable privilegeCheck) {
     PlannedWrite(WriteTarget target, WriteSource source) {
       this(target, source, Optional.empty(), () -> {});
     }

@@ -351,8 +351,8 @@ final class LoadStatement {
       for (String path : sourcePaths) {
         current.requireLocationAccess(AccessAction.READ, current.locations().normalize(path));
         if (removesSourceFiles) {
-current.requireLocationAccess(AccessAction.WRITE, path);
-}
+          current.requireLocationAccess(AccessAction.WRITE, path);
+        }
       }
     }
   }

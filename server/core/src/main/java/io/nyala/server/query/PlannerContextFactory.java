@@ -12,16 +12,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** Creates the planner's context for a statement: session, policies, time and functions. */
-final class PlannerContextFactory {
-  private final UserFunctions functions;
-  private final Clock clock;
-  private final RandomGenerator random;
-
-  PlannerContextFactory(UserFunctions functions, Clock clock, RandomGenerator random) {
-    this.functions = functions;
-    this.clock = clock;
-    this.random = random;
-  }
+record PlannerContextFactory(UserFunctions functions, Clock clock, RandomGenerator random) {
 
   /**
    * Creates one context for each separately planned part of a statement, such as each INSERT of a

@@ -315,8 +315,9 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
           });
       return uploading;
     }
-    return new RedactedErrorsStatement(
-        new SnapshotReleasingStatement(statement, () -> latestSnapshot.get().endReadTransaction()),
+    return new ScopedStatement(
+        statement,
+        () -> latestSnapshot.get().endReadTransaction(),
         error ->
             planner.redactError(
                 error,

@@ -34,7 +34,6 @@ import io.nyala.storage.metastore.statistics.StatisticsDelta;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.partition.PartitionNames;
-import io.nyala.storage.partition.PartitionValues;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.statistics.ColumnSummary;
 import io.nyala.storage.statistics.HiveColumnStatistics;
@@ -209,7 +208,9 @@ public final class StatisticsStatements {
     for (int i = 0; i < task.partitions().size(); i++) {
       PartitionWithFiles part = new PartitionWithFiles(task.partitions().get(i), files.get(i));
       if (task.includesUpToDatePartitions() || !part.hasUpToDateStatistics(task)) {
-        String name = canonicalPartitionName(task.table(), part.partition());
+        // A query groups its statistics by canonical name. It would mix directories such as
+        // month=01 and month=1, so these are read by separate queries.
+        String name = PartitionNames.canonicalName(task.table(), part.partition());
         int round = 0;
         while (round < rounds.size() && rounds.get(round).containsKey(name)) {
           round++;
@@ -250,18 +251,6 @@ public final class StatisticsStatements {
           && Integer.toString(files.size())
               .equals(parameters.get(StatisticsStore.FILE_COUNT_PARAMETER));
     }
-  }
-
-  /**
-   * Returns a partition's canonical name, which is built from its typed values instead of from its
-   * directory name. Directories such as {@code month=01} and {@code month=1} have the same
-   * canonical name. A query groups its statistics by canonical name and would mix these
-   * directories, so {@link #analyzePartitions} reads such directories with separate queries.
-   */
-  private static String canonicalPartitionName(TableSnapshot table, PartitionSnapshot partition) {
-    return PartitionNames.buildName(
-        table.partitionColumns().stream().map(Column::name).toList(),
-        partition.values().stream().map(PartitionValues::format).toList());
   }
 
   /** The statistics of one partition's rows. */

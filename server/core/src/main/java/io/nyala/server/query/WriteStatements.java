@@ -47,18 +47,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Creates the executable statements that write the rows of queries. */
-final class WriteStatements {
-  private final Planner planner;
-  private final Catalog catalog;
-  private final WriteRunner writeRunner;
-  private final InsertRunner runner;
-
-  WriteStatements(Planner planner, Catalog catalog, WriteRunner writeRunner, InsertRunner runner) {
-    this.planner = planner;
-    this.catalog = catalog;
-    this.writeRunner = writeRunner;
-    this.runner = runner;
-  }
+record WriteStatements(
+    Planner planner, Catalog catalog, WriteRunner writeRunner, InsertRunner runner) {
 
   /** The work of a statement that writes. {@code run} returns the number of rows written. */
   interface WriteAction {
@@ -74,7 +64,8 @@ final class WriteStatements {
 
   /** Compiles the INSERT that replaces a LOAD DATA. */
   CompiledStatement compileLoad(LoadStatement load, WriteSource source) {
-    PlannedWrite write = new PlannedWrite(targetOfInsert(source), source, Optional.empty(), load.privilegeCheck());
+    PlannedWrite write =
+        new PlannedWrite(targetOfInsert(source), source, Optional.empty(), load.privilegeCheck());
     return compile(List.of(write), () -> load.deleteSourceFiles(source.listener()));
   }
 

@@ -28,11 +28,6 @@ public final class SessionMemory {
     return new SessionMemory(Runtime.getRuntime().maxMemory() / 16);
   }
 
-  /** Returns the number of characters that sessions keep at present. */
-  public long usedCharacters() {
-    return usedCharacters.get();
-  }
-
   /** Creates the empty reservation of one session. */
   Reservation newReservation() {
     return new Reservation();

@@ -98,8 +98,7 @@ public final class StatementUpload {
       directory.endFile();
       completedDirectory = directory;
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "The upload was interrupted", e);
+      throw NyalaException.interrupted("The upload was interrupted", e);
     } finally {
       registration.close();
       close();

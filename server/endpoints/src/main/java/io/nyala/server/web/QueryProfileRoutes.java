@@ -17,7 +17,7 @@ import java.util.Optional;
  * The query history decides what the caller may see. A request for a query that the caller may not
  * see gets the same answer as a request for an unknown query.
  */
-public final class QueryProfileRoutes {
+public record QueryProfileRoutes(QueryHistory history, Clock clock) {
   private static final int MAX_OTHER_RUNS = 10;
 
   /**
@@ -25,9 +25,6 @@ public final class QueryProfileRoutes {
    * query, and extends to the present. The limit keeps the search cheap.
    */
   private static final Duration OTHER_RUNS_LOOKBACK = Duration.ofDays(8);
-
-  private final QueryHistory history;
-  private final Clock clock;
 
   /**
    * @param profileError why the stored profile cannot be read; empty if there was no such error
@@ -46,11 +43,6 @@ public final class QueryProfileRoutes {
    * @param startedAtMillis the start of the query for which the other runs were searched
    */
   public record OtherRuns(long startedAtMillis, List<OtherRun> runs) {}
-
-  public QueryProfileRoutes(QueryHistory history, Clock clock) {
-    this.history = history;
-    this.clock = clock;
-  }
 
   public void addTo(WebRoutes routes) {
     routes.addGet("/api/ui/queries/{id}", this::profiledQuery);

@@ -118,8 +118,7 @@ public final class ClusterQueries implements RunningQueries, AutoCloseable {
       } catch (ExecutionException e) {
         unresponsiveCoordinators.add(answer.getKey());
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new NyalaException(ErrorCode.CANCELED, "KILL QUERY was interrupted", e);
+        throw NyalaException.interrupted("KILL QUERY was interrupted", e);
       }
     }
     if (owner.isEmpty() && !unresponsiveCoordinators.isEmpty()) {

@@ -32,22 +32,12 @@ import java.util.Optional;
  * Validates and authorizes CREATE TABLE … STORED BY KAFKA or JDBC. Such a table is called remote,
  * because its rows are in another system.
  */
-final class RemoteCreation implements TableCreation {
-  private final RemoteTableKind kind;
-  private final RemoteTableAccess remoteAccess;
-  private final MetastoreCatalog metastore;
-  private final TableStatements tables;
-
-  RemoteCreation(
-      RemoteTableKind kind,
-      RemoteTableAccess remoteAccess,
-      MetastoreCatalog metastore,
-      TableStatements tables) {
-    this.kind = kind;
-    this.remoteAccess = remoteAccess;
-    this.metastore = metastore;
-    this.tables = tables;
-  }
+record RemoteCreation(
+    RemoteTableKind kind,
+    RemoteTableAccess remoteAccess,
+    MetastoreCatalog metastore,
+    TableStatements tables)
+    implements TableCreation {
 
   @Override
   public boolean creates(CreateTable statement) {

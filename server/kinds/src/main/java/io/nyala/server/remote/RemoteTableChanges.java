@@ -44,7 +44,7 @@ import java.util.Set;
  * WRITE on all URLs of the resulting definition. An owner who changes the table needs only READ,
  * because the owner's WRITE privilege is checked at each INSERT.
  */
-final class RemoteTableChanges {
+record RemoteTableChanges(RemoteTableAccess remoteAccess, CatalogRouter router) {
   static final Set<Class<? extends TableChange>> SUPPORTED_CHANGES =
       Set.of(
           Rename.class,
@@ -58,14 +58,6 @@ final class RemoteTableChanges {
           AddColumns.class,
           ReplaceColumns.class,
           ChangeColumn.class);
-
-  private final RemoteTableAccess remoteAccess;
-  private final CatalogRouter router;
-
-  RemoteTableChanges(RemoteTableAccess remoteAccess, CatalogRouter router) {
-    this.remoteAccess = remoteAccess;
-    this.router = router;
-  }
 
   /**
    * Checks that the change is supported and valid, and that the user is allowed to make it.

@@ -25,19 +25,11 @@ import org.apache.hadoop.fs.permission.FsPermission;
  * The directory in HDFS that holds the query history of all coordinators. It has one subdirectory
  * for each day. Only the service user can read the files. All methods block. Thread-safe.
  */
-public final class HistoryDirectory {
+public record HistoryDirectory(FileSystem fileSystem, Path root) {
   private static final FsPermission PRIVATE_DIRECTORY = new FsPermission((short) 0700);
   private static final FsPermission PRIVATE_FILE = new FsPermission((short) 0600);
   private static final Pattern DAY_DIRECTORY =
       Pattern.compile(HistorySegment.DAY_PREFIX + "\\d{4}-\\d{2}-\\d{2}");
-
-  private final FileSystem fileSystem;
-  private final Path root;
-
-  public HistoryDirectory(FileSystem fileSystem, Path root) {
-    this.fileSystem = fileSystem;
-    this.root = root;
-  }
 
   /**
    * A segment (a group of history files) as a directory listing shows it.

@@ -14,7 +14,6 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -44,7 +43,7 @@ public final class CostLedger implements AutoCloseable {
   private final LedgerFiles files;
   private final Supplier<List<CompletableFuture<CostReport>>> executorReports;
   private final ScheduledExecutorService saveThread =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory("nyala-cost-ledger"));
+      DaemonThreads.newScheduler("nyala-cost-ledger");
 
   /**
    * @param executorReports asks each executor for the costs that it has not reported yet

@@ -33,16 +33,8 @@ import java.util.function.Function;
  * these definitions and statistics, so the plan cannot reveal table data or access policies. The
  * plan never runs on real data.
  */
-final class BundlePlanner {
+record BundlePlanner(Planner planner, Function<TableName, Optional<BundledTable>> tables) {
   private static final UserIdentity USER = new UserIdentity("replay", "replay", Set.of(), "");
-
-  private final Planner planner;
-  private final Function<TableName, Optional<BundledTable>> tables;
-
-  BundlePlanner(Planner planner, Function<TableName, Optional<BundledTable>> tables) {
-    this.planner = planner;
-    this.tables = tables;
-  }
 
   /**
    * Returns the lines of a plan. For INSERT and CREATE TABLE AS, plans the query that produces the

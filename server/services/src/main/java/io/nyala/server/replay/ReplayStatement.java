@@ -32,16 +32,7 @@ import java.util.function.IntSupplier;
  * query's text and profile come from the query history. The tables are read from the catalog with
  * the privileges that the caller has now.
  */
-public final class ReplayStatement {
-  private final QueryHistory history;
-  private final Planner planner;
-  private final IntSupplier executorCount;
-
-  public ReplayStatement(QueryHistory history, Planner planner, IntSupplier executorCount) {
-    this.history = history;
-    this.planner = planner;
-    this.executorCount = executorCount;
-  }
+public record ReplayStatement(QueryHistory history, Planner planner, IntSupplier executorCount) {
 
   /** Adds the handler to the registry of statements. */
   public void addTo(StatementRegistry table) {

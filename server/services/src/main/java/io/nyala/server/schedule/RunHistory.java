@@ -18,23 +18,13 @@ import java.util.TreeMap;
  *       ended. Failed runs are stored separately, so that frequent successful runs do not displace
  *       them.
  * </ul>
+ *
+ * @param maxRunsPerQuery the number of successful runs, and of failed runs, to keep for each query
  */
-final class RunHistory {
+record RunHistory(ScheduleEntries entries, int maxRunsPerQuery) {
   private static final String ACTIVE = "active";
   private static final String FINISHED = "finished";
   private static final String FAILED = "failed";
-
-  private final ScheduleEntries entries;
-  private final int maxRunsPerQuery;
-
-  /**
-   * @param maxRunsPerQuery the number of successful runs, and of failed runs, to keep for each
-   *     query
-   */
-  RunHistory(ScheduleEntries entries, int maxRunsPerQuery) {
-    this.entries = entries;
-    this.maxRunsPerQuery = maxRunsPerQuery;
-  }
 
   void putActive(RunRecord run) {
     entries.put(ACTIVE + "/" + run.executionId(), run.encode());

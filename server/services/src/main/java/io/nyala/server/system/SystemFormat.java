@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The format of the tables that the server provides itself. They can only be read. */
-public final class SystemFormat implements TableFormat {
+public record SystemFormat(SystemTables tables, SplitPlanner splitPlanner) implements TableFormat {
   private static final TableTraits TRAITS =
       new TableTraits(
           "system",
@@ -22,14 +22,6 @@ public final class SystemFormat implements TableFormat {
               TableCapability.HIVE_PARTITIONS,
               TableCapability.PUSHED_CONDITIONS),
           List.of());
-
-  private final SystemTables tables;
-  private final SplitPlanner splitPlanner;
-
-  public SystemFormat(SystemTables tables, SplitPlanner splitPlanner) {
-    this.tables = tables;
-    this.splitPlanner = splitPlanner;
-  }
 
   @Override
   public String name() {

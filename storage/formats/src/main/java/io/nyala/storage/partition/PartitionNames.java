@@ -1,6 +1,9 @@
 package io.nyala.storage.partition;
 
+import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.DefaultPartition;
+import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.util.ArrayList;
@@ -64,6 +67,16 @@ public final class PartitionNames {
       unescaped.append(c);
     }
     return unescaped.toString();
+  }
+
+  /**
+   * Returns the name that INSERT gives to the partition with the values of {@code partition}.
+   * Directories such as {@code month=01} and {@code month=1} have the same canonical name.
+   */
+  public static String canonicalName(TableSnapshot table, PartitionSnapshot partition) {
+    return buildName(
+        table.partitionColumns().stream().map(Column::name).toList(),
+        partition.values().stream().map(PartitionValues::format).toList());
   }
 
   /**

@@ -49,7 +49,7 @@ import org.apache.iceberg.types.Types.NestedField;
  * values of columns, because statistics from unknown writers cannot be trusted. An instance
  * performs one conversion.
  */
-public final class IcebergConversion {
+public record IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, TableName tableName) {
   /**
    * The directory for the first metadata files. The leading underscore hides the directory from
    * queries on the original Hive table. These queries would otherwise read the metadata files as
@@ -74,10 +74,6 @@ public final class IcebergConversion {
           "rawDataSize",
           "spark.sql.");
 
-  private final IcebergCatalog catalog;
-  private final IcebergCaller caller;
-  private final TableName tableName;
-
   /**
    * The Hive table to convert, with all its files.
    *
@@ -85,12 +81,6 @@ public final class IcebergConversion {
    */
   public record Source(
       TableSnapshot table, List<PartitionSnapshot> partitions, List<List<DataFile>> files) {}
-
-  public IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, TableName tableName) {
-    this.catalog = catalog;
-    this.caller = caller;
-    this.tableName = tableName;
-  }
 
   /**
    * Checks that the table's definition permits a conversion. Does not look at its files.

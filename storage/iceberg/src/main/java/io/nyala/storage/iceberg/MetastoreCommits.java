@@ -7,6 +7,7 @@ import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.TableLock;
+import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.util.HashMap;
@@ -236,11 +237,10 @@ public final class MetastoreCommits {
               name,
               "commit to " + name,
               step,
-              c -> {
-                c.alter_table_with_environment_context(
-                    name.database(), name.table(), table, context);
-                return true;
-              });
+              MetastoreCall.of(
+                  c ->
+                      c.alter_table_with_environment_context(
+                          name.database(), name.table(), table, context)));
     } finally {
       catalog.invalidate(name);
     }

@@ -8,6 +8,7 @@ import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.CatalogWalk;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
+import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -98,10 +99,7 @@ public final class FunctionStore {
           "create function " + name,
           ChangeStep.of(
               ChangeStep.Kind.FUNCTION_CREATED, name, newFunction.owner(), newFunction.className()),
-          c -> {
-            c.create_function(function);
-            return true;
-          });
+          MetastoreCall.of(c -> c.create_function(function)));
     } catch (NyalaException e) {
       if (!(e.getCause() instanceof AlreadyExistsException exists)) {
         throw e;
@@ -120,10 +118,7 @@ public final class FunctionStore {
       client.changeExactlyOnce(
           "drop function " + database + "." + name,
           ChangeStep.of(ChangeStep.Kind.FUNCTION_DROPPED, new TableName(database, name)),
-          c -> {
-            c.drop_function(database, name);
-            return true;
-          });
+          MetastoreCall.of(c -> c.drop_function(database, name)));
       return true;
     } catch (NyalaException e) {
       if (e.getCause() instanceof NoSuchObjectException) {

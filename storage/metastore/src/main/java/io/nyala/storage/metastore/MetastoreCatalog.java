@@ -7,7 +7,6 @@ import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.storage.config.CatalogCacheConfig;
@@ -35,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -151,8 +149,7 @@ public final class MetastoreCatalog implements AutoCloseable {
             freshness);
     this.tableListings = new TableListings(client, freshness);
     this.owners = new OwnerLookup(this, freshness);
-    this.eventPoller =
-        Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory("metastore-events"));
+    this.eventPoller = DaemonThreads.newScheduler("metastore-events");
     if (config.catalogCache().eventPollIntervalMillis() > 0) {
       var unused =
           eventPoller.scheduleWithFixedDelay(
@@ -260,9 +257,7 @@ public final class MetastoreCatalog implements AutoCloseable {
               })
           .get(EVENT_WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(
-          ErrorCode.CANCELED, "Interrupted while waiting for the metastore", e);
+      throw NyalaException.interrupted("Interrupted while waiting for the metastore", e);
     } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
       return false;
     }
@@ -288,11 +283,8 @@ public final class MetastoreCatalog implements AutoCloseable {
     try {
       updateLock.lockInterruptibly();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(
-          ErrorCode.CANCELED,
-          "Interrupted while waiting for another statement to finish changing table " + name,
-          e);
+      throw NyalaException.interrupted(
+          "Interrupted while waiting for another statement to finish changing table " + name, e);
     }
     try {
       work.run();

@@ -7,6 +7,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.spi.session.Backoff;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -125,8 +126,7 @@ public final class MetastoreLocks implements AutoCloseable {
   private final Map<Long, Heartbeat> observedHeartbeats = new ConcurrentHashMap<>();
 
   private final ScheduledExecutorService heartbeatScheduler =
-      Executors.newSingleThreadScheduledExecutor(
-          DaemonThreads.namedFactory("metastore-lock-heartbeat"));
+      DaemonThreads.newScheduler("metastore-lock-heartbeat");
 
   private final ExecutorService releaseExecutor =
       Executors.newCachedThreadPool(DaemonThreads.namedFactory("metastore-lock-release"));
@@ -211,12 +211,7 @@ public final class MetastoreLocks implements AutoCloseable {
       HeartbeatRequest request = new HeartbeatRequest();
       request.setLockid(lock);
       try {
-        client.callIdempotent(
-            "send a lock heartbeat",
-            c -> {
-              c.heartbeat(request);
-              return true;
-            });
+        client.callIdempotent("send a lock heartbeat", MetastoreCall.of(c -> c.heartbeat(request)));
       } catch (RuntimeException | Error e) {
         // An uncaught failure would cancel the scheduled heartbeats.
         if (isHeld(lock)) {

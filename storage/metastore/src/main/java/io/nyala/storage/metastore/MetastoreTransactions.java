@@ -1,6 +1,7 @@
 package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.TableName;
+import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.util.List;
 import org.apache.hadoop.hive.metastore.api.AbortTxnsRequest;
@@ -76,12 +77,7 @@ public final class MetastoreTransactions {
     AbortTxnsRequest request = new AbortTxnsRequest(ids);
     request.setErrorCode(ABORTED_BY_USER_ERROR_CODE);
     boolean unused =
-        client.callIdempotent(
-            "abort transactions",
-            c -> {
-              c.abort_txns(request);
-              return true;
-            });
+        client.callIdempotent("abort transactions", MetastoreCall.of(c -> c.abort_txns(request)));
   }
 
   /**
@@ -103,9 +99,6 @@ public final class MetastoreTransactions {
     boolean unused =
         client.callIdempotent(
             "commit an empty write to " + table,
-            c -> {
-              c.commit_txn(new CommitTxnRequest(id));
-              return true;
-            });
+            MetastoreCall.of(c -> c.commit_txn(new CommitTxnRequest(id))));
   }
 }

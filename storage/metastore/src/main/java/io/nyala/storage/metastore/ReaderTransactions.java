@@ -4,6 +4,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
+import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.lang.ref.Cleaner;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -88,7 +88,7 @@ public final class ReaderTransactions implements AutoCloseable {
   private final ReentrantLock openLock = new ReentrantLock();
 
   private final ScheduledExecutorService heartbeatScheduler =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory("metastore-readers"));
+      DaemonThreads.newScheduler("metastore-readers");
 
   /** True once the metastore has turned out not to know the registration of write ids. */
   private volatile boolean needsLocks;
@@ -323,11 +323,8 @@ public final class ReaderTransactions implements AutoCloseable {
     try {
       openLock.lockInterruptibly();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(
-          ErrorCode.CANCELED,
-          "Interrupted while waiting to open a read transaction in the metastore",
-          e);
+      throw NyalaException.interrupted(
+          "Interrupted while waiting to open a read transaction in the metastore", e);
     }
     try {
       synchronized (this) {
@@ -384,11 +381,7 @@ public final class ReaderTransactions implements AutoCloseable {
       request.setTxnid(each.id);
       try {
         client.callIdempotent(
-            "send a transaction heartbeat",
-            c -> {
-              c.heartbeat(request);
-              return true;
-            });
+            "send a transaction heartbeat", MetastoreCall.of(c -> c.heartbeat(request)));
       } catch (RuntimeException | Error e) {
         // An uncaught failure would cancel the scheduled heartbeats.
         LOG.warn("Heartbeat of metastore transaction {} failed: {}", each.id, e.getMessage());
@@ -408,10 +401,7 @@ public final class ReaderTransactions implements AutoCloseable {
     try {
       client.callIdempotent(
           "commit a read transaction",
-          c -> {
-            c.commit_txn(new CommitTxnRequest(shared.id));
-            return true;
-          });
+          MetastoreCall.of(c -> c.commit_txn(new CommitTxnRequest(shared.id))));
     } catch (RuntimeException | Error e) {
       // An uncaught failure would cancel the scheduled heartbeats.
       LOG.info(

@@ -2,7 +2,6 @@ package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import java.util.ArrayList;
@@ -121,9 +120,7 @@ public final class RewriteEnabledViews {
       loadLock.lockInterruptibly();
       return true;
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(
-          ErrorCode.CANCELED, "Interrupted while waiting for the metastore", e);
+      throw NyalaException.interrupted("Interrupted while waiting for the metastore", e);
     }
   }
 

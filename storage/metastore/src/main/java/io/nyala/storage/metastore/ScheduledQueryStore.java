@@ -32,15 +32,12 @@ import org.apache.thrift.TException;
  *
  * <p>All methods throw NOT_SUPPORTED if the metastore is older than Hive 4.
  */
-public final class ScheduledQueryStore {
+public record ScheduledQueryStore(MetastoreClient client, String namespace) {
   /**
    * The maximum length of a query's text, which is the size of its column in the metastore's
    * database. The limit is in bytes, because some databases count bytes and not characters.
    */
   public static final int MAX_QUERY_TEXT_BYTES = 4_000;
-
-  private final MetastoreClient client;
-  private final String namespace;
 
   /**
    * A scheduled query as the metastore stores it. Anyone who can call the metastore can write these
@@ -66,15 +63,6 @@ public final class ScheduledQueryStore {
     FINISHED,
     FAILED,
     TIMED_OUT
-  }
-
-  public ScheduledQueryStore(MetastoreClient client, String namespace) {
-    this.client = client;
-    this.namespace = namespace;
-  }
-
-  public String namespace() {
-    return namespace;
   }
 
   /** Stores a new query. Returns false if the name is taken. */

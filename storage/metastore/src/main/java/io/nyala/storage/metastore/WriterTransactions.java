@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.hadoop.hive.metastore.api.AbortTxnRequest;
@@ -36,10 +35,8 @@ import org.apache.hadoop.hive.metastore.api.LockType;
 import org.apache.hadoop.hive.metastore.api.NoSuchLockException;
 import org.apache.hadoop.hive.metastore.api.NoSuchTxnException;
 import org.apache.hadoop.hive.metastore.api.OpenTxnRequest;
-import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
 import org.apache.hadoop.hive.metastore.api.TxnAbortedException;
 import org.apache.thrift.TApplicationException;
-import org.apache.thrift.TException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,9 +107,9 @@ public final class WriterTransactions implements AutoCloseable {
   private final String host;
   private final Set<Transaction> openTransactions = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService heartbeatScheduler =
-      Executors.newSingleThreadScheduledExecutor(daemonThreadFactory("metastore-writers"));
+      DaemonThreads.newScheduler("metastore-writers");
   private final ExecutorService abortExecutor =
-      Executors.newCachedThreadPool(daemonThreadFactory("metastore-abort"));
+      Executors.newCachedThreadPool(DaemonThreads.namedFactory("metastore-abort"));
 
   /**
    * Creates the service.
@@ -132,10 +129,6 @@ public final class WriterTransactions implements AutoCloseable {
             HEARTBEAT_SECONDS,
             HEARTBEAT_SECONDS,
             TimeUnit.SECONDS);
-  }
-
-  private static ThreadFactory daemonThreadFactory(String name) {
-    return DaemonThreads.namedFactory(name);
   }
 
   /**
@@ -364,14 +357,8 @@ public final class WriterTransactions implements AutoCloseable {
       }
     }
 
-    private void run(String description, VoidMetastoreCall procedure) {
-      boolean unused =
-          call(
-              description,
-              c -> {
-                procedure.run(c);
-                return true;
-              });
+    private void run(String description, MetastoreCall.Action procedure) {
+      boolean unused = call(description, MetastoreCall.of(procedure));
     }
 
     private <T> T call(String description, MetastoreCall<T> call) {
@@ -400,11 +387,6 @@ public final class WriterTransactions implements AutoCloseable {
               + " timeout (hive.txn.timeout); run the statement again",
           cause.getCause());
     }
-  }
-
-  /** A call to the metastore that returns nothing. */
-  private interface VoidMetastoreCall {
-    void run(ThriftHiveMetastore.Iface client) throws TException;
   }
 
   private static LockComponent toLockComponent(LockTarget target, boolean useHive3LockTypes) {

@@ -75,10 +75,6 @@ public final class QuantileSketch {
     this.totalCapacity = totalCapacityFor(1);
   }
 
-  int k() {
-    return k;
-  }
-
   /** Returns the number of values added. */
   public long valueCount() {
     return valueCount;

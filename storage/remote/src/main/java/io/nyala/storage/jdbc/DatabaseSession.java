@@ -94,8 +94,7 @@ final class DatabaseSession implements AutoCloseable {
       return task.get();
     } catch (InterruptedException e) {
       abort();
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "The statement was cancelled", e);
+      throw NyalaException.interrupted("The statement was cancelled", e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof NyalaException failure) {
         throw new NyalaException(failure.code(), String.valueOf(failure.getMessage()), failure);

@@ -170,14 +170,6 @@ public final class JdbcHandler implements RemoteHandler {
     }
   }
 
-  /**
-   * Quotes a name for use in {@code hive.sql.table} or {@code hive.sql.schema}, so that its case is
-   * kept.
-   */
-  public static String quoteName(String name) {
-    return '"' + name.replace("\"", "\"\"") + '"';
-  }
-
   DescribedTable describe(RemoteTable table) {
     return DescribedTable.of(table, logins.loginOf(table));
   }

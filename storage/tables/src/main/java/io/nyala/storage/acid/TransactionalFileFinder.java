@@ -36,8 +36,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each write stores its files in a base or delta directory, called a write directory. A row key
  * identifies a row by write id, bucket and row number.
+ *
+ * @param hdfs accesses HDFS as the user who reads the table
+ * @param orcRowCounter returns the number of rows of an ORC file
  */
-public final class TransactionalFileFinder {
+public record TransactionalFileFinder(HdfsAccess hdfs, ToLongFunction<DataFile> orcRowCounter) {
   /**
    * Name suffix of a side file. While a streaming client writes a data file, a side file next to it
    * records how much of the data is valid. Each flush appends an 8-byte length to the side file.
@@ -57,20 +60,6 @@ public final class TransactionalFileFinder {
    */
   private static final Pattern KEYLESS_FILE_NAME =
       Pattern.compile("(\\d{1,9})_\\d{1,9}(?:_copy_\\d{1,9})?");
-
-  private final HdfsAccess hdfs;
-  private final ToLongFunction<DataFile> orcRowCounter;
-
-  /**
-   * Creates a file finder for one user.
-   *
-   * @param hdfs accesses HDFS as the user who reads the table
-   * @param orcRowCounter returns the number of rows of an ORC file
-   */
-  public TransactionalFileFinder(HdfsAccess hdfs, ToLongFunction<DataFile> orcRowCounter) {
-    this.hdfs = hdfs;
-    this.orcRowCounter = orcRowCounter;
-  }
 
   /**
    * The write directories in a partition's directory, and the data files that are not in any write

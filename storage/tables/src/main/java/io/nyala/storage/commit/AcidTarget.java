@@ -17,7 +17,6 @@ import io.nyala.storage.metastore.edit.AcidStatisticsWriter.SizeChange;
 import io.nyala.storage.metastore.edit.AcidStatisticsWriter.TransactionalWrite;
 import io.nyala.storage.metastore.statistics.StatisticsDelta;
 import io.nyala.storage.partition.PartitionNames;
-import io.nyala.storage.partition.PartitionValues;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,9 +95,7 @@ final class AcidTarget {
    * as {@code month=1}. The commit needs this name to move the rows into their original partition.
    */
   private String canonicalPartitionName(PartitionSnapshot partition) {
-    return PartitionNames.buildName(
-        table.partitionColumns().stream().map(Column::name).toList(),
-        partition.values().stream().map(PartitionValues::format).toList());
+    return PartitionNames.canonicalName(table, partition);
   }
 
   Destination destination() {

@@ -47,9 +47,7 @@ import java.util.stream.Collectors;
  * with higher ids are INSERTs. The statement then treats those INSERTs as later writes. Without
  * this exception, a steady stream of INSERTs would make the statement restart forever.
  */
-public final class AcidWriter {
-  private final WriterTransactions transactions;
-  private final Services services;
+public record AcidWriter(WriterTransactions transactions, Services services) {
 
   /**
    * The services that are needed to commit a write.
@@ -66,11 +64,6 @@ public final class AcidWriter {
       WriteEvents events,
       ParallelCalls parallel,
       FaultPoints faults) {}
-
-  public AcidWriter(WriterTransactions transactions, Services services) {
-    this.transactions = transactions;
-    this.services = services;
-  }
 
   /**
    * A table that a statement writes to.

@@ -19,19 +19,9 @@ import org.slf4j.LoggerFactory;
  * that {@link HdfsDenialTracker} considers the denial permanent. Thread-safe; blocks on the
  * NameNode.
  */
-public final class DeferredDeletions {
+public record DeferredDeletions(HdfsAccess hdfs, CommitLog commitLog, HdfsDenialTracker refusals) {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredDeletions.class);
   private static final String NOTE_FILE_SUFFIX = ".dropped";
-
-  private final HdfsAccess hdfs;
-  private final CommitLog commitLog;
-  private final HdfsDenialTracker refusals;
-
-  public DeferredDeletions(HdfsAccess hdfs, CommitLog commitLog, HdfsDenialTracker refusals) {
-    this.hdfs = hdfs;
-    this.commitLog = commitLog;
-    this.refusals = refusals;
-  }
 
   /** Writes a note about a directory that must be removed later. */
   public void defer(HiddenDirectory directory) {

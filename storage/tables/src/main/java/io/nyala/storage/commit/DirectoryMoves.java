@@ -30,33 +30,15 @@ import org.slf4j.LoggerFactory;
  * The note keeps queries from reading that missing directory as an empty one. Thread-safe; blocks
  * on metastore and NameNode.
  */
-public final class DirectoryMoves {
+public record DirectoryMoves(
+    HdfsAccess hdfs,
+    CommitLog commitLog,
+    MetastoreCatalog catalog,
+    TableEditor tableEditor,
+    MetastoreLocks locks,
+    RunningWorkTracker workInProgress,
+    FaultPoints faults) {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryMoves.class);
-
-  private final HdfsAccess hdfs;
-  private final CommitLog commitLog;
-  private final MetastoreCatalog catalog;
-  private final TableEditor tableEditor;
-  private final MetastoreLocks locks;
-  private final RunningWorkTracker workInProgress;
-  private final FaultPoints faults;
-
-  public DirectoryMoves(
-      HdfsAccess hdfs,
-      CommitLog commitLog,
-      MetastoreCatalog catalog,
-      TableEditor tableEditor,
-      MetastoreLocks locks,
-      RunningWorkTracker workInProgress,
-      FaultPoints faults) {
-    this.hdfs = hdfs;
-    this.commitLog = commitLog;
-    this.catalog = catalog;
-    this.tableEditor = tableEditor;
-    this.locks = locks;
-    this.workInProgress = workInProgress;
-    this.faults = faults;
-  }
 
   /**
    * Moves a directory. The caller must hold the table's lock, and must have checked that the new

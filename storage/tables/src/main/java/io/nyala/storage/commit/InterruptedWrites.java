@@ -16,14 +16,7 @@ import java.util.List;
  * which stores the state of each write in HDFS, accepts either the commit or the rollback of a
  * write, never both. Thread-safe; blocks on the metastore and the NameNode.
  */
-public final class InterruptedWrites {
-  private final CommitLog commitLog;
-  private final WriteTransactionService writes;
-
-  public InterruptedWrites(CommitLog commitLog, WriteTransactionService writes) {
-    this.commitLog = commitLog;
-    this.writes = writes;
-  }
+public record InterruptedWrites(CommitLog commitLog, WriteTransactionService writes) {
 
   /**
    * Completes a write if the commit log holds the decision to commit it, and otherwise rolls the

@@ -23,30 +23,16 @@ import org.apache.hadoop.hive.metastore.api.Table;
  * completed, and any other write is prevented from committing. Both actions are safe even if the
  * writer is only paused. Thread-safe.
  */
-public final class MarkClaimResolver {
+public record MarkClaimResolver(
+    CommitLog commitLog,
+    WriteTransactionService writes,
+    WriterTransactions transactions,
+    RunningWorkTracker workInProgress,
+    MetastoreCatalog catalog) {
   enum Outcome {
     COMMITTED,
     ABORTED,
     PENDING
-  }
-
-  private final CommitLog commitLog;
-  private final WriteTransactionService writes;
-  private final WriterTransactions transactions;
-  private final RunningWorkTracker workInProgress;
-  private final MetastoreCatalog catalog;
-
-  public MarkClaimResolver(
-      CommitLog commitLog,
-      WriteTransactionService writes,
-      WriterTransactions transactions,
-      RunningWorkTracker workInProgress,
-      MetastoreCatalog catalog) {
-    this.commitLog = commitLog;
-    this.writes = writes;
-    this.transactions = transactions;
-    this.workInProgress = workInProgress;
-    this.catalog = catalog;
   }
 
   /**

@@ -32,24 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Applies the partition and statistics changes of commits to the Hive Metastore. */
-public final class MetastoreCommitCatalog implements CommitSteps.CommitCatalog {
+public record MetastoreCommitCatalog(
+    Catalog catalog, CatalogEditor editor, StatisticsWriter statisticsWriter, WriteEvents events)
+    implements CommitSteps.CommitCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(MetastoreCommitCatalog.class);
-
-  private final Catalog catalog;
-  private final CatalogEditor editor;
-  private final StatisticsWriter statisticsWriter;
-  private final WriteEvents events;
-
-  public MetastoreCommitCatalog(
-      Catalog catalog,
-      CatalogEditor editor,
-      StatisticsWriter statisticsWriter,
-      WriteEvents events) {
-    this.events = events;
-    this.catalog = catalog;
-    this.editor = editor;
-    this.statisticsWriter = statisticsWriter;
-  }
 
   @Override
   public QuerySnapshot openSnapshot(TableSnapshot table, String hdfsUser) {

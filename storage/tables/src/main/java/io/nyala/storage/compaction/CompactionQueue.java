@@ -12,15 +12,15 @@ import org.apache.hadoop.hive.metastore.api.CompactionType;
 import org.apache.hadoop.hive.metastore.api.FindNextCompactRequest;
 import org.apache.hadoop.hive.metastore.api.ShowCompactRequest;
 import org.apache.hadoop.hive.metastore.api.ShowCompactResponseElement;
-import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
-import org.apache.thrift.TException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The metastore's queue of compaction requests. The class is thread-safe. Its methods block on
  * calls to the metastore.
+ *
+ * @param coordinator the name to record as the initiator of requests
  */
-public final class CompactionQueue {
+public record CompactionQueue(MetastoreClient client, String coordinator) {
   /**
    * The name of the default compaction pool. A pool is a named group of workers. Hive assigns
    * requests that name no pool to the default pool.
@@ -38,19 +38,6 @@ public final class CompactionQueue {
    * by this string.
    */
   private static final String WORKER_VERSION = "nyala";
-
-  private final MetastoreClient client;
-  private final String coordinator;
-
-  /**
-   * Creates a client for the queue.
-   *
-   * @param coordinator the name to record as the initiator of requests
-   */
-  public CompactionQueue(MetastoreClient client, String coordinator) {
-    this.client = client;
-    this.coordinator = coordinator;
-  }
 
   /**
    * Adds a compaction request. The metastore rejects it if another request for the same table or
@@ -142,16 +129,8 @@ public final class CompactionQueue {
     sendStateChange(c -> c.mark_failed(request));
   }
 
-  private interface StateChange {
-    void send(ThriftHiveMetastore.Iface metastore) throws TException;
-  }
-
-  private void sendStateChange(StateChange change) {
-    MetastoreCall<Boolean> call =
-        c -> {
-          change.send(c);
-          return true;
-        };
+  private void sendStateChange(MetastoreCall.Action change) {
+    MetastoreCall<Boolean> call = MetastoreCall.of(change);
     client.callAtMostOnce("update of a compaction's state", call);
   }
 }

@@ -5,6 +5,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.Backoff;
 import io.nyala.storage.metastore.VisibleWrites;
+import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.util.BitSet;
 import java.util.List;
@@ -143,12 +144,7 @@ final class CompactionTransaction {
   void heartbeat() {
     HeartbeatRequest request = new HeartbeatRequest();
     request.setTxnid(id);
-    client.callIdempotent(
-        "transaction heartbeat",
-        c -> {
-          c.heartbeat(request);
-          return true;
-        });
+    client.callIdempotent("transaction heartbeat", MetastoreCall.of(c -> c.heartbeat(request)));
   }
 
   /**
@@ -158,18 +154,11 @@ final class CompactionTransaction {
   void commit() {
     client.callIdempotent(
         "commit of transaction " + id,
-        c -> {
-          c.commit_txn(new CommitTxnRequest(id));
-          return true;
-        });
+        MetastoreCall.of(c -> c.commit_txn(new CommitTxnRequest(id))));
   }
 
   void abort() {
     client.callAtMostOnce(
-        "abort of transaction " + id,
-        c -> {
-          c.abort_txn(new AbortTxnRequest(id));
-          return true;
-        });
+        "abort of transaction " + id, MetastoreCall.of(c -> c.abort_txn(new AbortTxnRequest(id))));
   }
 }

@@ -81,8 +81,7 @@ public final class WholeFileReader {
     try {
       return future.get();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "Interrupted while copying table files", e);
+      throw NyalaException.interrupted("Interrupted while copying table files", e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof NyalaException cause
           ? cause

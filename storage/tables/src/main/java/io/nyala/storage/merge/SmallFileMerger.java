@@ -170,8 +170,7 @@ public final class SmallFileMerger {
         }
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "The merge was interrupted", e);
+      throw NyalaException.interrupted("The merge was interrupted", e);
     }
   }
 

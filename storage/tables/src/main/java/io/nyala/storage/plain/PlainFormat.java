@@ -7,14 +7,7 @@ import io.nyala.storage.table.TableFormat;
 import io.nyala.storage.write.WriteProtocol;
 
 /** The format of Hive's tables without transactions. */
-public final class PlainFormat implements TableFormat {
-  private final SplitPlanner splitPlanner;
-  private final WriteProtocol writes;
-
-  public PlainFormat(SplitPlanner splitPlanner, WriteProtocol writes) {
-    this.splitPlanner = splitPlanner;
-    this.writes = writes;
-  }
+public record PlainFormat(SplitPlanner splitPlanner, WriteProtocol writes) implements TableFormat {
 
   @Override
   public String name() {
@@ -24,10 +17,5 @@ public final class PlainFormat implements TableFormat {
   @Override
   public TableReads reads() {
     return query -> new PinnedPlainTables(query, splitPlanner);
-  }
-
-  @Override
-  public WriteProtocol writes() {
-    return writes;
   }
 }

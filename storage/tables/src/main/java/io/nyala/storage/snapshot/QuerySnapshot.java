@@ -645,9 +645,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
       }
       return found;
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(
-          ErrorCode.CANCELED, "The statement was cancelled while files were being listed", e);
+      throw NyalaException.interrupted(
+          "The statement was cancelled while files were being listed", e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof NyalaException cause) {
         throw cause;

@@ -32,7 +32,8 @@ import org.apache.hadoop.security.UserGroupInformation;
  * Checks HDFS: the NameNodes, the login, a write and a read, and impersonation. The service user is
  * the HDFS user to which the principals of all coordinators and executors are mapped.
  */
-final class HdfsChecks {
+record HdfsChecks(
+    Checklist checklist, CheckedProcess process, Step<Configuration> hadoopFilesStep) {
   private static final int DEFAULT_NAMENODE_PORT = 8020;
   private static final String MAPPING_REMEDY =
       "Map the principals of all coordinators and executors to one user, with"
@@ -50,16 +51,6 @@ final class HdfsChecks {
           .when(
               "state standby",
               "No listed NameNode is active. See hdfs haadmin -getAllServiceState.");
-
-  private final Checklist checklist;
-  private final CheckedProcess process;
-  private final Step<Configuration> hadoopFilesStep;
-
-  HdfsChecks(Checklist checklist, CheckedProcess process, Step<Configuration> hadoopFilesStep) {
-    this.checklist = checklist;
-    this.process = process;
-    this.hadoopFilesStep = hadoopFilesStep;
-  }
 
   /**
    * Runs the HDFS steps of {@code nyala check}. Returns the login step, whose value gives later

@@ -24,7 +24,7 @@ import javax.security.auth.kerberos.KerberosTicket;
 import javax.security.auth.kerberos.KeyTab;
 
 /** Checks keytabs, their encryption types, logins at the KDC, and the clock. */
-final class KerberosChecks {
+record KerberosChecks(Checklist checklist, CheckedProcess process, InstantSource clock) {
   /** The numbers of the AES encryption types, from RFC 3962 and RFC 8009. */
   private static final Set<Integer> AES_TYPES = Set.of(17, 18, 19, 20);
 
@@ -48,16 +48,6 @@ final class KerberosChecks {
           .when("default_tkt_enctypes", AES_REMEDY)
           .when("revoked", "Unlock the principal in the KDC.")
           .when("expired", "Extend the validity of the principal and its key in the KDC.");
-
-  private final Checklist checklist;
-  private final CheckedProcess process;
-  private final InstantSource clock;
-
-  KerberosChecks(Checklist checklist, CheckedProcess process, InstantSource clock) {
-    this.checklist = checklist;
-    this.process = process;
-    this.clock = clock;
-  }
 
   /** Checks the login with which the process calls ZooKeeper, HDFS and the other services. */
   Step<KerberosLogin> checkServiceLogin() {

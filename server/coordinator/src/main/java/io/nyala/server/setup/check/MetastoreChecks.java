@@ -21,7 +21,8 @@ import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.security.AccessControlException;
 
 /** Checks the Hive Metastore of a coordinator, its notification log, and the warehouse in HDFS. */
-final class MetastoreChecks {
+record MetastoreChecks(
+    Checklist checklist, CheckedProcess process, Step<Configuration> hadoopFilesStep) {
   private static final int MAX_LISTED_DIRECTORIES = 3;
   private static final String URIS_KEY = "hive.metastore.uris";
   private static final Remedies LOGIN_REMEDIES =
@@ -35,17 +36,6 @@ final class MetastoreChecks {
               "GSS initiate failed",
               "Kerberos did not accept the metastore's principal. Correct"
                   + " hive.metastore.kerberos.principal, or the host name in hive.metastore.uris.");
-
-  private final Checklist checklist;
-  private final CheckedProcess process;
-  private final Step<Configuration> hadoopFilesStep;
-
-  MetastoreChecks(
-      Checklist checklist, CheckedProcess process, Step<Configuration> hadoopFilesStep) {
-    this.checklist = checklist;
-    this.process = process;
-    this.hadoopFilesStep = hadoopFilesStep;
-  }
 
   void run(Step<HdfsAccess> hdfs) {
     Step<MetastoreAddress> address =

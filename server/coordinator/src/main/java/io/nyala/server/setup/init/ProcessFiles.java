@@ -17,14 +17,7 @@ import java.util.TreeMap;
  * Generates the text of the configuration files that {@code nyala init} writes for each kind of
  * process.
  */
-final class ProcessFiles {
-  private final InstallPlan plan;
-  private final ServiceUserMapping serviceUser;
-
-  ProcessFiles(InstallPlan plan, ServiceUserMapping serviceUser) {
-    this.plan = plan;
-    this.serviceUser = serviceUser;
-  }
+record ProcessFiles(InstallPlan plan, ServiceUserMapping serviceUser) {
 
   /** Returns the text of each file, by its path below the output directory. */
   Map<Path, String> textsByPath() {

@@ -45,16 +45,7 @@ import java.util.function.Consumer;
  * change only the metadata that tells later statements how to write and read files. Existing files
  * are not rewritten. When a table's format changes, its existing partitions keep their own format.
  */
-final class StorageChanges {
-  private final Catalog catalog;
-  private final TableEditor editor;
-  private final TableChangeCompiler changeCompiler;
-
-  StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler changeCompiler) {
-    this.catalog = catalog;
-    this.editor = editor;
-    this.changeCompiler = changeCompiler;
-  }
+record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler changeCompiler) {
 
   CompiledStatement setBuckets(
       StatementContext context, TableSnapshot table, List<PartitionKey> partition, SetBuckets set) {

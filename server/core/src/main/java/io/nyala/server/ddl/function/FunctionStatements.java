@@ -46,19 +46,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** Compiles CREATE, DROP, SHOW and DESCRIBE FUNCTION, and the statements about macros. */
-public final class FunctionStatements {
+public record FunctionStatements(
+    FunctionRegistry builtInFunctions, UserFunctions userFunctions, JarAccessCheck jarAccess) {
   private static final Pattern VALID_FUNCTION_NAME = Pattern.compile("[a-z0-9_]{1,128}");
-
-  private final FunctionRegistry builtInFunctions;
-  private final UserFunctions userFunctions;
-  private final JarAccessCheck jarAccess;
-
-  public FunctionStatements(
-      FunctionRegistry builtInFunctions, UserFunctions userFunctions, JarAccessCheck jarAccess) {
-    this.builtInFunctions = builtInFunctions;
-    this.userFunctions = userFunctions;
-    this.jarAccess = jarAccess;
-  }
 
   /** A database name and a function name. The database name is empty for a temporary function. */
   private record QualifiedFunctionName(String database, String function) {

@@ -48,17 +48,9 @@ import java.util.stream.Collectors;
  * Compiles the SHOW statements about databases, tables, columns and partitions. These statements
  * list only what the user may see.
  */
-final class ShowStatements {
+record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStore) {
   /** Name of the metastore's default catalog, as defined in Hive's class Warehouse. */
   private static final String DEFAULT_CATALOG = "hive";
-
-  private final MetastoreCatalog metastore;
-  private final ConstraintStore constraintStore;
-
-  ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStore) {
-    this.constraintStore = constraintStore;
-    this.metastore = metastore;
-  }
 
   /**
    * Compiles SHOW CATALOGS. The statement lists only the metastore's default catalog, because Nyala

@@ -23,18 +23,10 @@ import org.slf4j.LoggerFactory;
  * abort the transactions of other users. SERVICEADMIN is also the privilege that Ranger's plugin
  * requires for KILL QUERY.
  */
-final class TransactionStatements {
+record TransactionStatements(
+    Supplier<List<UncommittedTransaction>> uncommittedTransactions,
+    Consumer<List<Long>> abortTransactions) {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionStatements.class);
-
-  private final Supplier<List<UncommittedTransaction>> uncommittedTransactions;
-  private final Consumer<List<Long>> abortTransactions;
-
-  TransactionStatements(
-      Supplier<List<UncommittedTransaction>> uncommittedTransactions,
-      Consumer<List<Long>> abortTransactions) {
-    this.uncommittedTransactions = uncommittedTransactions;
-    this.abortTransactions = abortTransactions;
-  }
 
   /** Returns whether the user may see the activity of other users. This check is not audited. */
   static boolean maySeeOtherUsers(StatementContext context) {

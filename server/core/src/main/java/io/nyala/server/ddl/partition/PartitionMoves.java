@@ -3,7 +3,6 @@ package io.nyala.server.ddl.partition;
 import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 import static io.nyala.spi.catalog.TableCapability.PLAIN_DIRECTORIES;
 
-import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.planner.parser.AlterStatement.ExchangePartition;
 import io.nyala.planner.parser.AlterStatement.RenamePartition;
 import io.nyala.planner.parser.AlterStatement.SetLocation;
@@ -29,6 +28,7 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.storage.commit.DirectoryMoves;
 import io.nyala.storage.commit.log.DirectoryMove;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.partition.PartitionNames;

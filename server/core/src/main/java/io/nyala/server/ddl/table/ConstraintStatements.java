@@ -23,14 +23,8 @@ import java.util.Optional;
 import org.apache.hadoop.hive.metastore.api.MetaException;
 
 /** Compiles ALTER TABLE … ADD CONSTRAINT and DROP CONSTRAINT. */
-public final class ConstraintStatements {
-  private final ConstraintStore constraintStore;
-  private final TableChangeCompiler changeCompiler;
-
-  public ConstraintStatements(ConstraintStore constraintStore, TableChangeCompiler changeCompiler) {
-    this.changeCompiler = changeCompiler;
-    this.constraintStore = constraintStore;
-  }
+public record ConstraintStatements(
+    ConstraintStore constraintStore, TableChangeCompiler changeCompiler) {
 
   public CompiledStatement compileAdd(
       StatementContext context, TableSnapshot table, TableConstraint newConstraint) {

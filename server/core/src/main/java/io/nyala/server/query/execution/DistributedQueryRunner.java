@@ -179,8 +179,7 @@ public final class DistributedQueryRunner implements QueryRunner {
           "Waiting for the query's results failed. Details are in the coordinator's log",
           e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "The query was interrupted", e);
+      throw NyalaException.interrupted("The query was interrupted", e);
     }
   }
 

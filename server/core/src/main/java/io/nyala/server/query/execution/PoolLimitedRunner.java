@@ -30,7 +30,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -51,8 +50,7 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
   private final ActivePools pools;
   private final PoolQueues queues;
   private final MemoryEstimates estimates = new MemoryEstimates();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory("nyala-pool-limits"));
+  private final ScheduledExecutorService timer = DaemonThreads.newScheduler("nyala-pool-limits");
 
   public PoolLimitedRunner(DistributedQueryRunner runner, ActivePools pools, PoolQueues queues) {
     this.runner = runner;

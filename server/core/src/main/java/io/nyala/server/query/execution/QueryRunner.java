@@ -69,25 +69,6 @@ public interface QueryRunner {
       Optional<ProfiledPlan> profiledPlan,
       boolean prunesAtRunTime,
       Optional<SharedAdmission> preliminaryAdmission) {
-    /** Creates the options of a run whose profile document has no plan. */
-    public RunOptions(
-        int batchRows,
-        boolean mayCompileExpressions,
-        boolean forcesSpill,
-        long memoryLimitBytes,
-        int maxExecutors,
-        Set<Integer> hiddenNodes) {
-      this(
-          batchRows,
-          mayCompileExpressions,
-          forcesSpill,
-          memoryLimitBytes,
-          maxExecutors,
-          hiddenNodes,
-          Optional.empty(),
-          true,
-          Optional.empty());
-    }
 
     public RunOptions {
       hiddenNodes = Set.copyOf(hiddenNodes);

@@ -143,8 +143,7 @@ public final class PoolQueueWait {
     } catch (TimeoutException e) {
       return false;
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "The query was interrupted", e);
+      throw NyalaException.interrupted("The query was interrupted", e);
     } catch (ExecutionException e) {
       throw new IllegalStateException("The futures of a ticket never fail", e);
     }

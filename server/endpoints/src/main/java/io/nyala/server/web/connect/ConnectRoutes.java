@@ -15,7 +15,7 @@ import java.util.Optional;
  * client must know to log in. The routes take no parameters, and use nothing of a request except
  * the authenticated user name.
  */
-public final class ConnectRoutes {
+public record ConnectRoutes(ClusterAddresses addresses, DriverJar driver) {
   private static final String DRIVER_PATH = "/api/v1/jdbc-driver";
 
   private record DriverFacts(String path, String fileName, int bytes, String sha256) {}
@@ -26,14 +26,6 @@ public final class ConnectRoutes {
       String id, String title, boolean isEncrypted, List<ToolAnswer> tools) {}
 
   private record ConnectAnswer(Optional<DriverFacts> driver, List<ChoiceAnswer> choices) {}
-
-  private final ClusterAddresses addresses;
-  private final DriverJar driver;
-
-  public ConnectRoutes(ClusterAddresses addresses, DriverJar driver) {
-    this.addresses = addresses;
-    this.driver = driver;
-  }
 
   public void addTo(WebRoutes routes) {
     routes.addGet("/api/ui/connect", this::describePage);

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * Serves the list of the queries of all coordinators, their counts by state, and the cancellation
  * of a query. The query history decides which queries and which parts of their text a user may see.
  */
-public final class QueryListRoutes {
+public record QueryListRoutes(QueryHistory history, WebStatements statements, InstantSource clock) {
   private static final int DEFAULT_LIMIT = 50;
   private static final int MAX_LIMIT = 500;
   private static final long MAX_MINUTES = Duration.ofDays(3_650).toMinutes();
@@ -65,16 +65,6 @@ public final class QueryListRoutes {
       Optional<String> warning,
       long nowMillis,
       boolean showsAllUsers) {}
-
-  private final QueryHistory history;
-  private final WebStatements statements;
-  private final InstantSource clock;
-
-  public QueryListRoutes(QueryHistory history, WebStatements statements, InstantSource clock) {
-    this.history = history;
-    this.statements = statements;
-    this.clock = clock;
-  }
 
   public void addTo(WebRoutes routes) {
     routes.addGet("/api/ui/queries", this::search);

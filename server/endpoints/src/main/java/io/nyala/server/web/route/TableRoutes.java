@@ -30,7 +30,12 @@ import java.util.stream.Collectors;
  * health of its HDFS blocks, and the users who have recently read or written it. Each request is
  * authorized and audited like the matching SHOW or DESCRIBE statement.
  */
-public final class TableRoutes {
+public record TableRoutes(
+    QueryDriver driver,
+    VisibleTables tables,
+    WebStatements statements,
+    QueryHistory history,
+    Clock clock) {
   private static final int MAX_LISTED_TABLES = 500;
   private static final int MAX_NAME_LENGTH = 256;
   private static final Duration USAGE_PERIOD = Duration.ofDays(7);
@@ -55,25 +60,6 @@ public final class TableRoutes {
       boolean isPartial,
       boolean showsAllUsers,
       Optional<String> warning) {}
-
-  private final QueryDriver driver;
-  private final VisibleTables tables;
-  private final WebStatements statements;
-  private final QueryHistory history;
-  private final Clock clock;
-
-  public TableRoutes(
-      QueryDriver driver,
-      VisibleTables tables,
-      WebStatements statements,
-      QueryHistory history,
-      Clock clock) {
-    this.driver = driver;
-    this.tables = tables;
-    this.statements = statements;
-    this.history = history;
-    this.clock = clock;
-  }
 
   public void addTo(WebRoutes routes) {
     routes.addGet(

@@ -22,20 +22,10 @@ import org.jspecify.annotations.Nullable;
  * The statement takes the same path as a client's statement. It therefore needs the same
  * privileges, is audited, and counts against the limits of the user's pool. Thread-safe.
  */
-public final class WebStatements {
+public record WebStatements(OperationService operations, SqlCompiler compiler, Clock clock) {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int MAX_ROWS = 1_000;
   private static final int MAX_RESULT_BYTES = 1 << 20;
-
-  private final OperationService operations;
-  private final SqlCompiler compiler;
-  private final Clock clock;
-
-  public WebStatements(OperationService operations, SqlCompiler compiler, Clock clock) {
-    this.operations = operations;
-    this.compiler = compiler;
-    this.clock = clock;
-  }
 
   /**
    * Runs a statement with a small result, and waits for its end.

@@ -66,7 +66,7 @@ public final class SessionTakeover implements AutoCloseable {
    * block on HDFS.
    */
   private final ScheduledExecutorService leaseThread =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory("nyala-session-lease"));
+      DaemonThreads.newScheduler("nyala-session-lease");
 
   private final ScheduledExecutorService backgroundThreads =
       Executors.newScheduledThreadPool(

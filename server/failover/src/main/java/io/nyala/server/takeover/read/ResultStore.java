@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -99,8 +98,7 @@ public final class ResultStore implements AutoCloseable {
           TimeUnit.MINUTES,
           new LinkedBlockingQueue<>(),
           DaemonThreads.numberedFactory("nyala-result-store-", 1));
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory("nyala-result-sweep"));
+  private final ScheduledExecutorService timer = DaemonThreads.newScheduler("nyala-result-sweep");
   private volatile boolean hasSeenOtherCoordinator;
 
   /**

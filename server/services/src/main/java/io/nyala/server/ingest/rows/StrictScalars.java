@@ -23,8 +23,10 @@ import java.util.regex.Pattern;
  * Validates a scalar value that a client has posted as text. Converts the text to the form that
  * Hive's JSON format expects, without changing the value. A value that would need rounding is
  * refused, except for FLOAT and DOUBLE.
+ *
+ * @param zone the time zone in which the values of TIMESTAMP columns are stored
  */
-final class StrictScalars {
+record StrictScalars(ZoneId zone, Optional<Integer> epochDigits) {
   private static final int MAX_NUMBER_LENGTH = 1_000;
   private static final int MAX_YEAR = 9999;
   private static final Pattern NUMBER =
@@ -36,17 +38,6 @@ final class StrictScalars {
               + " ?(Z|[+-]\\d\\d(?::?\\d\\d)?)?)?");
   private static final DateTimeFormatter HIVE_TIMESTAMP =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSSSSS", Locale.ROOT);
-
-  private final ZoneId zone;
-  private final Optional<Integer> epochDigits;
-
-  /**
-   * @param zone the time zone in which the values of TIMESTAMP columns are stored
-   */
-  StrictScalars(ZoneId zone, Optional<Integer> epochDigits) {
-    this.zone = zone;
-    this.epochDigits = epochDigits;
-  }
 
   /**
    * Validates a value and returns the text to store for it.

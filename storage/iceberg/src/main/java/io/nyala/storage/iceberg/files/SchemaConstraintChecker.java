@@ -14,14 +14,7 @@ import java.util.List;
  * Checks the constraints of Iceberg's schema that SQL types cannot express: required fields must
  * not be NULL, and {@code fixed} values must have the declared length. Immutable.
  */
-final class SchemaConstraintChecker {
-  private final TableName table;
-  private final List<IcebergField> columns;
-
-  SchemaConstraintChecker(TableName table, List<IcebergField> columns) {
-    this.table = table;
-    this.columns = columns;
-  }
+record SchemaConstraintChecker(TableName table, List<IcebergField> columns) {
 
   /**
    * Checks the rows whose indexes are the first {@code count} entries of {@code rows}.

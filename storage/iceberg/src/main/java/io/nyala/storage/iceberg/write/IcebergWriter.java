@@ -37,7 +37,7 @@ import org.apache.iceberg.Transaction;
  * Begins writes to Iceberg tables. Executors write the data files; the coordinator then commits a
  * new snapshot. A write takes no lock; instead, its commit checks for conflicts with other writers.
  */
-public final class IcebergWriter implements WriteProtocol {
+public record IcebergWriter(IcebergCatalog catalog, Services services) implements WriteProtocol {
   /** The services that a write uses. */
   public record Services(
       IcebergTables tables,
@@ -45,14 +45,6 @@ public final class IcebergWriter implements WriteProtocol {
       StorageConfig config,
       ParallelCalls parallelCalls,
       TableMarks marks) {}
-
-  private final IcebergCatalog catalog;
-  private final Services services;
-
-  public IcebergWriter(IcebergCatalog catalog, Services services) {
-    this.catalog = catalog;
-    this.services = services;
-  }
 
   /** Iceberg cannot commit several tables at once. Hive also commits them one after another. */
   @Override

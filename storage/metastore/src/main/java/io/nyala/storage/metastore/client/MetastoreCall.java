@@ -7,4 +7,18 @@ import org.apache.thrift.TException;
 @FunctionalInterface
 public interface MetastoreCall<T> {
   T run(ThriftHiveMetastore.Iface client) throws TException;
+
+  /** Calls to the metastore that return nothing. */
+  @FunctionalInterface
+  interface Action {
+    void run(ThriftHiveMetastore.Iface client) throws TException;
+  }
+
+  /** Returns a call that runs {@code action}, and whose result is always true. */
+  static MetastoreCall<Boolean> of(Action action) {
+    return client -> {
+      action.run(client);
+      return true;
+    };
+  }
 }

@@ -381,9 +381,7 @@ public final class MetastoreClient implements AutoCloseable {
                 + "). Try again, or raise nyala.metastore.connections");
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(
-          ErrorCode.CANCELED, "Interrupted while waiting for the metastore", e);
+      throw NyalaException.interrupted("Interrupted while waiting for the metastore", e);
     }
   }
 

@@ -16,6 +16,7 @@ import io.nyala.storage.hdfs.HiddenDirectory;
 import io.nyala.storage.metastore.CachedTable;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.CatalogChangeTracer;
+import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.model.DatabaseInfo;
@@ -253,10 +254,7 @@ public final class CatalogEditor {
           replaced == null
               ? ChangeStep.UNTRACEABLE
               : CatalogChangeTracer.stampAlteredTable(replaced, view),
-          c -> {
-            c.alter_table(name.database(), name.table(), view);
-            return true;
-          });
+          MetastoreCall.of(c -> c.alter_table(name.database(), name.table(), view)));
     } else {
       createInMetastore(view, false);
     }
@@ -362,11 +360,10 @@ public final class CatalogEditor {
             name,
             "drop table " + name,
             dropped == null ? ChangeStep.UNTRACEABLE : CatalogChangeTracer.describeDrop(dropped),
-            c -> {
-              c.drop_table_with_environment_context(
-                  name.database(), name.table(), deleteData, context);
-              return true;
-            });
+            MetastoreCall.of(
+                c ->
+                    c.drop_table_with_environment_context(
+                        name.database(), name.table(), deleteData, context)));
     catalog.invalidate(name);
   }
 
@@ -658,11 +655,10 @@ public final class CatalogEditor {
             name,
             "alter partitions of " + name,
             ChangeStep.REPEATABLE,
-            c -> {
-              c.alter_partitions_with_environment_context(
-                  name.database(), name.table(), partitions, keepStatisticsContext());
-              return true;
-            });
+            MetastoreCall.of(
+                c ->
+                    c.alter_partitions_with_environment_context(
+                        name.database(), name.table(), partitions, keepStatisticsContext())));
   }
 
   /** Like {@link #alterTable}, but throws OUTCOME_UNKNOWN if the metastore's reply is lost. */
@@ -685,11 +681,10 @@ public final class CatalogEditor {
                           name,
                           "alter " + name,
                           ChangeStep.REPEATABLE,
-                          c -> {
-                            c.alter_table_with_environment_context(
-                                name.database(), name.table(), table, environment);
-                            return true;
-                          }));
+                          MetastoreCall.of(
+                              c ->
+                                  c.alter_table_with_environment_context(
+                                      name.database(), name.table(), table, environment))));
     } finally {
       catalog.invalidate(name);
     }

@@ -64,30 +64,24 @@ public final class ConnectorStore {
   public void create(ConnectorInfo connector) {
     callAndInvalidateCache(
         "create " + connector,
-        c -> {
-          c.create_dataconnector_req(new CreateDataConnectorRequest(toThrift(connector)));
-          return true;
-        });
+        MetastoreCall.of(
+            c -> c.create_dataconnector_req(new CreateDataConnectorRequest(toThrift(connector)))));
   }
 
   public void alter(ConnectorInfo connector) {
     callAndInvalidateCache(
         "alter " + connector,
-        c -> {
-          c.alter_dataconnector_req(
-              new AlterDataConnectorRequest(connector.name(), toThrift(connector)));
-          return true;
-        });
+        MetastoreCall.of(
+            c ->
+                c.alter_dataconnector_req(
+                    new AlterDataConnectorRequest(connector.name(), toThrift(connector)))));
   }
 
   /** Drops a connector. As in Hive, the remote databases that use the connector are not dropped. */
   public void drop(String name) {
     callAndInvalidateCache(
         "drop connector " + name,
-        c -> {
-          c.drop_dataconnector_req(new DropDataConnectorRequest(name));
-          return true;
-        });
+        MetastoreCall.of(c -> c.drop_dataconnector_req(new DropDataConnectorRequest(name))));
   }
 
   private <T> T callReadOnly(String description, MetastoreCall<T> call) {

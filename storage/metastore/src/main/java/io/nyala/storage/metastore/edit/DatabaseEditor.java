@@ -8,6 +8,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.model.TableSummary;
@@ -129,10 +130,7 @@ public final class DatabaseEditor {
         "create database " + info.name(),
         ChangeStep.of(
             ChangeStep.Kind.DATABASE_CREATED, new TableName(info.name(), ""), info.owner()),
-        c -> {
-          c.create_database(database);
-          return true;
-        });
+        MetastoreCall.of(c -> c.create_database(database)));
     return true;
   }
 
@@ -174,10 +172,7 @@ public final class DatabaseEditor {
     client.changeExactlyOnce(
         "drop database " + name,
         ChangeStep.of(ChangeStep.Kind.DATABASE_DROPPED, new TableName(name, "")),
-        c -> {
-          c.drop_database(name, !nyalaHandlesFiles, cascade);
-          return true;
-        });
+        MetastoreCall.of(c -> c.drop_database(name, !nyalaHandlesFiles, cascade)));
     tables.forEach(table -> catalog.invalidate(table.name()));
     catalog.invalidateDatabase(name);
     if (nyalaHandlesFiles) {

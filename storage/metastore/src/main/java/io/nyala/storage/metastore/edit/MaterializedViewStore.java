@@ -7,6 +7,7 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
@@ -26,24 +27,14 @@ import org.apache.hadoop.hive.metastore.api.Table;
  * table of type MATERIALIZED_VIEW, together with the text of the query and the names of its source
  * tables. Callers must have authorized the request. Thread-safe; blocks on the metastore.
  */
-public final class MaterializedViewStore {
+public record MaterializedViewStore(
+    MetastoreClient client, MetastoreCatalog catalog, CatalogEditor editor) {
   /**
    * Hive stores a list of valid transactions with each materialized view. This empty list is the
    * value for a view whose source tables are not transactional.
    */
   private static final String EMPTY_TRANSACTION_LIST_JSON =
       "{\"validTxnList\":null,\"tableSnapshots\":null}";
-
-  private final MetastoreClient client;
-  private final MetastoreCatalog catalog;
-  private final CatalogEditor editor;
-
-  public MaterializedViewStore(
-      MetastoreClient client, MetastoreCatalog catalog, CatalogEditor editor) {
-    this.client = client;
-    this.catalog = catalog;
-    this.editor = editor;
-  }
 
   /**
    * The query and the source tables of a materialized view.
@@ -125,10 +116,8 @@ public final class MaterializedViewStore {
     client.changeExactlyOnce(
         "update creation metadata of " + view,
         ChangeStep.REPEATABLE,
-        c -> {
-          c.update_creation_metadata("hive", view.database(), view.table(), metadata);
-          return true;
-        });
+        MetastoreCall.of(
+            c -> c.update_creation_metadata("hive", view.database(), view.table(), metadata)));
     alter(view, table -> table.putToParameters(Materialization.BUILD_PARAMETER, build.encode()));
   }
 

@@ -400,10 +400,10 @@ public final class TableEditor {
         name,
         "table. ",
         describe.apply(before, table),
-        c -> {
-          c.alter_table_with_environment_context(name.database(), name.table(), table, environment);
-          return true;
-        });
+        MetastoreCall.of(
+            c ->
+                c.alter_table_with_environment_context(
+                    name.database(), name.table(), table, environment)));
   }
 
   /**
@@ -517,14 +517,13 @@ public final class TableEditor {
         name,
         "partition. ",
         ChangeStep.REPEATABLE,
-        c -> {
-          c.alter_partitions_with_environment_context(
-              name.database(),
-              name.table(),
-              metastorePartitions,
-              CatalogEditor.keepStatisticsContext());
-          return true;
-        });
+        MetastoreCall.of(
+            c ->
+                c.alter_partitions_with_environment_context(
+                    name.database(),
+                    name.table(),
+                    metastorePartitions,
+                    CatalogEditor.keepStatisticsContext())));
   }
 
   /**
@@ -554,10 +553,7 @@ public final class TableEditor {
         name,
         "partition. ",
         ChangeStep.UNTRACEABLE,
-        c -> {
-          c.rename_partition(name.database(), name.table(), before, stored);
-          return true;
-        });
+        MetastoreCall.of(c -> c.rename_partition(name.database(), name.table(), before, stored)));
     List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
     String renamed = PartitionNames.buildName(keys, values);
     if (!location.equals(partition.location())) {

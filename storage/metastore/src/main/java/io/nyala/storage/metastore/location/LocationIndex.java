@@ -1,7 +1,6 @@
 package io.nyala.storage.metastore.location;
 
 import io.nyala.spi.catalog.TableName;
-import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import java.util.ArrayList;
@@ -162,9 +161,7 @@ public final class LocationIndex implements AutoCloseable {
     try {
       load.get();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(
-          ErrorCode.CANCELED, "Interrupted while waiting for the metastore", e);
+      throw NyalaException.interrupted("Interrupted while waiting for the metastore", e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof NyalaException failure) {
         throw failure;

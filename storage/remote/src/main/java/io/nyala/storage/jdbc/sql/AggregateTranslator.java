@@ -13,7 +13,7 @@ import java.util.List;
  * Translates the aggregates COUNT, SUM, AVG, MIN and MAX, and grouping keys, to the SQL of a remote
  * database.
  */
-final class AggregateTranslator {
+record AggregateTranslator(SqlDialect dialect, List<SqlTerm> columns) {
   /**
    * In Hive, the SUM of a decimal has this many more digits of precision than the decimal, but at
    * most 38 in total.
@@ -22,14 +22,6 @@ final class AggregateTranslator {
 
   private static final String TWO_TO_THE_63 = "9223372036854775808";
   private static final String TWO_TO_THE_64 = "18446744073709551616";
-
-  private final SqlDialect dialect;
-  private final List<SqlTerm> columns;
-
-  AggregateTranslator(SqlDialect dialect, List<SqlTerm> columns) {
-    this.dialect = dialect;
-    this.columns = columns;
-  }
 
   /**
    * Translates a grouping key. Floating-point keys are not pushed down, because the database could

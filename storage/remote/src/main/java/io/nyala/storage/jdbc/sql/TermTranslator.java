@@ -29,7 +29,7 @@ import java.util.Set;
  * expressions that cannot raise an error in the database are translated. Integer arithmetic is
  * therefore left out: on overflow, Hive wraps around, but databases raise an error.
  */
-final class TermTranslator {
+record TermTranslator(SqlDialect dialect, TextComparisonSupport textRules, List<SqlTerm> columns) {
   private static final Set<String> COMPARISONS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
   /** The most values that Oracle accepts in an IN list. */
@@ -42,16 +42,6 @@ final class TermTranslator {
    * database. DOUBLE holds such integers exactly, and in practice also their sums.
    */
   static final int MAX_DIGITS_IN_DOUBLE = 10;
-
-  private final SqlDialect dialect;
-  private final TextComparisonSupport textRules;
-  private final List<SqlTerm> columns;
-
-  TermTranslator(SqlDialect dialect, TextComparisonSupport textRules, List<SqlTerm> columns) {
-    this.dialect = dialect;
-    this.textRules = textRules;
-    this.columns = columns;
-  }
 
   /** Returns whether an expression has so few levels of nesting that the databases can parse it. */
   static boolean isWithinNestingLimit(Expression expression) {

@@ -7,14 +7,7 @@ import io.nyala.storage.table.TableFormat;
 import io.nyala.storage.write.WriteProtocol;
 
 /** The format of Hive's transactional tables, both full ACID and insert-only. */
-public final class AcidFormat implements TableFormat {
-  private final SplitPlanner splitPlanner;
-  private final WriteProtocol writes;
-
-  public AcidFormat(SplitPlanner splitPlanner, WriteProtocol writes) {
-    this.splitPlanner = splitPlanner;
-    this.writes = writes;
-  }
+public record AcidFormat(SplitPlanner splitPlanner, WriteProtocol writes) implements TableFormat {
 
   @Override
   public String name() {
@@ -24,10 +17,5 @@ public final class AcidFormat implements TableFormat {
   @Override
   public TableReads reads() {
     return query -> new PinnedAcidTables(query, splitPlanner);
-  }
-
-  @Override
-  public WriteProtocol writes() {
-    return writes;
   }
 }

@@ -4,16 +4,22 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.ResumeProperties;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
- * Wraps a statement and releases the statement's catalog snapshots after the run. While a snapshot
- * is open, the metastore does not delete the files of transactional tables that the snapshot sees.
+ * Wraps a statement to end its scope. Releases the statement's catalog snapshots after the run:
+ * while a snapshot is open, the metastore does not delete the files of transactional tables that
+ * the snapshot sees. Also redacts the errors of the run, so that they do not reveal what views and
+ * policies hide from the user.
  *
  * @param releaseSnapshots releases all snapshots that were opened for the statement
+ * @param redact converts an error into the one that the user sees
  */
-record SnapshotReleasingStatement(CompiledStatement statement, Runnable releaseSnapshots)
+record ScopedStatement(
+    CompiledStatement statement, Runnable releaseSnapshots, UnaryOperator<NyalaException> redact)
     implements CompiledStatement {
   @Override
   public Optional<ResultSchema> schema() {
@@ -23,9 +29,13 @@ record SnapshotReleasingStatement(CompiledStatement statement, Runnable releaseS
   @Override
   public long run(ResultConsumer consumer, CancellationToken cancellation) {
     try {
-      return statement.run(consumer, cancellation);
-    } finally {
-      releaseSnapshots.run();
+      try {
+        return statement.run(consumer, cancellation);
+      } finally {
+        releaseSnapshots.run();
+      }
+    } catch (NyalaException e) {
+      throw redact.apply(e);
     }
   }
 
