@@ -166,7 +166,7 @@
     <!-- the last Spark for which Iceberg has a runtime -->
     <spark-iceberg.version>4.1.4</spark-iceberg.version>
     <trino.version>476</trino.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <errorprone.version>2.42.0</errorprone.version>
