@@ -11,6 +11,7 @@ import io.nyala.transfer.value.FormulaGuard;
 import io.nyala.transfer.value.RowWriter;
 import io.nyala.transfer.value.ValueText;
 import java.io.BufferedOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
@@ -30,6 +31,8 @@ import org.apache.poi.ss.usermodel.FormulaError;
 import org.apache.poi.ss.usermodel.Row;
 import org.apache.poi.ss.usermodel.Sheet;
 import org.apache.poi.ss.usermodel.Workbook;
+import org.apache.poi.util.DefaultTempFileCreationStrategy;
+import org.apache.poi.util.TempFile;
 import org.apache.poi.xssf.streaming.SXSSFWorkbook;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +57,12 @@ final class SheetRowWriter implements RowWriter {
    */
   private static final Pattern NEEDS_ESCAPE =
       Pattern.compile("[\\x00-\\x08\\x0B-\\x1F\\uFFFE\\uFFFF]|_(?=x\\p{XDigit}{4})");
+
+  static {
+    // POI's default directory has the same name for all users, and only its creator can write it.
+    TempFile.setTempFileCreationStrategy(
+        new DefaultTempFileCreationStrategy(new File(System.getProperty("java.io.tmpdir"))));
+  }
 
   private final Path file;
   private final List<Column> columns;

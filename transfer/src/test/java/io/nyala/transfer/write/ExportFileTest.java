@@ -16,6 +16,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -25,6 +26,7 @@ import org.apache.poi.ss.usermodel.CellType;
 import org.apache.poi.ss.usermodel.Row;
 import org.apache.poi.ss.usermodel.Workbook;
 import org.apache.poi.ss.usermodel.WorkbookFactory;
+import org.apache.poi.util.TempFile;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -245,5 +247,19 @@ class ExportFileTest {
     Path bytes = export("bytes.parquet", columns, rows(columns, row("AP8K")));
     assertThatThrownBy(() -> ImportResult.of(List.of(bytes), swapped, null))
         .hasMessageContaining("is not text in UTF-8");
+  }
+
+  @Test
+  void temporaryFilesOfWorkbooksArePrivateAndNeedNoSharedDirectory(@TempDir Path folder)
+      throws IOException {
+    new SheetRowWriter(folder.resolve("empty.xlsx"), TransferFormat.XLSX, List.of()).close();
+    Path spilled = TempFile.createTempFile("rows", ".xml").toPath();
+    try {
+      assertThat(spilled).hasParentRaw(Path.of(System.getProperty("java.io.tmpdir")));
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(spilled)))
+          .isEqualTo("rw-------");
+    } finally {
+      Files.delete(spilled);
+    }
   }
 }
