@@ -21,6 +21,7 @@
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-failover</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-services</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-endpoints</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-transport</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-planner</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

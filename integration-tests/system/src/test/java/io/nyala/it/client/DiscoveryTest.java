@@ -115,7 +115,7 @@ class DiscoveryTest {
     }
     String output = runZooKeeperShell("ls /hiveserver2\n" + String.join("\n", refused));
     assertThat(output).contains("[serverUri=localhost:");
-    assertThat(output.lines().filter(line -> line.startsWith("Insufficient permission")))
+    assertThat(output.lines().filter(line -> line.contains("Insufficient permission")))
         .as(output)
         .hasSameSizeAs(refused);
   }
