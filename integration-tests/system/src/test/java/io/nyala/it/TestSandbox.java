@@ -52,7 +52,7 @@ public final class TestSandbox implements BeforeAllCallback {
     context
         .getRoot()
         .getStore(NAMESPACE)
-        .getOrComputeIfAbsent("sandbox", key -> Running.start(), Running.class);
+        .computeIfAbsent("sandbox", key -> Running.start(), Running.class);
   }
 
   /** The one sandbox. */
