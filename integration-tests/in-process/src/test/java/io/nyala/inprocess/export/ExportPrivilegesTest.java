@@ -155,6 +155,27 @@ final class ExportPrivilegesTest {
   }
 
   @Test
+  void aFileThatIsDeniedBeforeTheCommitStopsTheLoadOfItsDirectory() throws IOException {
+    admin.run("create table loaded_folder (id int) stored as textfile");
+    Path folder = Files.createDirectory(directory.resolve("incoming"));
+    Path file = Files.writeString(folder.resolve("rows.txt"), "1\n");
+    String load = "load data inpath 'file:" + folder + "' into table loaded_folder";
+    Supplier<TestAccessControl> loader =
+        () ->
+            new TestAccessControl()
+                .allow("bob", READ, "file:" + folder)
+                .allow("bob", WRITE, "file:" + folder)
+                .allow("bob", READ, "file:" + file)
+                .allow("bob", WRITE, "file:" + file)
+                .allow("bob", UPDATE, "default/loaded_folder");
+    assertDeniedAfter(loader.get(), load, now -> now.revoke("bob", READ, "file:" + file));
+    assertDeniedAfter(loader.get(), load, now -> now.revoke("bob", WRITE, "file:" + file));
+    TestAccessControl kept = loader.get();
+    assertThat(server.client("bob", kept).ask(load, kept::changed).error()).isEmpty();
+    assertThat(admin.rows("select id from loaded_folder")).isEqualTo("[[1]]");
+  }
+
+  @Test
   void aPrivilegeThatIsRevokedBeforeTheCommitStopsALoadThatInserts() throws IOException {
     admin.run(
         "create table bucketed_load (id int) clustered by (id) into 2 buckets stored as textfile");

@@ -354,6 +354,14 @@ final class LoadStatement {
           current.requireLocationAccess(AccessAction.WRITE, path);
         }
       }
+      // The files may be in the staging directory by now, where the checks above do not find them.
+      for (SourceFile file : sourceListing.files()) {
+        String path = current.locations().normalize(file.path());
+        current.requireOnAllUris(AccessAction.READ, path);
+        if (removesSourceFiles) {
+          current.requireOnAllUris(AccessAction.WRITE, path);
+        }
+      }
     }
   }
 
