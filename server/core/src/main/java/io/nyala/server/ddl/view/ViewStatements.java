@@ -134,9 +134,14 @@ public final class ViewStatements {
   }
 
   public CompiledStatement compileDrop(StatementContext context, DropView statement) {
-    TableName name = context.resolve(statement.name());
+    TableName name = context.qualify(statement.name());
     context.require(AccessAction.DROP, name);
-    Optional<TableSnapshot> view = context.snapshot().table(name);
+    // A temporary table counts only if it hides nothing.
+    Optional<TableSnapshot> view =
+        context
+            .snapshot()
+            .table(name)
+            .or(() -> context.snapshot().table(context.resolve(statement.name())));
     if (view.isEmpty()) {
       return DdlErrors.dropMissing(context, name, statement.ifExists());
     }
