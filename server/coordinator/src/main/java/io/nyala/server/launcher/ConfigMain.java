@@ -69,7 +69,7 @@ public final class ConfigMain {
     boolean isProcess = KnownKeys.processes().contains(filter);
     Predicate<ConfigKey<?>> isShown =
         isProcess || filter.isEmpty()
-            ? key -> !isTemplate || isUsual(key)
+            ? key -> !isTemplate || isProcess || isUsual(key)
             : key -> key.name().contains(filter);
     return KnownKeys.sections().stream()
         .filter(section -> !isProcess || section.processes().contains(filter))

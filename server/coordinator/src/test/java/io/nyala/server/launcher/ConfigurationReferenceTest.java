@@ -57,6 +57,8 @@ final class ConfigurationReferenceTest {
         .contains(
             KnownKeys.USUAL_OPTIONAL_KEYS.stream().map(key -> "<name>" + key + "</name>").toList())
         .doesNotContain("nyala.engine.time.slice");
+    assertThat(config(0, "--format", "template", "executor"))
+        .contains("<name>nyala.engine.time.slice</name>");
     assertThat(config(0, "--format", "template", "slice"))
         .contains("<name>nyala.engine.time.slice</name>");
   }
