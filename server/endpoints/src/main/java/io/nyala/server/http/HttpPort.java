@@ -10,6 +10,7 @@ import io.nyala.transport.tls.ServerTls;
 import io.nyala.transport.tls.TlsConfigKeys;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -18,6 +19,7 @@ import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /** Adds HTTP/1.1 ports, with or without TLS, to a Jetty server. */
@@ -104,6 +106,13 @@ public final class HttpPort {
     connector.setPort(port);
     connector.setAcceptQueueSize(ACCEPT_QUEUE_SIZE);
     server.addConnector(connector);
+    // Jetty 12.1 can fail a connection's next request while it completes an error page of its own.
+    ErrorHandler errorPages = new ErrorHandler();
+    server.setErrorHandler(
+        (request, response, callback) -> {
+          response.getHeaders().put(HttpHeader.CONNECTION, "close");
+          return errorPages.handle(request, response, callback);
+        });
     NetworkConnectionLimit limit = new NetworkConnectionLimit(maxConnections, connector);
     limit.setEndPointIdleTimeout(IDLE_TIMEOUT_AT_LIMIT_MILLIS);
     server.addBean(limit);

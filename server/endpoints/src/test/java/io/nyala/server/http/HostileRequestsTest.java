@@ -93,6 +93,15 @@ final class HostileRequestsTest {
   }
 
   private static void attack(int port, Round round) throws Exception {
+    for (String line :
+        List.of("GET /a//b", "GET /a%2Fb", "GET /a/%2e%2e/b", "GET /a%ff", "GET a")) {
+      List<RawHttp.Answer> answers =
+          RawHttp.ask(port, List.of(HostileClient.whole(line, List.of(), new byte[0])));
+      assertThat(answers)
+          .as("Jetty's own refusal of %s ends the connection", line)
+          .extracting(RawHttp.Answer::status)
+          .containsExactly(400);
+    }
     Tally tally = new Tally();
     round.send(new HostileClient(port, alice, SEED, tally));
     Holdings before = Holdings.now();

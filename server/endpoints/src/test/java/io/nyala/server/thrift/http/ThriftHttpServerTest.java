@@ -453,6 +453,14 @@ final class ThriftHttpServerTest {
         .isEqualTo(415);
   }
 
+  @Test
+  void aClientThatIsStillSendingReceivesItsRefusal() throws Exception {
+    for (int i = 0; i < 100; i++) {
+      assertThat(post("/cliservice", new byte[MESSAGE_BYTES]).statusCode()).isEqualTo(401);
+      assertThat(post("/cliservice", new byte[MESSAGE_BYTES + 1]).statusCode()).isEqualTo(413);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "10.0.0.9, '', 10.0.0.9",
