@@ -288,6 +288,9 @@ public final class NamespaceCluster {
                     ClusterRealm.principal("nyala", host)));
     List<String> command = new ArrayList<>(commands.zooKeeperClient(jaasFile));
     command.addAll(List.of("-server", new DaemonConfigurations(topology, sandbox, hosts).quorum()));
-    return SystemCommand.run(command, String.join("\n", requests) + "\n").lines().toList();
+    return SystemCommand.run(command, String.join("\n", requests) + "\n")
+        .lines()
+        .map(line -> line.replaceFirst("^(\\[zk: [^]]*] )+", "")) // the prompt
+        .toList();
   }
 }
