@@ -93,7 +93,10 @@ public final class ThirdParty {
     }
     Known known = table.get(name);
     if (known == null) {
-      unknown.add("No licence is known for " + jar.getFileName() + ": add a line to the table");
+      unknown.add(
+          "No licence is known for "
+              + jar.getFileName()
+              + ": add a line to the table, or run mvn clean if the jar is left from an older build");
       return null;
     }
     String group = known.group.isEmpty() ? groupIn(jar, name) : known.group;
