@@ -2,6 +2,7 @@ package io.nyala.spi.security;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Authorizes the requests of users against the access policies. Every access to data or metadata is
@@ -109,6 +110,14 @@ public interface AccessControl {
    * that a change of policy invalidates them. Compare versions only for equality.
    */
   long policyVersion();
+
+  /**
+   * Returns the roles whose grants apply to the user: those of the user and the user's groups, and
+   * the roles granted to these, unless SET ROLE has deactivated them. Empty without policies.
+   */
+  default Set<String> activeRoles(UserIdentity user) {
+    return Set.of();
+  }
 
   /**
    * Returns the policies that hide data under a table name from any user. Writes no audit record.

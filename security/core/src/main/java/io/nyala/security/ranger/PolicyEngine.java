@@ -507,7 +507,7 @@ final class PolicyEngine {
    * <p>Ranger interprets an empty set as all of the user's roles. If no role is active, the result
    * therefore contains {@link #NO_ROLE}.
    */
-  private Set<String> activeRoles(UserIdentity identity) {
+  Set<String> activeRoles(UserIdentity identity) {
     Set<String> active = new HashSet<>(identity.activeRoles());
     active.retainAll(rolesOf(identity));
     boolean addedRole = !active.isEmpty();

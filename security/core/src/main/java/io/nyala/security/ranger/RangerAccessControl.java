@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -232,6 +233,14 @@ public final class RangerAccessControl implements AccessControl {
   @Override
   public boolean hasOwnerRestrictions() {
     return policies.current().map(PolicyEngine::restrictsOwners).orElse(false);
+  }
+
+  @Override
+  public Set<String> activeRoles(UserIdentity user) {
+    return policies
+        .current()
+        .map(engine -> user.hasAllRolesActive() ? engine.rolesOf(user) : engine.activeRoles(user))
+        .orElse(Set.of());
   }
 
   @Override

@@ -6,6 +6,8 @@ import io.nyala.spi.security.PolicySubqueryRules;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TableProtection;
 import io.nyala.spi.security.TagPolicies;
+import io.nyala.spi.security.UserIdentity;
+import java.util.Set;
 
 /**
  * An {@link AccessControl} that wraps another {@code AccessControl} and adds a rule. Methods that
@@ -48,6 +50,11 @@ public interface AccessControlWrapper extends AccessControl {
   @Override
   default long policyVersion() {
     return delegate().policyVersion();
+  }
+
+  @Override
+  default Set<String> activeRoles(UserIdentity user) {
+    return delegate().activeRoles(user);
   }
 
   @Override

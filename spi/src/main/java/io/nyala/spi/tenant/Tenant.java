@@ -1,0 +1,44 @@
+package io.nyala.spi.tenant;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The parts of a tenant's declaration that a running coordinator enforces. The members are in the
+ * tenant's {@linkplain TenantRole roles}.
+ *
+ * @param name also the name of the tenant's pool
+ * @param databases in lower case; a database has at most one tenant
+ * @param maxBytes limit on the size of the tenant's files, before replication
+ * @param maxFiles limit on the number of the tenant's files
+ * @param poolJson the tenant's pool, as an element of {@code pools} in the definition of pools
+ * @param servers the Kafka brokers and database servers that the tenant's tables may name
+ * @param paths the directories outside of its databases that the tenant may use
+ */
+public record Tenant(
+    String name,
+    List<String> databases,
+    OptionalLong maxBytes,
+    OptionalLong maxFiles,
+    Optional<String> poolJson,
+    List<String> servers,
+    List<String> paths) {
+  public Tenant {
+    databases = List.copyOf(databases);
+    servers = List.copyOf(servers);
+    paths = List.copyOf(paths);
+  }
+
+  /** Returns a tenant without limits, servers and paths. */
+  public static Tenant of(String name, String... databases) {
+    return new Tenant(
+        name,
+        List.of(databases),
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        Optional.empty(),
+        List.of(),
+        List.of());
+  }
+}

@@ -1,0 +1,66 @@
+package io.nyala.spi.tenant;
+
+import io.nyala.spi.security.AccessControl;
+import io.nyala.spi.security.UserIdentity;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/** The tenants in force on one coordinator. Thread-safe. No method performs I/O. */
+public final class Tenants {
+  private record Snapshot(List<Tenant> all, Map<String, Tenant> byDatabase) {}
+
+  private final AccessControl accessControl;
+  private final List<Consumer<List<Tenant>>> listeners = new CopyOnWriteArrayList<>();
+  private volatile Snapshot snapshot = new Snapshot(List.of(), Map.of());
+
+  /** Begins without tenants. */
+  public Tenants(AccessControl accessControl) {
+    this.accessControl = accessControl;
+  }
+
+  /** Replaces all tenants, and tells the listeners. */
+  public synchronized void replace(Collection<Tenant> tenants) {
+    List<Tenant> all = tenants.stream().sorted(Comparator.comparing(Tenant::name)).toList();
+    Map<String, Tenant> byDatabase = new HashMap<>();
+    all.forEach(tenant -> tenant.databases().forEach(name -> byDatabase.put(name, tenant)));
+    snapshot = new Snapshot(all, byDatabase);
+    listeners.forEach(listener -> listener.accept(all));
+  }
+
+  /** Gives the listener all tenants, at once and after each change. It must not block. */
+  public synchronized void watch(Consumer<List<Tenant>> listener) {
+    listeners.add(listener);
+    listener.accept(all());
+  }
+
+  /** Returns all tenants, ordered by name. */
+  public List<Tenant> all() {
+    return snapshot.all();
+  }
+
+  public Optional<Tenant> named(String name) {
+    return all().stream().filter(tenant -> tenant.name().equals(name)).findFirst();
+  }
+
+  /** Returns the tenant that owns a database, whose name is in lower case. */
+  public Optional<Tenant> ofDatabase(String database) {
+    return Optional.ofNullable(snapshot.byDatabase().get(database));
+  }
+
+  /** Returns the tenants in which the user has an active role, ordered by name. */
+  public List<Tenant> withMember(UserIdentity user, TenantRole role) {
+    List<Tenant> all = all();
+    if (all.isEmpty()) {
+      return all;
+    }
+    Set<String> roles = accessControl.activeRoles(user);
+    return all.stream().filter(tenant -> roles.contains(role.nameIn(tenant.name()))).toList();
+  }
+}
