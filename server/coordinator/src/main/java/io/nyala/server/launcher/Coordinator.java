@@ -78,7 +78,6 @@ import io.nyala.server.workload.control.PoolAudit;
 import io.nyala.spi.config.ClusterKeys;
 import io.nyala.spi.config.ProcessKeys;
 import io.nyala.spi.config.SiteConfiguration;
-import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.fault.FaultConfig;
 import io.nyala.spi.function.UserFunctionWorkers;
@@ -86,13 +85,13 @@ import io.nyala.spi.process.DaemonThreads;
 import io.nyala.spi.process.Drain;
 import io.nyala.spi.process.SteadyClock;
 import io.nyala.spi.security.AccessControl;
+import io.nyala.spi.tenant.Tenants;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.compaction.CompactionConfig;
 import io.nyala.storage.compaction.CompactionWorkers;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.cost.CountingRpcEngine;
 import io.nyala.storage.hdfs.FileDigests;
-import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.OwnerLookup;
 import io.nyala.transport.sasl.ServicePrincipal;
 import java.io.IOException;
@@ -107,10 +106,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.hadoop.security.UserGroupInformation;
@@ -132,7 +129,6 @@ public final class Coordinator implements AutoCloseable {
   private static final long IDLE_SESSION_CHECK_INTERVAL_MILLIS = 30_000;
   private static final long WRITE_RECOVERY_INTERVAL_MILLIS = 60_000;
   private static final long SLOW_CLIENT_CHECK_INTERVAL_MILLIS = 500;
-  private static final long METASTORE_RETRY_MILLIS = 500;
 
   /**
    * Interval at which the privileges of running statements are checked again. It bounds how long a
@@ -156,15 +152,6 @@ public final class Coordinator implements AutoCloseable {
 
   /** The user name under which this service accesses HDFS. */
   private volatile String hdfsUser = "";
-
-  /** Whether HDFS is accessed as the user who runs each query, instead of as {@link #hdfsUser}. */
-  private volatile boolean impersonatesHdfsUsers;
-
-  /**
-   * One description for each database or table directory that users other than the service user can
-   * read directly in HDFS. Such reads bypass the access policies.
-   */
-  private volatile List<String> exposedDirectories = List.of();
 
   /** Writes the rows that clients post over HTTP; empty if row ingestion is disabled. */
   private Optional<RowIngest> rowIngest = Optional.empty();
@@ -248,7 +235,6 @@ public final class Coordinator implements AutoCloseable {
         .commits()
         .formats()
         .register(new SystemFormat(storage.systemTables(), storage.splitPlanner()));
-    impersonatesHdfsUsers = storage.hdfs().isImpersonating();
     Optional<HdfsAuditCopier> audit =
         storage
             .auditDirectory()
@@ -256,12 +242,12 @@ public final class Coordinator implements AutoCloseable {
                 directory ->
                     closeOnShutdown(
                         new HdfsAuditCopier(hadoopConfig, policies.audit(), directory, name)));
-    awaitMetastore(storage, startupTimeout);
+    StartupWaits.awaitMetastore(storage, startupTimeout);
     storage
         .hdfs()
         .checkImpersonationAllowed(
             StorageConfig.from(configuration).impersonation().probeUser(), startupTimeout);
-    awaitPolicies(policies, startupTimeout);
+    StartupWaits.awaitPolicies(configuration, policies, startupTimeout);
     ExecutionServices execution =
         closeOnShutdown(ExecutionServices.open(configuration, login, keytab, startupTimeout));
     ServerDiscovery discovery =
@@ -279,10 +265,14 @@ public final class Coordinator implements AutoCloseable {
                 Path.of(configuration.get(SecurityKeys.DECISION_KEY_FILE))),
             name);
     LOG.info("this run of the coordinator has the id {}", sharedStore.instanceId());
-    WarehouseCheck.start(configuration, storage, hdfsUser, exposed -> exposedDirectories = exposed);
+    CoordinatorStatus status =
+        new CoordinatorStatus(startedAtMillis, hdfsUser, storage, policies, cluster);
+    WarehouseCheck.start(configuration, storage, hdfsUser, status::setExposedDirectories);
 
     OwnerLookup owners = storage.catalog().metastore().owners();
     AccessControl accessControl = new OwnerAwareAccess(policies.accessControl(), owners);
+    Tenants tenants = new Tenants(accessControl);
+    tenants.watch(all -> LOG.info("tenants in force: {}", all.size()));
     new RemoteTableAccess(storage.commits().formats(), storage.files().locations())
         .installRemoteTableSource(
             storage.catalog().metastore(), storage.connectors(), accessControl);
@@ -478,9 +468,7 @@ public final class Coordinator implements AutoCloseable {
             operations,
             web.queryReadCheck(history),
             metrics,
-            () ->
-                withQueueAndCacheFields(
-                    status(policies, operations, sessions, cluster), operations, storage)));
+            () -> status.fields(operations, sessions)));
     watchSlowClients(operations, execution, pools.queues());
     ScheduleRunner schedules =
         closeOnShutdown(scheduling.startRunner(name, sessions, operations, identities));
@@ -571,22 +559,6 @@ public final class Coordinator implements AutoCloseable {
         : UserFunctionWorkers.DISABLED;
   }
 
-  private static void awaitMetastore(CoordinatorStorage storage, Duration startupTimeout)
-      throws InterruptedException {
-    long deadline = System.nanoTime() + startupTimeout.toNanos();
-    while (!storage.catalog().metastore().isReachable()) {
-      if (System.nanoTime() > deadline) {
-        throw new NyalaException(
-            ErrorCode.METASTORE_ERROR,
-            "The metastore did not answer within "
-                + startupTimeout.toSeconds()
-                + " s; check hive.metastore.uris in hive-site.xml.");
-      }
-      LOG.info("waiting for the metastore");
-      TimeUnit.MILLISECONDS.sleep(METASTORE_RETRY_MILLIS);
-    }
-  }
-
   /**
    * Starts a periodic task that completes or rolls back the unfinished writes of crashed
    * coordinators. Call this method only after the Thrift port has been bound.
@@ -619,28 +591,6 @@ public final class Coordinator implements AutoCloseable {
     var unused =
         scheduler.scheduleWithFixedDelay(
             task, initialDelayMillis, pauseMillis, TimeUnit.MILLISECONDS);
-  }
-
-  private void awaitPolicies(PolicyEnforcement policies, Duration startupTimeout)
-      throws InterruptedException {
-    try {
-      policies.whenPoliciesAvailable().get(startupTimeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new NyalaException(
-          ErrorCode.POLICY_UNAVAILABLE,
-          "Cannot load the access policies. The policy admin at "
-              + configuration.get(SecurityKeys.POLICY_ADMIN_URL)
-              + " did not answer within "
-              + startupTimeout.toSeconds()
-              + " s; check that it is running and that "
-              + SecurityKeys.POLICY_ADMIN_URL.name()
-              + " is correct. The directory "
-              + SecurityKeys.WORK_DIR.name()
-              + " holds no saved copy of the policies that is recent enough (see "
-              + SecurityKeys.POLICY_MAX_STALENESS_MILLIS.name()
-              + ").",
-          e);
-    }
   }
 
   private Optional<DelegationTokens> createDelegationTokens(ExecutionServices execution) {
@@ -712,47 +662,6 @@ public final class Coordinator implements AutoCloseable {
     String host = localhostIfWildcard(configuration.get(ProcessKeys.BIND_HOST));
     endpoints.put("http", server.scheme() + "://" + host + ":" + server.port());
     return server;
-  }
-
-  private Map<String, Object> status(
-      PolicyEnforcement policies,
-      OperationService operations,
-      SessionRegistry sessions,
-      ClusterServices cluster) {
-    Map<String, Object> status = new LinkedHashMap<>();
-    status.put("name", "coordinator");
-    status.put("startedAt", startedAtMillis);
-    status.put("sessions", sessions.openSessions().size());
-    status.put(
-        "running",
-        operations.unclosedOperations().stream()
-            .filter(operation -> !operation.state().isTerminal())
-            .count());
-    status.put(StatusServer.HDFS_USER_FIELD, hdfsUser);
-    status.put(StatusServer.IMPERSONATION_FIELD, impersonatesHdfsUsers);
-    status.putAll(policies.status());
-    status.putAll(cluster.status());
-    status.put(StatusServer.DIRECTLY_READABLE_DIRECTORIES_FIELD, exposedDirectories);
-    return status;
-  }
-
-  /**
-   * Adds four fields to the status JSON: the number of waiting statements, the number of refused
-   * statements, how the metastore cache is refreshed (by notifications or by expiry), and the
-   * maximum staleness of that cache.
-   */
-  private static Map<String, Object> withQueueAndCacheFields(
-      Map<String, Object> status, OperationService operations, CoordinatorStorage storage) {
-    MetastoreCatalog metastore = storage.catalog().metastore();
-    status.put(
-        "waiting",
-        operations.unclosedOperations().stream()
-            .filter(operation -> operation.workload().isWaiting())
-            .count());
-    status.put("refused", operations.scheduler().refusedCount());
-    status.put("catalogUpdates", metastore.usesNotifications() ? "notifications" : "expiry");
-    status.put("catalogMaxDelayMillis", metastore.maxStalenessMillis());
-    return status;
   }
 
   /**
