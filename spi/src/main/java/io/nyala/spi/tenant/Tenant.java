@@ -1,5 +1,6 @@
 package io.nyala.spi.tenant;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -15,6 +16,8 @@ import java.util.OptionalLong;
  * @param poolJson the tenant's pool, as an element of {@code pools} in the definition of pools
  * @param servers the Kafka brokers and database servers that the tenant's tables may name
  * @param paths the directories outside of its databases that the tenant may use
+ * @param createdAt queries, audit records and costs from before this time do not belong to the
+ *     tenant, even if they carry its name
  */
 public record Tenant(
     String name,
@@ -23,11 +26,24 @@ public record Tenant(
     OptionalLong maxFiles,
     Optional<String> poolJson,
     List<String> servers,
-    List<String> paths) {
+    List<String> paths,
+    Instant createdAt) {
   public Tenant {
     databases = List.copyOf(databases);
     servers = List.copyOf(servers);
     paths = List.copyOf(paths);
+  }
+
+  /** Creates a tenant that has always existed. */
+  public Tenant(
+      String name,
+      List<String> databases,
+      OptionalLong maxBytes,
+      OptionalLong maxFiles,
+      Optional<String> poolJson,
+      List<String> servers,
+      List<String> paths) {
+    this(name, databases, maxBytes, maxFiles, poolJson, servers, paths, Instant.EPOCH);
   }
 
   /** Returns a tenant without limits, servers and paths. */

@@ -11,18 +11,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The tenants in force on one coordinator. Thread-safe. No method performs I/O. */
 public final class Tenants {
   private record Snapshot(List<Tenant> all, Map<String, Tenant> byDatabase) {}
 
-  private final AccessControl accessControl;
+  private final Function<UserIdentity, Set<String>> activeRoles;
   private final List<Consumer<List<Tenant>>> listeners = new CopyOnWriteArrayList<>();
   private volatile Snapshot snapshot = new Snapshot(List.of(), Map.of());
 
   /** Begins without tenants. */
   public Tenants(AccessControl accessControl) {
-    this.accessControl = accessControl;
+    this(accessControl::activeRoles);
+  }
+
+  /** Begins without tenants, and asks a function for the active roles of a user. */
+  public Tenants(Function<UserIdentity, Set<String>> activeRoles) {
+    this.activeRoles = activeRoles;
   }
 
   /** Replaces all tenants, and tells the listeners. */
@@ -60,7 +66,7 @@ public final class Tenants {
     if (all.isEmpty()) {
       return all;
     }
-    Set<String> roles = accessControl.activeRoles(user);
+    Set<String> roles = activeRoles.apply(user);
     return all.stream().filter(tenant -> roles.contains(role.nameIn(tenant.name()))).toList();
   }
 }

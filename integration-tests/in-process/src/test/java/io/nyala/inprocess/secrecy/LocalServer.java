@@ -46,6 +46,7 @@ import io.nyala.spi.function.UserFunctionWorkers;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.tenant.Tenants;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.ExecutorStorage;
@@ -128,6 +129,8 @@ public final class LocalServer implements AutoCloseable {
   private final Supplier<CoordinatorStorage> secondStorage;
   private volatile FaultPoints executorFaults = FaultPoints.NONE;
   private AccessStatements accessStatements = new AccessStatements(null);
+  private volatile AccessControl tenantMembership = new TestAccessControl();
+  private final Tenants tenants = new Tenants(user -> tenantMembership.activeRoles(user));
   private final SessionRegistry sessions =
       new SessionRegistry(new SessionLimits(100, 100, Duration.ZERO), CLOCK, closed -> {});
 
@@ -427,6 +430,16 @@ public final class LocalServer implements AutoCloseable {
     if (action != null) {
       action.run();
     }
+  }
+
+  /** Returns this server's tenants. There are none until a test replaces them. */
+  public Tenants tenants() {
+    return tenants;
+  }
+
+  /** Sets the policies whose roles say who belongs to the {@link #tenants}. */
+  public void readTenantRolesFrom(AccessControl policies) {
+    tenantMembership = policies;
   }
 
   public CoordinatorStorage storage() {
