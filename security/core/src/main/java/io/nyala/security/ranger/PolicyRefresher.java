@@ -137,8 +137,8 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
     }
   }
 
-  /** Polls on the caller's thread until a poll succeeds, for at most the given time. */
-  void refreshWithRetries(Duration retryDuration) {
+  /** Polls on the caller's thread, for at most the given time. Returns whether a poll succeeded. */
+  boolean refreshWithRetries(Duration retryDuration) {
     long deadline = System.nanoTime() + retryDuration.toNanos();
     try {
       do {
@@ -149,6 +149,7 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    return !Thread.currentThread().isInterrupted() && !hasLastPollFailed();
   }
 
   private synchronized boolean hasLastPollFailed() {

@@ -2,6 +2,7 @@ package io.nyala.security.ranger;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nyala.security.ranger.client.PolicyAdminClient;
+import io.nyala.security.ranger.client.PublicApiClient;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.util.GrantRevokeRequest;
 import org.apache.ranger.plugin.util.GrantRevokeRoleRequest;
@@ -30,7 +32,7 @@ public final class PrivilegeStore {
 
   private final PolicyAdminClient adminClient;
   private final ActivePolicies policies;
-  private final Runnable refreshPolicies;
+  private final BooleanSupplier refreshPolicies;
 
   /** Name of the Ranger service, which is the named set of policies that Nyala enforces. */
   private final String serviceName;
@@ -41,12 +43,22 @@ public final class PrivilegeStore {
   PrivilegeStore(
       PolicyAdminClient adminClient,
       ActivePolicies policies,
-      Runnable refreshPolicies,
+      BooleanSupplier refreshPolicies,
       String serviceName) {
     this.refreshPolicies = refreshPolicies;
     this.adminClient = adminClient;
     this.policies = policies;
     this.serviceName = serviceName;
+  }
+
+  /** Returns a client that reads and writes whole policies and roles with the rights of a user. */
+  public PublicApiClient actingAs(UserIdentity user) {
+    return new PublicApiClient(adminClient, user, serviceName, refreshPolicies);
+  }
+
+  /** After a failure, the next poll brings the change into force. */
+  private void refresh() {
+    var unused = refreshPolicies.getAsBoolean();
   }
 
   private static String userQueryParameter(UserIdentity actingUser) {
@@ -69,12 +81,12 @@ public final class PrivilegeStore {
     created.setName(role);
     created.setCreatedByUser(actingUser.user());
     adminClient.change("POST", ROLES_PATH + "?" + serviceQueryParameter(), created);
-    refreshPolicies.run();
+    refresh();
   }
 
   public void dropRole(UserIdentity actingUser, String role) {
     adminClient.change("DELETE", rolePath(actingUser, role), null);
-    refreshPolicies.run();
+    refresh();
   }
 
   /**
@@ -84,7 +96,7 @@ public final class PrivilegeStore {
   public Effect endInterruptedChange(String changeId) {
     return switch (adminClient.closeChangeId(changeId)) {
       case APPLIED -> {
-        refreshPolicies.run();
+        refresh();
         yield Effect.APPLIED;
       }
       case NOT_APPLIED -> Effect.NOT_APPLIED;
@@ -184,7 +196,7 @@ public final class PrivilegeStore {
         "PUT",
         ROLES_PATH + (revoke ? "/revoke/" : "/grant/") + PolicyAdminClient.urlEncode(serviceName),
         request);
-    refreshPolicies.run();
+    refresh();
   }
 
   private static Set<String> names(List<Grantee> grantees, Grantee.Kind kind) {
@@ -234,7 +246,7 @@ public final class PrivilegeStore {
           e);
     } finally {
       if (!changedObjects.isEmpty()) {
-        refreshPolicies.run();
+        refresh();
       }
     }
   }

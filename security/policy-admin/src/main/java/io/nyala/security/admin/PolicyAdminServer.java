@@ -4,6 +4,7 @@ import io.nyala.security.PolicyAdminKeys;
 import io.nyala.security.SecurityKeys;
 import io.nyala.security.admin.rights.AuthorizedPolicies;
 import io.nyala.security.admin.rights.CallerAuthorization;
+import io.nyala.security.admin.rights.ImpersonationFilter;
 import io.nyala.security.admin.rights.PolicyGrants;
 import io.nyala.security.admin.rights.SpnegoFilter;
 import io.nyala.security.admin.store.PolicyStore;
@@ -199,6 +200,10 @@ public final class PolicyAdminServer implements AutoCloseable {
     context.setContextPath("/");
     context.addFilter(new FilterHolder(filter), "/*", EnumSet.of(DispatcherType.REQUEST));
     context.addFilter(new FilterHolder(changeIds), "/*", EnumSet.of(DispatcherType.REQUEST));
+    context.addFilter(
+        new FilterHolder(new ImpersonationFilter(authorization)),
+        "/*",
+        EnumSet.of(DispatcherType.REQUEST));
     ServletHolder servlet = new ServletHolder(new ServletContainer(resources));
     servlet
         .getRegistration()

@@ -107,8 +107,11 @@ public final class PolicyResource {
 
   @DELETE
   @Path("/{id:\\d+}")
-  public void delete(@PathParam("id") long id, @Context HttpServletRequest request) {
-    authorizedPolicies.delete(request, "policy/" + id, () -> store.policies().getById(id));
+  public void delete(
+      @PathParam("id") long id,
+      @QueryParam("version") @Nullable Long version,
+      @Context HttpServletRequest request) {
+    authorizedPolicies.delete(request, "policy/" + id, () -> store.policies().getById(id), version);
   }
 
   @DELETE

@@ -8,6 +8,7 @@ import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.TicketTimeErrors;
+import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.session.ChangeStep;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.ietf.jgss.GSSException;
@@ -43,6 +45,9 @@ public final class PolicyAdminClient {
   /** Name of the request header that holds the id of a change. */
   public static final String CHANGE_ID_HEADER = "X-Nyala-Change-Id";
 
+  /** Name of the request header that holds the groups of the user in {@code doAs}. */
+  public static final String GROUPS_HEADER = "X-Nyala-Groups";
+
   /** What the policy admin knows about the request with a closed id. */
   public enum RequestOutcome {
     APPLIED,
@@ -54,6 +59,7 @@ public final class PolicyAdminClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
   private static final int FORBIDDEN = 403;
+  private static final int CONFLICT = 409;
   private static final int SERVICE_UNAVAILABLE = 503;
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
@@ -61,6 +67,7 @@ public final class PolicyAdminClient {
   private final AuthorizationHeaders authorization;
   private final HttpClient client;
   private final Duration retryDuration;
+  private final Optional<UserIdentity> actingUser;
 
   /**
    * Creates the value of the HTTP header Authorization. Each request needs a new value, because a
@@ -86,6 +93,16 @@ public final class PolicyAdminClient {
 
   PolicyAdminClient(
       URI baseUri, AuthorizationHeaders authorization, HttpClient client, Duration retryDuration) {
+    this(baseUri, authorization, client, retryDuration, Optional.empty());
+  }
+
+  private PolicyAdminClient(
+      URI baseUri,
+      AuthorizationHeaders authorization,
+      HttpClient client,
+      Duration retryDuration,
+      Optional<UserIdentity> actingUser) {
+    this.actingUser = actingUser;
     this.baseUri = baseUri;
     this.authorization = authorization;
     this.client = client;
@@ -106,7 +123,25 @@ public final class PolicyAdminClient {
    * succeed although the server restarts.
    */
   public PolicyAdminClient withRetryDuration(Duration duration) {
-    return new PolicyAdminClient(baseUri, authorization, client, duration);
+    return new PolicyAdminClient(baseUri, authorization, client, duration, actingUser);
+  }
+
+  /** Returns a client whose requests name a user in Ranger's query parameter {@code doAs}. */
+  PolicyAdminClient onBehalfOf(UserIdentity user) {
+    return new PolicyAdminClient(baseUri, authorization, client, retryDuration, Optional.of(user));
+  }
+
+  /**
+   * Returns whether a change was refused because the object had changed since it was read. The
+   * caller can read the object again and repeat the change.
+   */
+  public static boolean isConflict(NyalaException failure) {
+    return failure.getCause() instanceof VersionConflict;
+  }
+
+  /** Marks an error with HTTP status 409. */
+  private static final class VersionConflict extends Exception {
+    private static final long serialVersionUID = 1;
   }
 
   public static String urlEncode(String text) {
@@ -317,7 +352,18 @@ public final class PolicyAdminClient {
         body == null
             ? BodyPublishers.noBody()
             : BodyPublishers.ofByteArray(PolicyJson.mapper().writeValueAsBytes(body));
-    return HttpRequest.newBuilder(URI.create(baseUri + path))
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(baseUri + path));
+    if (actingUser.isPresent() && !path.startsWith(CHANGE_IDS_PATH)) {
+      UserIdentity user = actingUser.get();
+      String separator = path.contains("?") ? "&" : "?";
+      request.uri(URI.create(baseUri + path + separator + "doAs=" + urlEncode(user.user())));
+      request.header(
+          GROUPS_HEADER,
+          user.groups().stream()
+              .map(PolicyAdminClient::urlEncode)
+              .collect(Collectors.joining(",")));
+    }
+    return request
         .timeout(TIMEOUT)
         .header("Accept", "application/json")
         .header("Content-Type", "application/json")
@@ -384,6 +430,9 @@ public final class PolicyAdminClient {
           "The policy admin failed during the change, so it may or may not have taken effect."
               + " Check with SHOW GRANT or SHOW ROLES. Cause: "
               + message);
+    }
+    if (response.statusCode() == CONFLICT) {
+      return new NyalaException(ErrorCode.DDL_FAILED, message, new VersionConflict());
     }
     return new NyalaException(
         response.statusCode() == FORBIDDEN ? ErrorCode.ACCESS_DENIED : ErrorCode.DDL_FAILED,

@@ -73,8 +73,7 @@ public final class AuthorizedPolicies {
       authorization.requireReadPermission(request);
       return policies.get();
     }
-    UserPolicyPermissions permissions =
-        new UserPolicyPermissions(CallerAuthorization.authenticatedUser(request));
+    UserPolicyPermissions permissions = new UserPolicyPermissions(request);
     authorization.requireReadPermission(
         request,
         user ->
@@ -106,8 +105,7 @@ public final class AuthorizedPolicies {
     }
     try {
       RangerPolicy found = policy.get();
-      if (isPermitted.test(
-          new UserPolicyPermissions(CallerAuthorization.authenticatedUser(request)), found)) {
+      if (isPermitted.test(new UserPolicyPermissions(request), found)) {
         return found;
       }
     } catch (PolicyAdminException e) {
@@ -150,9 +148,20 @@ public final class AuthorizedPolicies {
 
   public void delete(
       HttpServletRequest request, String auditResource, Supplier<RangerPolicy> current) {
+    delete(request, auditResource, current, null);
+  }
+
+  /**
+   * @param version the version that the caller has read; null to delete any version
+   */
+  public void delete(
+      HttpServletRequest request,
+      String auditResource,
+      Supplier<RangerPolicy> current,
+      @Nullable Long version) {
     if (authorization.isAdministrator(request)) {
       String user = authorization.requireAdministrator(request, "policy-delete", auditResource);
-      store.policies().delete(current.get().getId(), user);
+      delete(current.get(), version, user);
       return;
     }
     RangerPolicy old = requirePermission(request, current, UserPolicyPermissions::mayReplace);
@@ -161,8 +170,14 @@ public final class AuthorizedPolicies {
             request,
             "policy-delete",
             auditResource,
-            name -> new UserPolicyPermissions(name).mayReplace(old));
-    store.policies().delete(old.getId(), user);
+            name -> new UserPolicyPermissions(request).mayReplace(old));
+    delete(old, version, user);
+  }
+
+  private void delete(RangerPolicy policy, @Nullable Long version, String user) {
+    store
+        .policies()
+        .deleteVersion(policy.getId(), version == null ? policy.getVersion() : version, user);
   }
 
   /**
@@ -174,7 +189,7 @@ public final class AuthorizedPolicies {
         request,
         action,
         "policy/" + policy.getService() + "/" + policy.getName(),
-        user -> new UserPolicyPermissions(user).mayWrite(policy));
+        user -> new UserPolicyPermissions(request).mayWrite(policy));
   }
 
   /**
@@ -187,9 +202,9 @@ public final class AuthorizedPolicies {
     private final ZonePermissions zonePermissions;
     private final Map<String, DelegatedAdministration> delegationsByZone = new HashMap<>();
 
-    UserPolicyPermissions(String user) {
-      this.user = user;
-      this.userGroups = groupProvider.groupsOf(user);
+    UserPolicyPermissions(HttpServletRequest request) {
+      this.user = CallerAuthorization.authenticatedUser(request);
+      this.userGroups = ImpersonationFilter.groupsOfCaller(request, groupProvider);
       Set<String> roles =
           DelegatedAdministration.rolesOf(user, userGroups, store.roles().listAll());
       this.zonePermissions = new ZonePermissions(store.zones().listAll(), user, userGroups, roles);

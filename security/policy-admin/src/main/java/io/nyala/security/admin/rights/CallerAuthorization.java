@@ -9,6 +9,7 @@ import io.nyala.security.audit.RefusalRateLimiter;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -285,7 +286,9 @@ public final class CallerAuthorization {
         new AuditRecord.Requester(
             user,
             String.valueOf(request.getAttribute(SpnegoFilter.PRINCIPAL_ATTRIBUTE)),
-            user.equals(request.getRemoteUser()) ? "" : String.valueOf(request.getRemoteUser()),
+            user.equals(request.getRemoteUser())
+                ? Objects.toString(request.getAttribute(ImpersonationFilter.PROXY_ATTRIBUTE), "")
+                : String.valueOf(request.getRemoteUser()),
             request.getRemoteAddr(),
             "",
             ""),

@@ -156,6 +156,21 @@ public final class Policies {
     deleteAll(List.of(id), user);
   }
 
+  /**
+   * Deletes a policy unless it has changed.
+   *
+   * @throws PolicyAdminException 409 if the policy has another version
+   */
+  public void deleteVersion(long id, long version, String user) {
+    transactions.write(
+        connection -> {
+          RangerPolicy policy = getOrThrow(connection, id);
+          VersionedObjects.requireVersion(version, policy);
+          delete(connection, policy, user);
+          return id;
+        });
+  }
+
   /** Deletes several policies in one transaction. */
   public void deleteAll(Collection<Long> ids, String user) {
     transactions.write(

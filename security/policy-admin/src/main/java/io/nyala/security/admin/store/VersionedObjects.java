@@ -7,6 +7,7 @@ import java.util.Date;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.apache.ranger.plugin.model.RangerBaseModelObject;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, updates and deletes Ranger objects, such as policies and roles, in the database. Sets
@@ -60,14 +61,7 @@ record VersionedObjects(InstantSource clock) {
   <T extends RangerBaseModelObject> void update(
       Connection connection, EntityTable<T> table, T object, T old, String user)
       throws SQLException {
-    if (object.getVersion() != null && !object.getVersion().equals(old.getVersion())) {
-      throw PolicyAdminException.conflict(
-          "version: the change is based on version "
-              + object.getVersion()
-              + ", but the current version is "
-              + old.getVersion()
-              + ". Read the object again and repeat the change");
-    }
+    requireVersion(object.getVersion(), old);
     object.setId(old.getId());
     object.setGuid(old.getGuid());
     object.setVersion(old.getVersion() + 1);
@@ -103,5 +97,16 @@ record VersionedObjects(InstantSource clock) {
         object.getUpdatedBy(),
         object.getUpdateTime().toInstant().toEpochMilli(),
         table.toJson(object));
+  }
+
+  static void requireVersion(@Nullable Long expected, RangerBaseModelObject stored) {
+    if (expected != null && !expected.equals(stored.getVersion())) {
+      throw PolicyAdminException.conflict(
+          "version: the change is based on version "
+              + expected
+              + ", but the current version is "
+              + stored.getVersion()
+              + ". Read the object again and repeat the change");
+    }
   }
 }

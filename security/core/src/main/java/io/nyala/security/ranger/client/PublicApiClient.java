@@ -1,0 +1,141 @@
+package io.nyala.security.ranger.client;
+
+import static io.nyala.security.ranger.client.PolicyAdminClient.urlEncode;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.UserIdentity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerRole;
+
+/**
+ * Reads and writes policies and roles through Ranger's public REST API v2, on behalf of one user.
+ * The server checks that user's rights, and records the user as editor. The methods block, and
+ * throw as {@link PolicyAdminClient#call} does. Thread-safe.
+ */
+public final class PublicApiClient {
+  private static final String API = "/service/public/v2/api";
+  private static final int PAGE_SIZE = 10_000;
+
+  /** A Ranger Admin otherwise refuses members that its usersync has not seen. */
+  private static final String CREATE_MEMBERS = "?createNonExistUserGroup=true";
+
+  private final PolicyAdminClient client;
+  private final String user;
+  private final String service;
+  private final BooleanSupplier refreshPolicies;
+
+  /**
+   * @param refreshPolicies downloads the policies, and returns whether that succeeded
+   */
+  public PublicApiClient(
+      PolicyAdminClient client,
+      UserIdentity user,
+      String service,
+      BooleanSupplier refreshPolicies) {
+    this.client = client.onBehalfOf(user);
+    this.user = user.user();
+    this.service = service;
+    this.refreshPolicies = refreshPolicies;
+  }
+
+  /** Returns the name of the Ranger service whose policies the coordinator enforces. */
+  public String service() {
+    return service;
+  }
+
+  /** Returns the service's policies that the user may read, in all zones. */
+  public List<RangerPolicy> listPolicies() {
+    return findPolicies(Map.of());
+  }
+
+  /**
+   * Searches the service's policies that the user may read.
+   *
+   * @param criteria Ranger's search parameters, such as {@code policyName} or {@code role}
+   */
+  public List<RangerPolicy> findPolicies(Map<String, String> criteria) {
+    StringBuilder path = new StringBuilder(API + "/policy?serviceName=" + urlEncode(service));
+    criteria.forEach((key, value) -> path.append("&" + urlEncode(key) + "=" + urlEncode(value)));
+    List<RangerPolicy> policies = list(path + "&", RangerPolicy.class);
+    policies.forEach(PolicyJson::fillAbsentLists);
+    return policies;
+  }
+
+  /** Creates a policy in the service. The policy admin derives a missing zone. */
+  public void createPolicy(RangerPolicy policy) {
+    policy.setService(service);
+    client.change("POST", API + "/policy", policy);
+  }
+
+  /** Replaces the policy with the same id; see {@link PolicyAdminClient#isConflict}. */
+  public void updatePolicy(RangerPolicy policy) {
+    client.change("PUT", API + "/policy/" + policy.getId(), policy);
+  }
+
+  /** Deletes a policy that was read before; see {@link PolicyAdminClient#isConflict}. */
+  public void deletePolicy(RangerPolicy policy) {
+    String condition = policy.getVersion() == null ? "" : "?version=" + policy.getVersion();
+    client.change("DELETE", API + "/policy/" + policy.getId() + condition, null);
+  }
+
+  public List<RangerRole> listRoles() {
+    return list(API + "/roles?", RangerRole.class);
+  }
+
+  public Optional<RangerRole> findRole(String name) {
+    return list(API + "/roles?roleName=" + urlEncode(name) + "&", RangerRole.class).stream()
+        .filter(role -> role.getName().equals(name))
+        .findFirst();
+  }
+
+  /** Creates a role. The roles among its members must exist. */
+  public void createRole(RangerRole role) {
+    role.setCreatedByUser(user);
+    client.change(
+        "POST", API + "/roles" + CREATE_MEMBERS + "&serviceName=" + urlEncode(service), role);
+  }
+
+  /** Replaces the role with the same id; see {@link PolicyAdminClient#isConflict}. */
+  public void updateRole(RangerRole role) {
+    client.change("PUT", API + "/roles/" + role.getId() + CREATE_MEMBERS, role);
+  }
+
+  /** Deletes a role. Fails while a policy or another role names it. */
+  public void deleteRole(RangerRole role) {
+    client.change("DELETE", API + "/roles/" + role.getId(), null);
+  }
+
+  /**
+   * Waits until this coordinator enforces all earlier changes. Other coordinators follow when they
+   * next poll.
+   *
+   * @throws NyalaException POLICY_UNAVAILABLE if the policies cannot be downloaded
+   */
+  public void awaitInForce() {
+    if (!refreshPolicies.getAsBoolean()) {
+      throw new NyalaException(
+          ErrorCode.POLICY_UNAVAILABLE,
+          "The change is stored, but this coordinator cannot download the policies. The change"
+              + " takes effect when the policy admin answers again");
+    }
+  }
+
+  private <T> List<T> list(String pathWithSeparator, Class<T> type) {
+    List<T> found = new ArrayList<>();
+    JsonNode page;
+    do {
+      String paging = "pageSize=" + PAGE_SIZE + "&startIndex=" + found.size();
+      page = client.call("GET", pathWithSeparator + paging, null);
+      page.forEach(each -> found.add(PolicyJson.mapper().convertValue(each, type)));
+    } while (page.size() == PAGE_SIZE);
+    return found;
+  }
+}
