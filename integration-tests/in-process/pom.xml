@@ -28,6 +28,11 @@
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-executor</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-policy-admin</artifactId><scope>test</scope></dependency>
     <dependency>
+      <!-- the class that drives Chromium -->
+      <groupId>io.nyala</groupId><artifactId>nyala-policy-admin</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
       <!-- for tests that load its classes by themselves -->
       <groupId>io.nyala</groupId><artifactId>nyala-jdbc</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

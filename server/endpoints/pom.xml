@@ -14,6 +14,17 @@
     <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
     <dependency><groupId>org.apache.hive</groupId><artifactId>hive-service-rpc</artifactId></dependency>
     <dependency><groupId>org.apache.thrift</groupId><artifactId>libthrift</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror__autocomplete</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror__commands</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror__language</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror__state</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror__view</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>crelt</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>lezer__common</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>lezer__highlight</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>marijn__find-cluster-break</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>style-mod</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>w3c-keyname</artifactId></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-policy-admin</artifactId><scope>test</scope></dependency>
     <dependency>
       <!-- the class that drives Chromium -->
