@@ -112,6 +112,7 @@ async function loadPage({path, name, parts, parameters}, signal) {
     parts,
     parameters,
     me,
+    signal,
     setTitle: text => signal.aborted || setTitle(text),
     poll: (update, millis) => { poll(update, millis, signal); },
     setParameters: values => signal.aborted || history.replaceState(null, '', `#${path}${queryString(values)}`),
