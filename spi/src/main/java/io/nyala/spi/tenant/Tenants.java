@@ -69,4 +69,11 @@ public final class Tenants {
     Set<String> roles = activeRoles.apply(user);
     return all.stream().filter(tenant -> roles.contains(role.nameIn(tenant.name()))).toList();
   }
+
+  /**
+   * Returns all roles that a user has been granted, whether or not a session has activated them.
+   */
+  public Set<String> grantedRoles(String user, Set<String> groups) {
+    return activeRoles.apply(new UserIdentity(user, user, groups, ""));
+  }
 }

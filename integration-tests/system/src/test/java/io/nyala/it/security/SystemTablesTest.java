@@ -153,7 +153,6 @@ class SystemTablesTest {
       value = {
         "alice  | select * from sys.audit",
         "alice  | select count(*) from sys.sessions",
-        "alice  | select name from sys.pools",
         "alice  | select * from sys.executors",
         "alice  | explain select 1 from sys.policies",
         "alice  | describe sys.audit",

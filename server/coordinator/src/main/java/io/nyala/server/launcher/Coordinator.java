@@ -307,7 +307,7 @@ public final class Coordinator implements AutoCloseable {
     PoolServices pools =
         closeOnShutdown(
             new PoolServices(
-                configuration, execution, name, new PoolAudit(policies.audit(), clock)));
+                configuration, execution, name, new PoolAudit(policies.audit(), clock), tenants));
     QueryDriver statements =
         new QueryDriver(
             planner,

@@ -5,6 +5,7 @@ import io.nyala.engine.cluster.zookeeper.ZooKeeperRecords;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperSharedQueue;
 import io.nyala.engine.config.Pools;
 import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.access.OwnRowsAccess;
 import io.nyala.server.query.execution.PoolLimitedRunner;
 import io.nyala.server.query.execution.QueryRunner;
 import io.nyala.server.system.ActivityTables;
@@ -16,15 +17,21 @@ import io.nyala.server.workload.control.PoolFile;
 import io.nyala.server.workload.control.PoolReport;
 import io.nyala.server.workload.control.PoolStore;
 import io.nyala.server.workload.pool.ActivePools;
+import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
+import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.spi.tenant.Tenants;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.client.SystemTables;
 import io.nyala.storage.metastore.client.SystemTables.RowStorage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -69,8 +76,13 @@ final class PoolServices implements AutoCloseable {
    *     pool definitions yet, or if the stored definitions have an unknown format
    */
   PoolServices(
-      SiteConfiguration configuration, ExecutionServices execution, String name, PoolAudit audit) {
+      SiteConfiguration configuration,
+      ExecutionServices execution,
+      String name,
+      PoolAudit audit,
+      Tenants tenants) {
     this.pools = new ActivePools(Pools.from(configuration));
+    pools.follow(tenants);
     this.audit = audit;
     this.store = new PoolStore(new ZooKeeperRecords(execution.zooKeeper(), "pools"), pools, audit);
     this.poolFile =
@@ -144,13 +156,20 @@ final class PoolServices implements AutoCloseable {
     if (!new ActivityTables(metastore).isNameFree(PoolReport.TABLE_NAME)) {
       return;
     }
-    metastore
-        .systemTables()
-        .register(
-            PoolReport.TABLE_NAME,
-            "Resource pools with their limits and their running and waiting queries",
-            PoolReport.TABLE_COLUMNS,
-            new RowStorage.InMemory(report::tableRows));
+    SystemTables tables = metastore.systemTables();
+    OwnRowsAccess readers = new OwnRowsAccess(access.accessControl(), tables);
+    TableObject table = new TableObject(SystemDatabase.NAME, PoolReport.TABLE_NAME);
+    tables.register(
+        PoolReport.TABLE_NAME,
+        "Resource pools with their limits and their running and waiting queries",
+        PoolReport.TABLE_COLUMNS,
+        new RowStorage.PerUser(
+            (reader, columns) ->
+                report.tableRows(
+                    reader,
+                    access.isAdministrator(reader),
+                    readers.mayReadAllRows(new AccessContext(reader, "", ""), table))));
+    tables.openToAllUsers(table.tableName(), new SystemTables.RowVisibilityRule("", Set.of()));
   }
 
   @Override

@@ -89,9 +89,7 @@ public record CompactionFileJobs(
   private StatementWorkload newWorkload() {
     ActivePools only = new ActivePools(Pools.ONE_PER_USER);
     only.replaceDefinitions(
-        new PoolDefinitions(
-            List.of(pool()),
-            List.of(new PoolRule(poolName, List.of(), List.of(), List.of(), List.of(), false))));
+        new PoolDefinitions(List.of(pool()), List.of(PoolRule.always(poolName))));
     return new StatementWorkload(
         only,
         new PoolRequest(serviceUser, Set.of(), "", ""),

@@ -62,7 +62,12 @@ record StatementFileJobs(
         scope
             .listener()
             .workload()
-            .orElseGet(() -> runner.workloadWithoutStatement(identity.user(), identity.groups()));
+            .orElseGet(
+                () ->
+                    runner.workloadWithoutStatement(
+                        identity.user(),
+                        identity.groups(),
+                        scope.context().session().currentDatabase()));
     workload.confirmKind(StatementKind.WRITE);
     return workload;
   }

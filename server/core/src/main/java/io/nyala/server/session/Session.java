@@ -315,7 +315,8 @@ public final class Session implements StatementSession {
    * @param statementSettings the session's settings, with the overrides of the statement
    */
   public PoolRequest poolRequest(SessionSettings statementSettings) {
-    return PoolRequest.of(identity(), statementSettings::get, clientInfo);
+    return PoolRequest.of(identity(), statementSettings::get, clientInfo)
+        .inDatabase(currentDatabase);
   }
 
   public Instant lastUsedAt() {

@@ -104,12 +104,25 @@ public final class StatementWorkload {
    * if the kind has changed. Keywords alone cannot tell the kind of EXECUTE, of CREATE TABLE AS
    * SELECT, or of a statement that consists of a variable. Later calls have no effect.
    */
-  public synchronized void confirmKind(StatementKind actualKind) {
+  public void confirmKind(StatementKind actualKind) {
+    confirmKind(actualKind, "");
+  }
+
+  /**
+   * Confirms the statement's kind, and moves a scheduled statement to the pool of the tenant whose
+   * database it writes.
+   *
+   * @param writtenDatabase empty if the statement writes no table
+   */
+  public synchronized void confirmKind(StatementKind actualKind, String writtenDatabase) {
     if (isKindConfirmed) {
       return;
     }
     isKindConfirmed = true;
-    if (actualKind != kind && pools.selectsByStatementKind()) {
+    if (request.isScheduled() && pools.isDatabaseOfMember(writtenDatabase, request)) {
+      kind = actualKind;
+      pool = pools.select(request.inDatabase(writtenDatabase), actualKind);
+    } else if (actualKind != kind && pools.selectsByStatementKind()) {
       kind = actualKind;
       pool = pools.select(request, actualKind);
     }
@@ -142,7 +155,7 @@ public final class StatementWorkload {
    * pool has it, or if {@link #confirmKind} could select another pool.
    */
   public boolean mayHaveLimit(PoolLimit limit) {
-    return pool.hasLimit(limit) || pools.selectsByStatementKind();
+    return pool.hasLimit(limit) || pools.selectsByStatementKind() || request.isScheduled();
   }
 
   /**

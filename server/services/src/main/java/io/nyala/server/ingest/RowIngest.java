@@ -141,7 +141,8 @@ public final class RowIngest {
             config.maxBytes(),
             config.readTimeout())) {
       admissionCheck.run();
-      return write(batch, body, Session.withoutClient(batch.user(), "default", clock));
+      return write(
+          batch, body, Session.withoutClient(batch.user(), batch.table().database(), clock));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

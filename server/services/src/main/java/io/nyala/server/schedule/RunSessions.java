@@ -4,6 +4,7 @@ import io.nyala.security.audit.LoginAudit;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionRegistry;
+import io.nyala.server.workload.pool.PoolRequest;
 import io.nyala.spi.security.UserIdentity;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -40,7 +41,7 @@ public record RunSessions(
       // Variables were already substituted when the query was defined, and must not be substituted
       // a second time.
       session.settings().set("hive.variable.substitute", "false");
-      session.clientInfo().put("schedule", definition.name());
+      session.clientInfo().put(PoolRequest.SCHEDULE_CLIENT_INFO, definition.name());
       return session;
     } catch (RuntimeException e) {
       registry.close(session);

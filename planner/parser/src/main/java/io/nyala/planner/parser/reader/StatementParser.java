@@ -83,6 +83,13 @@ public final class StatementParser {
   private static final Pattern DFS_COMMAND =
       Pattern.compile("\\s*dfs\\s.*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
+  /** Matches the statements of Hive's workload management, also if their syntax is wrong. */
+  private static final Pattern WORKLOAD_STATEMENT =
+      Pattern.compile(
+          "\\s*+(?:(?:create|alter|drop)\\s++(?:pool|resource\\s++plan|trigger|(?:user|group|application)\\s++mapping)"
+              + "|replace\\s++(?:active\\s++)?resource\\s++plan|(?:enable|disable)\\s++workload\\s++management)\\b",
+          Pattern.CASE_INSENSITIVE);
+
   private final HiveGrammar grammar;
 
   public StatementParser(GrammarLimits limits) {
@@ -207,6 +214,11 @@ public final class StatementParser {
       throw TreeReader.notSupported(
           Location.NONE,
           "DFS, because the server does not run shell commands. Run hdfs dfs in a shell instead");
+    }
+    if (WORKLOAD_STATEMENT.matcher(text).lookingAt()) {
+      throw TreeReader.notSupported(
+          Location.NONE,
+          "Hive's resource plans, with their pools, triggers and mappings. Define pools as docs/operations/pools.md describes, or give a team its pool with nyala tenant apply (docs/operations/tenants.md)");
     }
     Matcher explain = EXPLAIN_WITH_NYALA_OPTION.matcher(originalText);
     if (explain.matches()) {

@@ -173,7 +173,9 @@ final class ClusterActivityStatements {
     if (statement.plan().isPresent()) {
       throw HiveErrors.ddlTaskError(
           ErrorCode.DDL_FAILED,
-          "Resource plan " + statement.plan().get().name() + " does not exist");
+          "Resource plan "
+              + statement.plan().get().name()
+              + " does not exist. Nyala has pools instead; see sys.pools and docs/operations/pools.md");
     }
     List<ResultColumn> columns =
         new ArrayList<>(TextRows.stringSchema("rp_name", "status").columns());

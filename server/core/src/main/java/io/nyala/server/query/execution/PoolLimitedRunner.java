@@ -89,10 +89,12 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
         listener
             .workload()
             .orElseGet(
-                () -> workloadWithoutStatement(plan.constants().user(), plan.constants().groups()));
+                () ->
+                    workloadWithoutStatement(
+                        plan.constants().user(), plan.constants().groups(), ""));
     List<PlanNode> nodes = nodesOf(plan);
     boolean isWrite = kindOf(plan) == StatementKind.WRITE;
-    workload.confirmKind(kindOf(plan));
+    confirmPool(workload, plan);
     DistributedPlan planInPool =
         new DistributedPlan(plan.constants().withPool(workload.poolShare()), plan.fragments());
     if (workload.pool().limits().isEmpty()) {
@@ -108,8 +110,21 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
   }
 
   @Override
-  public StatementWorkload workloadWithoutStatement(String user, Set<String> groups) {
-    return new StatementWorkload(pools, new PoolRequest(user, groups, "", ""), "", warning -> {});
+  public StatementWorkload workloadWithoutStatement(
+      String user, Set<String> groups, String database) {
+    return new StatementWorkload(
+        pools, new PoolRequest(user, groups, "", "").inDatabase(database), "", warning -> {});
+  }
+
+  /** Selects the final pool of a statement by its plan. Only the first call has an effect. */
+  public static void confirmPool(StatementWorkload workload, DistributedPlan plan) {
+    String writtenDatabase = "";
+    for (PlanNode node : nodesOf(plan)) {
+      if (node instanceof PlanNode.TableWrite write) {
+        writtenDatabase = write.writeSpec().table().database();
+      }
+    }
+    workload.confirmKind(kindOf(plan), writtenDatabase);
   }
 
   /** Returns the kind of the statement to which a plan belongs. The kind can select the pool. */

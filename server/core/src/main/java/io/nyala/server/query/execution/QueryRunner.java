@@ -24,7 +24,8 @@ public interface QueryRunner {
    * Selects the pool for work that the server does on behalf of a user, such as merging files, if
    * the work's listener has no workload.
    */
-  default StatementWorkload workloadWithoutStatement(String user, Set<String> groups) {
+  default StatementWorkload workloadWithoutStatement(
+      String user, Set<String> groups, String database) {
     return StatementWorkload.inPersonalPool(user);
   }
 

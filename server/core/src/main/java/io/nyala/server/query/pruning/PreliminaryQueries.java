@@ -73,7 +73,7 @@ public final class PreliminaryQueries implements AutoCloseable {
 
   /** Selects the resource pool by the statement's own plan, so that it also runs these queries. */
   public void selectPoolFor(DistributedPlan statement) {
-    listener.workload().ifPresent(work -> work.confirmKind(PoolLimitedRunner.kindOf(statement)));
+    listener.workload().ifPresent(work -> PoolLimitedRunner.confirmPool(work, statement));
   }
 
   /**

@@ -95,6 +95,7 @@ public final class PoolFile {
     PoolDefinitions definitions;
     try {
       definitions = PoolDocumentReader.read(text).definitions();
+      store.validate(definitions);
     } catch (NyalaException e) {
       contentProblem = Optional.of(e.getMessage() + " Correct the file " + path + ".");
       lastSeenContent = text;

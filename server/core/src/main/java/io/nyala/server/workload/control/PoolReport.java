@@ -84,10 +84,22 @@ public record PoolReport(
         .toList();
   }
 
-  /** Returns the rows of {@code sys.pools}, each as a JSON object. */
-  public List<String> tableRows() {
+  /**
+   * Returns the rows of {@code sys.pools}, each as a JSON object. Only members and administrators
+   * see the pool of a tenant.
+   *
+   * @param seesSitePools whether the viewer also sees the pools of the site that the viewer cannot
+   *     use
+   */
+  public List<String> tableRows(
+      UserIdentity viewer, boolean isAdministrator, boolean seesSitePools) {
     Map<String, PoolLoad> loads = coordinatorLoads.get();
     return pools.namedPools().stream()
+        .filter(
+            pool ->
+                isAdministrator
+                    || (seesSitePools && !pools.isTenantPool(pool.name()))
+                    || pools.isMember(pool.name(), viewer.user(), viewer.groups()))
         .map(pool -> JsonWriter.write(tableRow(pool, countsOf(pool, loads))))
         .toList();
   }

@@ -67,6 +67,11 @@ public final class PoolStore {
         document.changedBy());
   }
 
+  /** Throws INVALID_CONFIGURATION if {@link #replace} would refuse the definitions. */
+  void validate(PoolDefinitions definitions) {
+    pools.requireNoTenantPool(definitions);
+  }
+
   /**
    * Replaces the definitions of the whole cluster. The change is audited before it is stored.
    *
@@ -81,6 +86,7 @@ public final class PoolStore {
       OptionalLong expectedRevision,
       Requester requester,
       String changedBy) {
+    validate(definitions);
     Optional<StoredRecord> stored = records.read(RECORD_NAME);
     long storedRevision = stored.map(record -> record.version() + 1L).orElse(0L);
     if (expectedRevision.orElse(storedRevision) != storedRevision) {

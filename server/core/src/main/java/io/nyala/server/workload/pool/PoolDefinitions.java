@@ -2,6 +2,7 @@ package io.nyala.server.workload.pool;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The resource pools that an administrator has defined, and the rules that assign statements to
@@ -25,22 +26,18 @@ public record PoolDefinitions(List<ResourcePool> pools, List<PoolRule> rules) {
   }
 
   /**
-   * Selects the pool of a statement. A pool that the session asks for takes precedence if a rule
-   * with {@link PoolRule#onRequest} permits the request. Otherwise the first matching rule applies.
+   * Returns the pool of the first matching rule, among the rules with or without {@link
+   * PoolRule#onRequest}. The rules with it permit a session to request a pool.
    *
    * <p>A rule without {@code onRequest} never permits such a request. If it did, every user could
    * leave a restricted pool by asking for the pool of a later, more general rule.
    *
    * @return empty if no rule matches
    */
-  Optional<ResourcePool> select(PoolRequest request, StatementKind kind) {
-    return firstMatch(request, kind, true).or(() -> firstMatch(request, kind, false));
-  }
-
-  private Optional<ResourcePool> firstMatch(
-      PoolRequest request, StatementKind kind, boolean onRequest) {
+  Optional<ResourcePool> firstMatch(
+      PoolRequest request, Set<String> roles, StatementKind kind, boolean onRequest) {
     for (PoolRule rule : rules) {
-      if (rule.onRequest() == onRequest && rule.matches(request, kind)) {
+      if (rule.onRequest() == onRequest && rule.matches(request, roles, kind)) {
         return find(rule.pool());
       }
     }
@@ -49,5 +46,9 @@ public record PoolDefinitions(List<ResourcePool> pools, List<PoolRule> rules) {
 
   boolean selectsByStatementKind() {
     return rules.stream().anyMatch(rule -> !rule.statements().isEmpty());
+  }
+
+  boolean selectsByRole() {
+    return rules.stream().anyMatch(rule -> !rule.roles().isEmpty());
   }
 }

@@ -73,6 +73,7 @@ public record PoolDocument(
     json.put("pool", rule.pool());
     json.put("users", rule.users());
     json.put("groups", rule.groups());
+    json.put("roles", rule.roles());
     json.put("applications", rule.applications());
     json.put("statements", rule.statements().stream().map(StatementKind::jsonName).toList());
     json.values().removeIf(List.of()::equals);

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nyala.spi.workload.ExecutorLabels;
 import io.nyala.spi.workload.PoolShare;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ public final class PoolDocumentReader {
           "countHiddenData",
           "executorLabels");
   private static final List<String> RULE_FIELDS =
-      List.of("pool", "users", "groups", "applications", "statements", "onRequest");
+      List.of("pool", "users", "groups", "roles", "applications", "statements", "onRequest");
   private static final List<String> LIMIT_FIELDS =
       Arrays.stream(PoolLimit.values()).map(PoolLimit::jsonName).toList();
 
@@ -91,6 +92,19 @@ public final class PoolDocumentReader {
         numberOrZero(document, "revision"),
         document.text("changedBy"),
         numberOrZero(document, "changedAt"));
+  }
+
+  /**
+   * Reads the field {@code pool} of a tenant's declaration. The pool gets the tenant's name.
+   *
+   * @throws io.nyala.spi.error.NyalaException INVALID_CONFIGURATION; the message names the field
+   */
+  public static ResourcePool readTenantPool(String tenant, String text) {
+    JsonNode pool = parse(text);
+    if (pool instanceof ObjectNode object) {
+      object.put("name", tenant);
+    }
+    return readPool(new JsonFields(pool, "pool", POOL_FIELDS));
   }
 
   private static long numberOrZero(JsonFields fields, String field) {
@@ -219,6 +233,7 @@ public final class PoolDocumentReader {
         pool,
         fields.names("users"),
         fields.names("groups"),
+        fields.names("roles"),
         fields.names("applications"),
         kinds,
         fields.booleanOrFalse("onRequest"));

@@ -14,9 +14,18 @@ import java.util.function.Function;
  * @param application the application name that the client has reported; empty if it has reported
  *     none
  * @param requestedPool the pool that the session asks for; empty if it asks for none
+ * @param database the current database, which selects among the user's tenants; empty if there is
+ *     none
+ * @param isScheduled whether a schedule runs the statement. The database that the statement writes
+ *     then takes precedence over the current one
  */
 public record PoolRequest(
-    String user, Set<String> groups, String application, String requestedPool) {
+    String user,
+    Set<String> groups,
+    String application,
+    String requestedPool,
+    String database,
+    boolean isScheduled) {
   /**
    * The settings with which a session asks for a pool. The first setting that has a value applies.
    *
@@ -41,11 +50,24 @@ public record PoolRequest(
 
   private static final String APPLICATION_CLIENT_INFO = "ApplicationName";
 
+  /** The client info that holds the name of the schedule for which a session was opened. */
+  public static final String SCHEDULE_CLIENT_INFO = "schedule";
+
   /**
    * The prefix that is removed from a requested pool name. YARN and Impala write the queue {@code
    * etl} as {@code root.etl}.
    */
   static final String ROOT_PREFIX = "root.";
+
+  /** Creates the request of work that has no current database. */
+  public PoolRequest(String user, Set<String> groups, String application, String requestedPool) {
+    this(user, groups, application, requestedPool, "", false);
+  }
+
+  /** Returns this request with another current database. */
+  public PoolRequest inDatabase(String name) {
+    return new PoolRequest(user, groups, application, requestedPool, name, isScheduled);
+  }
 
   /**
    * Collects the facts about a session.
@@ -62,7 +84,9 @@ public record PoolRequest(
         identity.user(),
         identity.groups(),
         application != null ? application : settings.apply(APPLICATION_SETTING).orElse(""),
-        requestedPool(settings));
+        requestedPool(settings),
+        "",
+        clientInfo.containsKey(SCHEDULE_CLIENT_INFO));
   }
 
   private static String requestedPool(Function<String, Optional<String>> settings) {

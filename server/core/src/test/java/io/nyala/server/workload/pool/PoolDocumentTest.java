@@ -36,6 +36,7 @@ final class PoolDocumentTest {
                 "etl",
                 List.of("ann"),
                 List.of("loaders"),
+                List.of(),
                 List.of("Airflow"),
                 List.of(StatementKind.WRITE, StatementKind.OTHER),
                 true));

@@ -20,6 +20,9 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
+import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.Tenant;
+import io.nyala.spi.tenant.Tenants;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -43,6 +46,8 @@ final class PoolControlTest {
       TestPools.document(
           "{'name':'mine','limits':{'memory':{'wait':'1GB'}}},{'name':'secret','countHiddenData':true}",
           "{'pool':'mine','users':['alice','colleague']},{'pool':'secret','users':['bob']}");
+
+  private static final UserIdentity ALICE = new UserIdentity("alice", "alice", Set.of(), "");
 
   @TempDir private Path directory;
   private final List<AuditRecord> audited = new CopyOnWriteArrayList<>();
@@ -176,10 +181,57 @@ final class PoolControlTest {
     store.refresh();
     assertThat(connection.replace("definition", 0, "{\"version\":2}".getBytes(UTF_8))).isTrue();
     assertThatThrownBy(store::refresh).hasMessageContaining("version must be 1");
-    assertThat(report.tableRows())
+    assertThat(report.tableRows(ALICE, false, true))
         .hasSize(2)
         .first()
         .asString()
         .contains("\"memory.wait\":\"1GB\"");
+  }
+
+  private Tenants addTenantsWithAliceInSales() {
+    Tenants tenants =
+        new Tenants(user -> user.user().equals("alice") ? Set.of("sales_readers") : Set.of());
+    pools.follow(tenants);
+    tenants.replace(List.of(Tenant.of("sales", "sales"), Tenant.of("hr", "hr")));
+    return tenants;
+  }
+
+  @Test
+  void onlyMembersAndAdministratorsSeeThePoolOfATenant() throws Exception {
+    Tenants tenants = addTenantsWithAliceInSales();
+    try (TestWebServer web = openWebServer()) {
+      assertThat(web.send("hue", "PUT", DEFINITION, TWO_POOLS).body()).doesNotContain("sales");
+      assertThat(web.send("alice", "GET", "/api/v1/pools", "").body())
+          .contains("\"sales\"")
+          .doesNotContain("\"hr\"");
+      assertThat(web.send("bob", "GET", "/api/v1/pools", "").body())
+          .contains("secret")
+          .doesNotContain("sales");
+    }
+    assertThat(report.tableRows(ALICE, false, false).toString())
+        .contains("mine", "sales")
+        .doesNotContain("secret", "\"hr\"");
+    assertThat(report.tableRows(ALICE, false, true).toString())
+        .contains("secret", "sales")
+        .doesNotContain("\"hr\"");
+    assertThat(report.tableRows(ALICE, true, true)).hasSize(4);
+    tenants.replace(List.of());
+    assertThat(report.tableRows(ALICE, true, true)).hasSize(2);
+  }
+
+  @Test
+  void aDefinitionWithTheNameOfATenantIsRefused() throws Exception {
+    var unused = addTenantsWithAliceInSales();
+    String document = TestPools.document("{'name':'Sales'}", "");
+    try (TestWebServer web = openWebServer()) {
+      var response = web.send("hue", "PUT", DEFINITION, document);
+      assertThat(response.statusCode()).isEqualTo(400);
+      assertThat(response.body()).contains("the pool Sales belongs to the tenant");
+    }
+    PoolFile file =
+        new PoolFile(Files.writeString(directory.resolve("pools.json"), document), "c1", store);
+    file.applyIfChanged();
+    assertThat(file.problem().orElseThrow()).contains("belongs to the tenant");
+    assertThat(store.current().revision()).isZero();
   }
 }
