@@ -25,6 +25,8 @@ import java.util.concurrent.CancellationException;
  *   <li>errors from which the parser recovered
  * </ol>
  *
+ * <p>If {@link SyntaxHints} finds a common slip, its sentence follows the message.
+ *
  * <p>The generated parser is recursive. Callers must run it on a thread whose stack is large enough
  * for {@link GrammarLimits#maxNesting()} nesting levels. Each level needs about 12 KB of stack.
  * This class is thread-safe, because each call creates its own parser.
@@ -79,6 +81,21 @@ public final class HiveGrammar {
       throw limits.tooManyTokensError();
     }
     limits.checkNesting(tokens);
+    try {
+      return parse(tokens, lexer, settings, rule);
+    } catch (GrammarException e) {
+      throw SyntaxHints.find(text, tokens)
+          .map(hint -> new GrammarException(e.reason(), e.getMessage() + ". " + hint))
+          .orElse(e);
+    }
+  }
+
+  private static Parsed parse(
+      TokenRewriteStream tokens,
+      GenericHiveLexer lexer,
+      ParseSettings settings,
+      GrammarStartRule rule)
+      throws GrammarException {
     HiveParser parser = new HiveParser(tokens);
     parser.setTreeAdaptor(new NodeAdaptor());
     parser.setHiveConf(new Configuration(settings.nullsLast()));

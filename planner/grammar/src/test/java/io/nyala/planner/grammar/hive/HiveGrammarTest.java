@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HiveGrammarTest {
   private final HiveGrammar grammar = new HiveGrammar(GrammarLimits.DEFAULT);
@@ -35,6 +37,37 @@ class HiveGrammarTest {
     assertThatThrownBy(() -> grammar.statement("select # from t"))
         .isInstanceOf(GrammarException.class);
     assertThatThrownBy(() -> grammar.statement("")).isInstanceOf(GrammarException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      value = {
+        "SELECT a, FROM t | missing EOF at ',' near 'a'. Remove the surplus comma at line 1:8",
+        "select a,, b from t | Remove the surplus comma at line 1:9",
+        "~create table t (a int, -- note\n  b int,\n)~ | Remove the surplus comma at line 2:7",
+        "select a from t order by a, limit 3 | Remove the surplus comma at line 1:26",
+        "select a from t where a = 1 and order by a | missing after the AND at line 1:28",
+        "select a from t group a | Write BY after the GROUP at line 1:16",
+        "select top 10 a from t | Replace the TOP at line 1:7",
+        "select a::int from t | Replace the :: at line 1:8",
+        "select max(a from t | The parenthesis at line 1:10 is not closed",
+        "select a) from t | Remove the surplus parenthesis at line 1:8",
+        "select (case when a then 1) from t | The CASE at line 1:8 has no END",
+        "select /* c */ 'abc from t | The quote at line 1:15 is not closed",
+        "select \u2018a\u2019 from t | Replace the typographic quote at line 1:7"
+      })
+  void namesCommonSlipsAfterHivesText(String text, String hint) {
+    assertThatThrownBy(() -> grammar.statement(text))
+        .hasMessageStartingWith("line ")
+        .hasMessageContaining(hint);
+  }
+
+  @Test
+  void findsNoSlipsInLiteralsNamesAndComments() {
+    assertThatThrownBy(() -> grammar.statement("selec ', from (', `order` x /* ,) */ -- it's"))
+        .hasMessageNotContaining(" at line");
   }
 
   @Test
