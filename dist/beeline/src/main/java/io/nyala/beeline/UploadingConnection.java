@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Properties;
 import org.apache.hive.jdbc.HiveConnection;
 import org.apache.hive.jdbc.HiveStatement;
@@ -26,9 +27,13 @@ final class UploadingConnection extends HiveConnection {
    */
   private final Properties info;
 
-  UploadingConnection(String url, Properties info) throws SQLException {
+  /** Null as long as {@link #info} is. */
+  private final StatementFeedback feedback;
+
+  UploadingConnection(String url, Properties info, StatementFeedback feedback) throws SQLException {
     super(url, info);
     this.info = info;
+    this.feedback = feedback;
   }
 
   @Override
@@ -42,11 +47,34 @@ final class UploadingConnection extends HiveConnection {
             client,
             readPrivateField("transport", TTransport.class),
             info == null ? new Properties() : info);
+    StatementFeedback user = feedback == null ? new StatementFeedback(false) : feedback;
     return new HiveStatement(
         this,
         interceptExecuteStatement(client, execution),
         readPrivateField("sessHandle", TSessionHandle.class),
         readPrivateField("fetchSize", Integer.class)) {
+      @Override
+      public boolean execute(String sql) throws SQLException {
+        user.beforeStatement();
+        try {
+          return super.execute(sql);
+        } catch (SQLException e) {
+          throw user.onFailure(sql, e);
+        }
+      }
+
+      @Override
+      public List<String> getQueryLog() throws SQLException {
+        // Beeline stops reading at the first empty list.
+        while (true) {
+          List<String> lines = super.getQueryLog();
+          List<String> shown = user.shownLines(lines);
+          if (lines.isEmpty() || !shown.isEmpty()) {
+            return shown;
+          }
+        }
+      }
+
       @Override
       public void cancel() throws SQLException {
         execution.cancel();

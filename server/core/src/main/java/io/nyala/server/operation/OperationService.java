@@ -444,7 +444,6 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    */
   private void failBeforeStart(Operation operation, NyalaException failure) {
     try {
-      operation.log().error(String.valueOf(failure.getMessage()));
       operation.shortenStatement();
       operation.stateMachine().fail(failure);
       journalAndLogEnd(operation);
