@@ -25,6 +25,7 @@ import io.nyala.server.session.Session;
 import io.nyala.server.store.SharedStore;
 import io.nyala.server.system.ActivityTables;
 import io.nyala.server.takeover.InMemoryRecords;
+import io.nyala.server.web.route.WebStatements;
 import io.nyala.spi.security.UserIdentity;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -84,6 +85,10 @@ final class HistoryServer implements AutoCloseable {
                 new SharedQueries(store, name, () -> Set.of(name)),
                 new HistoryConfig(Duration.ofDays(30), 1 << 30))),
         CLOCK);
+  }
+
+  WebStatements statements() {
+    return new WebStatements(operations, driver, CLOCK);
   }
 
   static UserIdentity identity(String user) {

@@ -51,7 +51,7 @@ final class ProfiledSession implements ExecutionListener {
     try {
       run(sql, ResultConsumer.DISCARDING);
     } catch (NyalaException e) {
-      return source.buildDocument(new StatementFacts(0, 0, "", 0, Optional.of(e.code())));
+      return source.buildDocument(new StatementFacts(0, 0, 0, "", 0, Optional.of(e.code())));
     }
     throw new AssertionError("The statement has not failed: " + sql);
   }

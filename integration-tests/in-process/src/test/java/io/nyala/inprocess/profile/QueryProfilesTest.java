@@ -238,6 +238,8 @@ final class QueryProfilesTest {
   @ValueSource(
       strings = {
         "select id from days where dt >= '2024' and id = 3",
+        "select id from days where substr(dt, 1, 7) = '2024-03' and id < 10",
+        "select id from days where substr(dt, 1, 4) = '2024' and id * 2 > 380",
         "select id from days where dt like '2024-03%'",
         "select id from days where upper(dt) <> 'X'",
         "select sum(a.id + b.kind) from small a join small b on a.id = b.id",

@@ -82,6 +82,8 @@ final class ProfileBuilder {
               plan.restoreTableNames().apply(each.statement()),
               nodes.isEmpty() ? -1 : each.node()));
     }
+    boolean showsTasks = measured.isPresent() && run.hiddenNodes().isEmpty();
+    HostAdvice.checkOverload(run.counters(), showsTasks, facts).ifPresent(advice::add);
     return new ProfileDocument(
         ProfileDocument.VERSION,
         phases,

@@ -1,15 +1,18 @@
 package io.nyala.server.profile;
 
+import static io.nyala.server.profile.AdviceNumberFormat.count;
 import static io.nyala.server.profile.AdviceNumberFormat.seconds;
 import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
 import io.nyala.server.profile.ProfileDocument.Advice;
 import io.nyala.server.profile.ProfileDocument.Node;
 import io.nyala.server.profile.ProfileDocument.Phases;
+import io.nyala.server.profile.ProfileDocument.Scan;
 import io.nyala.spi.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Gives advice that concerns a whole statement: on its failure, and on the time it has waited. */
@@ -18,6 +21,9 @@ final class StatementAdvice {
 
   /** A wait is reported if it is at least this long, and at least a third of the elapsed time. */
   private static final long MIN_WAIT_MILLIS = 2_000;
+
+  /** From this number of files, the advice on slow planning names their listing as a cause. */
+  private static final long MANY_FILES = 10_000;
 
   private StatementAdvice() {}
 
@@ -38,6 +44,9 @@ final class StatementAdvice {
                   + "Run fewer statements at the same time, or ask an administrator to raise the"
                   + " limits of your pool.",
               ""));
+    }
+    if (isLongWait(facts.preparationMillis(), facts)) {
+      advice.add(adviceOnPlanning(facts, nodes));
     }
     if (isLongWait(phases.clientWaitMillis(), facts)) {
       advice.add(
@@ -62,7 +71,23 @@ final class StatementAdvice {
     return advice;
   }
 
-  private static boolean isLongWait(long waitMillis, StatementFacts facts) {
+  private static Advice adviceOnPlanning(StatementFacts facts, List<Node> nodes) {
+    long files =
+        nodes.stream().map(Node::scan).filter(Objects::nonNull).mapToLong(Scan::files).sum();
+    return adviceWithoutNode(
+        "SLOW_PLANNING",
+        "Planning took " + seconds(facts.preparationMillis()) + " before any row was read.",
+        (files >= MANY_FILES
+                ? "The server had to list "
+                    + count(files)
+                    + " files. Filter on partition columns, or merge small files. "
+                : "Planning grows with the partitions and files to list, and with joins, nested views and long lists of values. ")
+            + "It also includes waits for locks, the metastore and the NameNode. If a second run"
+            + " is much faster, the caches were empty.",
+        "");
+  }
+
+  static boolean isLongWait(long waitMillis, StatementFacts facts) {
     return waitMillis >= MIN_WAIT_MILLIS && waitMillis * 3 >= facts.elapsedMillis();
   }
 

@@ -521,6 +521,11 @@ public record StatementContext(
         && table.allColumns().stream().allMatch(column -> maySelect(table, column.name()));
   }
 
+  /** Returns the columns that the user may read, but only masked. EXPLAIN names them too. */
+  public List<String> maskedColumns(TableSnapshot table) {
+    return policy(table).masks().keySet().stream().filter(name -> maySelect(table, name)).toList();
+  }
+
   private TablePolicy policy(TableSnapshot table) {
     List<String> columns = table.allColumns().stream().map(Column::name).toList();
     return accessControl.tablePolicy(

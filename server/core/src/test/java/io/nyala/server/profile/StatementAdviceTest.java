@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class StatementAdviceTest {
   private static List<Advice> adviceOn(ErrorCode failure) {
     return ProfileSource.NONE
-        .buildDocument(new StatementFacts(5, 0, "", 0, Optional.of(failure)))
+        .buildDocument(new StatementFacts(5, 0, 0, "", 0, Optional.of(failure)))
         .advice();
   }
 
@@ -32,17 +32,26 @@ final class StatementAdviceTest {
       long elapsed, long queued, long clientWait, long nameNodeWait, String kind) {
     List<Advice> advice =
         StatementAdvice.of(
-            new StatementFacts(elapsed, queued, "", nameNodeWait, Optional.empty()),
+            new StatementFacts(elapsed, 0, queued, "", nameNodeWait, Optional.empty()),
             new Phases(0, queued, elapsed - queued, clientWait),
             List.of());
     assertThat(String.join(",", advice.stream().map(Advice::kind).toList())).isEqualTo(kind);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"14800, 12800, SLOW_PLANNING", "1900, 1800, ''", "600000, 12800, ''", "14800, 0, ''"})
+  void planningIsReportedIfItIsLongAndALargePartOfTheTime(
+      long elapsed, long planning, String kind) {
+    StatementFacts facts = new StatementFacts(elapsed, planning, 0, "", 0, Optional.empty());
+    assertThat(ProfileSource.NONE.buildDocument(facts).advice().stream().map(Advice::kind))
+        .containsExactlyElementsOf(kind.isEmpty() ? List.of() : List.of(kind));
   }
 
   @Test
   void adviceOnTheQueueNamesTheReason() {
     ProfileDocument profile =
         ProfileSource.NONE.buildDocument(
-            new StatementFacts(4_000, 3_500, "The pool was full.", 0, Optional.empty()));
+            new StatementFacts(4_000, 0, 3_500, "The pool was full.", 0, Optional.empty()));
     assertThat(profile.phases()).isEqualTo(new Phases(500, 3_500, 0, 0));
     assertThat(profile.advice().get(0).title()).contains("3.5 s");
     assertThat(profile.advice().get(0).text()).startsWith("The pool was full. ");

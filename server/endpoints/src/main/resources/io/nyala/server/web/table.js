@@ -12,8 +12,8 @@ function columnSection(columns) {
   const hasStatistics = columns.some(column => column.statistics);
   const hasComments = columns.some(column => column.comment);
   const statisticsHead = [numeric('NULLs'), numeric('Distinct'), numeric('Minimum'), numeric('Maximum')];
-  const rows = columns.map(({name, type, comment, isPartitionColumn, statistics}) => [
-    [name, ' ', isPartitionColumn && badge('partition')],
+  const rows = columns.map(({name, type, comment, isPartitionColumn, isMasked, statistics}) => [
+    [name, ' ', isPartitionColumn && badge('partition'), ' ', isMasked && badge('masked for you', 'warn')],
     element('code', {}, type),
     ...hasComments ? [comment] : [],
     ...hasStatistics ? [count(statistics?.nulls), count(statistics?.distinctValues), statistics?.min, statistics?.max] : [],
@@ -23,8 +23,8 @@ function columnSection(columns) {
 }
 
 /** Returns the advice to compute statistics; null if the row count is known and current. */
-function statisticsAdvice({database, name, size, definition}) {
-  if (!size || definition.format === 'ICEBERG' || (size.rows !== null && size.isAccurate)) {
+function statisticsAdvice({database, name, size}) {
+  if (!size?.needsAnalyze) {
     return null;
   }
   return element('div', {class: 'notice warn'},
@@ -72,7 +72,7 @@ function userList(usage, qualifiedName) {
   const period = usage.isPartial ? `The last ${count(usage.queryCount)} queries` : `The last ${usage.days} days`;
   return [
     usage.warning && element('p', {class: 'notice warn'}, usage.warning),
-    quiet(`${period}${usage.showsAllUsers ? '' : '; only your own queries'}.`),
+    quiet(`${period}${usage.showsAllUsers ? '' : '; only your own queries'}. Statements that failed or were denied do not count.`),
     table(['User', numeric('Reads'), numeric('Writes'), numeric('Last use')], rows, 'No query has used this table.'),
   ];
 }
@@ -107,7 +107,7 @@ export async function show(page) {
       ['Files', count(size?.files)],
       ['Size', bytes(size?.bytes)],
       ['Partitions', count(partitions?.count)],
-      ['Location', definition?.location],
+      [definition?.format === 'KAFKA' ? 'Topic' : definition?.format === 'JDBC' ? 'Remote table' : 'Location', definition?.location],
     ]),
     description.notes.map(note => element('p', {class: 'notice'}, note)),
     statisticsAdvice(description),

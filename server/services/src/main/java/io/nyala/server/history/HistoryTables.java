@@ -68,7 +68,10 @@ public final class HistoryTables {
           column("metastore_calls", "bigint", "calls to the metastore; 0 if policies hide data"),
           column("budget_wait_ms", "bigint", "time spent waiting for the NameNode budget"),
           column("tables_read", "array<string>", "tables and views read, as database.table"),
-          column("tables_written", "array<string>", "tables and views created or changed"),
+          column(
+              "tables_written",
+              "array<string>",
+              "tables and views that it changed or failed to change"),
           column("wait_reason", "string", "why a queued statement waits"),
           column("queue_position", "int", "place of a queued statement; 1 starts next"),
           column("estimated_start", "timestamp", "expected start of a queued statement, in UTC"),

@@ -68,6 +68,9 @@ final class RecordedStatement implements StatementWatch, InMemoryQuery {
 
   private volatile @Nullable Outcome outcome;
 
+  /** The time before the first run on executors, without the time in queues; -1 until then. */
+  private volatile long preparationMillis = -1;
+
   /** Like {@link #initialRecord}, with the fingerprint and without passwords. */
   @GuardedBy("this")
   private @Nullable QueryRecord redactedInitialRecord;
@@ -117,6 +120,10 @@ final class RecordedStatement implements StatementWatch, InMemoryQuery {
   @Override
   public void onRunStarted(ProfileSource source) {
     profileSource = source;
+    if (preparationMillis < 0) {
+      preparationMillis =
+          Math.max(0, recorder.now() - initialRecord.startedAtMillis() - workload.queuedMillis());
+    }
   }
 
   @Override
@@ -131,6 +138,11 @@ final class RecordedStatement implements StatementWatch, InMemoryQuery {
 
   @Override
   public void onEnded(Optional<NyalaException> failure, long modifiedRows, long endedAtMillis) {
+    if (failure.isPresent() && failure.get().code() == ErrorCode.ACCESS_DENIED) {
+      // The statement may have passed other checks, but it has used none of these tables.
+      tablesRead.clear();
+      tablesWritten.clear();
+    }
     LiveStatement statement = liveStatement;
     String message =
         failure
@@ -264,6 +276,7 @@ final class RecordedStatement implements StatementWatch, InMemoryQuery {
     StatementFacts facts =
         new StatementFacts(
             Math.max(0, endMillis - initialRecord.startedAtMillis()),
+            Math.max(0, preparationMillis),
             workload.queuedMillis(),
             workload.lastWaitReason().map(RecordedStatement::describe).orElse(""),
             usage.budgetWaitMillis(),

@@ -45,11 +45,17 @@ final class CatalogTable {
   private static final List<Column> DEFINITION_COLUMNS =
       List.of(
           column("owner", "string", "owner; NULL without SELECT on the table"),
-          column("format", "string", "file format, iceberg or remote kind; NULL without SELECT"),
+          column(
+              "format",
+              "string",
+              "file format, iceberg, kafka, jdbc or foreign; NULL without SELECT"),
           column("transactional", "string", "none, insert_only or full; NULL without SELECT"),
           column("column_names", "array<string>", "the columns that the user may see"),
           column("partition_columns", "array<string>", "the visible partition columns"),
-          column("location", "string", "directory; NULL unless the user may read all data"));
+          column(
+              "location",
+              "string",
+              "directory, topic or remote table; NULL unless the user may read all data"));
 
   private static final List<Column> SIZE_COLUMNS =
       List.of(
@@ -135,8 +141,8 @@ final class CatalogTable {
     if (!context.mayReadAllData(table)) {
       return;
     }
-    row.put("location", table.location());
-    if (needsSizes) {
+    row.put("location", VisibleTables.locationOf(table));
+    if (needsSizes && VisibleTables.hasRowsInFiles(table)) {
       Map<String, String> statistics =
           table.isPartitioned()
               ? PartitionTotals.of(context.snapshot().partitions(table))
@@ -148,6 +154,9 @@ final class CatalogTable {
               row.put(column, Long.valueOf(value));
             }
           });
+      if (VisibleTables.countsDeletedRows(table)) {
+        row.remove("row_count");
+      }
     }
   }
 

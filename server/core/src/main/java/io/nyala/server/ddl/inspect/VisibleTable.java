@@ -35,6 +35,7 @@ public record VisibleTable(
       String type,
       String comment,
       boolean isPartitionColumn,
+      boolean isMasked,
       Optional<ValueStatistics> statistics) {}
 
   /** The statistics of a column. {@code min} and {@code max} are empty strings if unknown. */
@@ -43,6 +44,7 @@ public record VisibleTable(
   /**
    * How and where a table is stored.
    *
+   * @param location a directory, a Kafka topic or a table of a database server; may be empty
    * @param query the text of a view; empty for a table, and if the user may not see the text
    */
   public record TableDefinition(
@@ -56,11 +58,10 @@ public record VisibleTable(
    * The size of a table or partition according to the metastore's statistics. A value is empty if
    * it is missing from the statistics of any partition.
    *
-   * @param isAccurate whether the row count is up to date, that is, whether every write since the
-   *     last ANALYZE has updated the count
+   * @param needsAnalyze whether the row count is missing or out of date, and ANALYZE can correct it
    */
   public record StoredSize(
-      OptionalLong rows, OptionalLong files, OptionalLong bytes, boolean isAccurate) {}
+      OptionalLong rows, OptionalLong files, OptionalLong bytes, boolean needsAnalyze) {}
 
   /**
    * A shortened list of a table's partitions. {@code count} is the total number of partitions.

@@ -12,7 +12,9 @@ import io.nyala.server.ddl.inspect.VisibleTable.VisibleColumn;
 import io.nyala.server.ddl.inspect.VisibleTable.VisiblePartition;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -20,6 +22,7 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.partition.PartitionNames;
@@ -42,6 +45,7 @@ import java.util.regex.Pattern;
 public final class VisibleTables {
   private static final int MAX_LISTED_PARTITIONS = 100;
   private static final Pattern WHOLE_NUMBER = Pattern.compile("[0-9]{1,18}");
+  private static final Pattern HAS_DELETE_FILES = Pattern.compile("\"total-delete-files\":\"[1-9]");
 
   /**
    * Column statistics are shown only for tables with at most this many partitions, because merging
@@ -107,7 +111,9 @@ public final class VisibleTables {
 
   private VisibleTable describeWithDetails(StatementContext context, TableSnapshot table) {
     List<String> notes = new ArrayList<>();
-    boolean hasFiles = !table.isView() && table.has(FILES) && !table.location().isEmpty();
+    ForeignObjects.describe(table)
+        .ifPresent(kind -> notes.add("Nyala cannot read this object, because it is " + kind + "."));
+    boolean hasFiles = hasRowsInFiles(table);
     boolean hasHivePartitions = hasFiles && table.has(HIVE_PARTITIONS);
     // For an unpartitioned Hive table, the snapshot returns one partition that stands for the whole
     // table and has the table's parameters.
@@ -120,7 +126,7 @@ public final class VisibleTables {
     Optional<PartitionList> partitionList = Optional.empty();
     if (hasHivePartitions && table.isPartitioned()) {
       if (context.maySeePartitionNames(table)) {
-        partitionList = Optional.of(listPartitions(partitions, maySeeSize));
+        partitionList = Optional.of(listPartitions(table, partitions, maySeeSize));
       } else {
         notes.add("The partitions are hidden, because their names contain restricted values.");
       }
@@ -135,7 +141,7 @@ public final class VisibleTables {
         table.kind().name(),
         columns(context, table, columnStatistics(context, table, partitions, notes)),
         Optional.of(visibleDefinition(context, table, notes)),
-        maySeeSize ? Optional.of(sizeOf(parameters)) : Optional.empty(),
+        maySeeSize ? Optional.of(sizeOf(table, parameters)) : Optional.empty(),
         partitionList,
         notes);
   }
@@ -166,6 +172,7 @@ public final class VisibleTables {
 
   private static List<VisibleColumn> columns(
       StatementContext context, TableSnapshot table, Map<String, ColumnSummary> summaries) {
+    List<String> masked = context.maskedColumns(table);
     return table.allColumns().stream()
         .filter(column -> context.mayDescribe(table, column.name()))
         .map(
@@ -175,6 +182,7 @@ public final class VisibleTables {
                     column.type().hiveName(),
                     column.comment(),
                     table.partitionColumns().contains(column),
+                    masked.contains(column.name()),
                     Optional.ofNullable(summaries.get(column.name()))
                         .map(summary -> valueStatistics(column, summary))))
         .toList();
@@ -200,18 +208,21 @@ public final class VisibleTables {
     return new TableDefinition(
         table.owner(),
         formatOf(table),
-        table.isView() ? "" : table.location(),
+        locationOf(table),
         ShowStatements.visibleParameters(context, table),
         query);
   }
 
   /**
    * Returns the file format of a Hive table, the kind of a remote server, or a table format such as
-   * ICEBERG. Empty for a view.
+   * ICEBERG. Returns FOREIGN for a table that only another engine can read, and nothing for a view.
    */
   public static String formatOf(TableSnapshot table) {
-    if (table.has(TableCapability.HIVE_PARTITIONS)) {
-      return table.isView() ? "" : table.storage().kind().name();
+    if (table.isView()) {
+      return "";
+    }
+    if (table.has(HIVE_PARTITIONS) && ForeignObjects.describe(table).isEmpty()) {
+      return StorageFormats.kindOfFiles(table.storage()).name();
     }
     return table
         .remoteKind()
@@ -219,8 +230,38 @@ public final class VisibleTables {
         .orElse(table.traits().format().toUpperCase(Locale.ROOT));
   }
 
+  /**
+   * Returns where the rows are: a directory, a Kafka topic, or a table of a database server. Empty
+   * for a view, and for a remote table that a query defines.
+   */
+  public static String locationOf(TableSnapshot table) {
+    if (table.remoteKind().isEmpty()) {
+      return table.isView() ? "" : table.location();
+    }
+    boolean isKafka = table.remoteKind().get() == RemoteTableKind.KAFKA;
+    return table
+        .storage()
+        .withTableParameters(table.parameters())
+        .serdeProperties()
+        .getOrDefault(isKafka ? "kafka.topic" : "hive.sql.table", "");
+  }
+
+  /** Returns whether the metastore's sizes describe a table's rows. */
+  public static boolean hasRowsInFiles(TableSnapshot table) {
+    return !table.isView()
+        && table.has(FILES)
+        && !table.location().isEmpty()
+        && ForeignObjects.describe(table).isEmpty();
+  }
+
+  /** Returns whether the stored row count includes rows that Iceberg's delete files remove. */
+  public static boolean countsDeletedRows(TableSnapshot table) {
+    String summary = table.parameters().getOrDefault("current-snapshot-summary", "");
+    return HAS_DELETE_FILES.matcher(summary).find();
+  }
+
   private static PartitionList listPartitions(
-      List<PartitionSnapshot> partitions, boolean maySeeSize) {
+      TableSnapshot table, List<PartitionSnapshot> partitions, boolean maySeeSize) {
     return new PartitionList(
         partitions.size(),
         partitions.stream()
@@ -231,18 +272,26 @@ public final class VisibleTables {
                     new VisiblePartition(
                         PartitionNames.unescape(partition.name()),
                         maySeeSize
-                            ? Optional.of(sizeOf(List.of(partition.parameters())))
+                            ? Optional.of(sizeOf(table, List.of(partition.parameters())))
                             : Optional.empty()))
             .toList());
   }
 
   /** Sums the statistics in the metastore parameters of several partitions. */
-  private static StoredSize sizeOf(List<Map<String, String>> parameters) {
+  private static StoredSize sizeOf(TableSnapshot table, List<Map<String, String>> parameters) {
+    OptionalLong rows =
+        countsDeletedRows(table)
+            ? OptionalLong.empty()
+            : sumParameter(parameters, StatisticsStore.ROW_COUNT_PARAMETER);
+    // Writes keep the counts of a transactional table current, but never mark them as accurate.
+    boolean isCurrent =
+        table.has(TableCapability.METASTORE_TRANSACTIONS)
+            || parameters.stream().allMatch(one -> AccurateStatistics.of(one).isRowCountAccurate());
     return new StoredSize(
-        sumParameter(parameters, StatisticsStore.ROW_COUNT_PARAMETER),
+        rows,
         sumParameter(parameters, StatisticsStore.FILE_COUNT_PARAMETER),
         sumParameter(parameters, StatisticsStore.TOTAL_SIZE_PARAMETER),
-        parameters.stream().allMatch(one -> AccurateStatistics.of(one).isRowCountAccurate()));
+        table.has(HIVE_PARTITIONS) && (rows.isEmpty() || !isCurrent));
   }
 
   private static OptionalLong sumParameter(List<Map<String, String>> parameters, String key) {

@@ -7,6 +7,7 @@ import io.nyala.server.history.QueryHistory;
 import io.nyala.server.history.QueryPage;
 import io.nyala.server.history.QueryRecord;
 import io.nyala.server.history.QuerySearch;
+import io.nyala.server.history.StatementState;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.server.session.Session;
 import io.nyala.server.statement.StatementContext;
@@ -22,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -44,7 +46,7 @@ public record TableRoutes(
   /** The first tables that match a search, and the number of all matching tables. */
   private record TableListAnswer(List<NamedTable> tables, int count) {}
 
-  /** How often one user has used a table. */
+  /** How many successful statements of one user have used a table. */
   private record TableUser(String user, long reads, long writes, long lastUseMillis) {}
 
   /**
@@ -141,6 +143,7 @@ public record TableRoutes(
         view.search(
             QuerySearch.latest(MAX_COUNTED_QUERIES)
                 .withTable(qualifiedName)
+                .withStates(Set.of(StatementState.FINISHED))
                 .withStartFrom(clock.millis() - USAGE_PERIOD.toMillis()));
     List<TableUser> users =
         page.queries().stream().collect(Collectors.groupingBy(QueryRecord::user)).values().stream()
