@@ -24,6 +24,9 @@ final class InteractiveBeeline extends BeeLine {
   /** The status with which Beeline's loop ends after anything was thrown. */
   private static final int ABORTED = 2;
 
+  /** Set by {@code bin/nyala} if the input is a terminal. */
+  private static final String KEYBOARD_PROPERTY = "nyala.beeline.keyboard";
+
   private final StatementFeedback feedback;
 
   /** The reader at which the latest read was ended by Ctrl-C. */
@@ -47,7 +50,8 @@ final class InteractiveBeeline extends BeeLine {
   @Override
   public ConsoleReader initializeConsoleReader(InputStream script) throws IOException {
     ConsoleReader reader = super.initializeConsoleReader(script);
-    if (script == null && System.console() != null) {
+    if (script == null && Boolean.getBoolean(KEYBOARD_PROPERTY)) {
+      reader.setCopyPasteDetection(true); // a pasted tab is not a request for completion
       reader.setHandleUserInterrupt(true);
       for (Completer keywords : List.copyOf(reader.getCompleters())) {
         reader.removeCompleter(keywords);

@@ -115,7 +115,7 @@ final class TableFactsTest {
   @ParameterizedTest
   @CsvSource({"KAFKA, kafka.topic", "JDBC, hive.sql.table"})
   void aRemoteTableShowsItsSourceAndNoSize(RemoteTableKind kind, String key) throws Exception {
-    String table = "remote_" + kind.ordinal();
+    String table = key.replace('.', '_');
     create(table, "");
     server.server.alter(table, Map.of("storage_handler", kind.handlerClass(), key, "clicks"));
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The advice on executors that lack processors. */
 final class HostAdviceTest {
+  @SuppressWarnings("EnumOrdinal") // a profile stores its counters in this order
   private static List<TaskProfile> computing(long wallSeconds, long cpuSeconds) {
     long[] values = new long[Counter.values().length];
     values[Counter.WALL_NANOS.ordinal()] = wallSeconds * 1_000_000_000;
