@@ -106,7 +106,9 @@ final class RemoteQuery {
       Consumer<NyalaException> onFailure) {
     CostAccountingOptions costTerms =
         new CostAccountingOptions(
-            costMeter.isHiddenFromUser(), reachableExecutors.executorsOf(constants.pool()).size());
+            costMeter.isHiddenFromUser(),
+            costMeter.reach().chargedTenantId(),
+            reachableExecutors.executorsOf(constants.pool()).size());
     Map<ExecutorNode, List<ScheduledTask>> byExecutor = new LinkedHashMap<>();
     for (ScheduledTask task : schedule.tasks()) {
       byExecutor.computeIfAbsent(task.executor(), executor -> new ArrayList<>()).add(task);

@@ -30,6 +30,7 @@ public record CostReport(Cost overhead, Map<CostAccount, Cost> lateCosts) {
           out.writeString(account.pool());
           out.writeString(account.user());
           out.writeBoolean(account.isProtected());
+          out.writeString(account.tenantId());
           cost.write(out);
         });
     return out.toByteBuffer();
@@ -41,7 +42,8 @@ public record CostReport(Cost overhead, Map<CostAccount, Cost> lateCosts) {
     Map<CostAccount, Cost> lateCosts = new HashMap<>();
     for (int remaining = in.readNonNegativeInt(); remaining > 0; remaining--) {
       lateCosts.put(
-          new CostAccount(in.readString(), in.readString(), in.readBoolean()), Cost.read(in));
+          new CostAccount(in.readString(), in.readString(), in.readBoolean(), in.readString()),
+          Cost.read(in));
     }
     in.requireEnd();
     return new CostReport(overhead, lateCosts);

@@ -44,7 +44,8 @@ public final class ExecutorCosts {
         pool,
         NameNodeBudget.ofRate(query.pool().nameNodeCallsPerSecond())
             .shareOfOneProcess(terms.executorCount()));
-    return new QueryCost(new CostAccount(pool, query.user(), terms.isProtected()), cancellation);
+    return new QueryCost(
+        new CostAccount(pool, query.user(), terms.isProtected(), terms.tenantId()), cancellation);
   }
 
   private synchronized void addLateCost(CostAccount account, Cost cost) {

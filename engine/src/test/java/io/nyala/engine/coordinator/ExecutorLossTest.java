@@ -478,7 +478,7 @@ final class ExecutorLossTest {
             QueryLayout.ONE_EXECUTOR,
             List.of(),
             schedule.tasks().stream().map(ScheduledTask::spec).toList(),
-            new CostAccountingOptions(false, 1));
+            new CostAccountingOptions(false, "", 1));
     cluster
         .call(0, TaskProtocol.CREATE, request.encode())
         .get(TestCluster.LIMIT_SECONDS, TimeUnit.SECONDS);

@@ -26,7 +26,7 @@ final class OrphanTimeoutTest {
               QueryLayout.ONE_EXECUTOR,
               List.of(),
               List.of(),
-              new CostAccountingOptions(false, 1));
+              new CostAccountingOptions(false, "", 1));
       cluster
           .call(0, TaskProtocol.CREATE, request.encode())
           .get(TestCluster.LIMIT_SECONDS, TimeUnit.SECONDS);

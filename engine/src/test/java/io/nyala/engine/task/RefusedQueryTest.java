@@ -65,7 +65,7 @@ final class RefusedQueryTest {
             QueryLayout.ONE_EXECUTOR,
             List.of(),
             tasks,
-            new CostAccountingOptions(false, 1));
+            new CostAccountingOptions(false, "", 1));
     return cluster.call(0, TaskProtocol.RUN, request.encodeForRun(1 << 20));
   }
 

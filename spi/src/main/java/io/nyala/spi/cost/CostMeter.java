@@ -1,5 +1,6 @@
 package io.nyala.spi.cost;
 
+import io.nyala.spi.tenant.StatementReach;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.concurrent.Executor;
@@ -43,6 +44,7 @@ public final class CostMeter {
   private final Consumer<Cost> onRemoteCost;
   private Cost total = Cost.ZERO;
   private volatile boolean isHiddenFromUser;
+  private volatile StatementReach reach = StatementReach.NONE;
 
   /**
    * Creates a meter. {@code onLocalCost} and {@code onRemoteCost} receive each increase of the
@@ -305,6 +307,16 @@ public final class CostMeter {
    */
   public boolean isHiddenFromUser() {
     return isHiddenFromUser;
+  }
+
+  /** Returns what the statement uses outside the tenant that pays for it. */
+  public StatementReach reach() {
+    return reach;
+  }
+
+  /** Sets the result of {@link #reach}, before the statement's work begins. */
+  public void setReach(StatementReach value) {
+    reach = value;
   }
 
   /** A period during which one thread works for the meter. Only that thread uses the object. */

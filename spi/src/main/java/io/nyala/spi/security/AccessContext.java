@@ -8,15 +8,18 @@ package io.nyala.spi.security;
  * @param statement the part of the statement's text that may be stored in the audit log; may be
  *     empty
  * @param isTableOwner whether the user owns the table whose row filter and masks are requested
+ * @param statementTenant the tenant whose administrators may read {@code statement} in the audit;
+ *     empty if there is none
  */
 public record AccessContext(
     UserIdentity identity,
     String queryId,
     String sessionId,
     String statement,
-    boolean isTableOwner) {
+    boolean isTableOwner,
+    String statementTenant) {
   public AccessContext(UserIdentity identity, String queryId, String sessionId, String statement) {
-    this(identity, queryId, sessionId, statement, false);
+    this(identity, queryId, sessionId, statement, false, "");
   }
 
   /** Creates a context without the text of a statement. */
@@ -26,6 +29,10 @@ public record AccessContext(
 
   /** Returns the context for one request about the row filter and masks of the user's own table. */
   public AccessContext asTableOwner() {
-    return new AccessContext(identity, queryId, sessionId, statement, true);
+    return new AccessContext(identity, queryId, sessionId, statement, true, statementTenant);
+  }
+
+  public AccessContext withStatementTenant(String tenant) {
+    return new AccessContext(identity, queryId, sessionId, statement, isTableOwner, tenant);
   }
 }

@@ -32,6 +32,14 @@ public interface AccessControl {
   boolean isAllowed(AccessContext context, AccessRequest request);
 
   /**
+   * Returns whether a policy denies a request, as opposed to no policy granting it. Such a denial
+   * also overrides the rights that users have without a policy. Writes no audit record.
+   */
+  default boolean isDeniedByPolicy(AccessContext context, AccessRequest request) {
+    return false;
+  }
+
+  /**
    * Returns whether the user has any privilege on an object. A negative answer is not audited as a
    * denial. Use it to decide which objects SHOW may list, and which names an error message may
    * reveal.

@@ -57,4 +57,9 @@ public record Tenant(
         List.of(),
         List.of());
   }
+
+  /** Returns a text that tells this tenant from earlier and later tenants of the same name. */
+  public String id() {
+    return name + "@" + createdAt.toEpochMilli();
+  }
 }

@@ -72,6 +72,13 @@ record AuditEventFormat(String service, String host, StatementRecording statemen
       writeTruncatedField(json, "realUser", entry.requester().realUser());
     }
     json.writeStringField("queryId", entry.requester().queryId());
+    if (!entry.requester().statementTenant().isEmpty()) {
+      json.writeStringField("tenant", entry.requester().statementTenant());
+    }
+    if (!entry.access().policyDatabases().isEmpty()) {
+      writeTruncatedField(
+          json, "policyDatabases", String.join(",", entry.access().policyDatabases()));
+    }
     json.writeNumberField("roleVersion", entry.outcome().roleVersion());
     if (!entry.restrictions().rowFilterDigest().isEmpty()) {
       json.writeStringField("rowFilterSha256", entry.restrictions().rowFilterDigest());

@@ -31,6 +31,7 @@ public record AuditRecord(
    * @param realUser the user who impersonated {@code user}; empty without impersonation
    * @param sessionId empty outside a session
    * @param queryId empty outside a query
+   * @param statementTenant see {@link AccessContext#statementTenant}
    */
   public record Requester(
       String user,
@@ -38,7 +39,18 @@ public record AuditRecord(
       String realUser,
       String clientAddress,
       String sessionId,
-      String queryId) {
+      String queryId,
+      String statementTenant) {
+    public Requester(
+        String user,
+        String principal,
+        String realUser,
+        String clientAddress,
+        String sessionId,
+        String queryId) {
+      this(user, principal, realUser, clientAddress, sessionId, queryId, "");
+    }
+
     public static Requester of(AccessContext context) {
       UserIdentity identity = context.identity();
       return new Requester(
@@ -47,7 +59,8 @@ public record AuditRecord(
           identity.isImpersonated() ? identity.realUser() : "",
           identity.clientAddress(),
           context.sessionId(),
-          context.queryId());
+          context.queryId(),
+          context.statementTenant());
     }
   }
 
@@ -59,10 +72,21 @@ public record AuditRecord(
    * @param resourceType Ranger's name of the kind of object, such as {@code @table}
    * @param columns the requested columns if the decision concerns columns of one table, otherwise
    *     empty
+   * @param policyDatabases for a change of a policy, the databases that the policy names
    */
-  public record Access(String action, String resource, String resourceType, List<String> columns) {
+  public record Access(
+      String action,
+      String resource,
+      String resourceType,
+      List<String> columns,
+      List<String> policyDatabases) {
     public Access {
       columns = List.copyOf(columns);
+      policyDatabases = List.copyOf(policyDatabases);
+    }
+
+    public Access(String action, String resource, String resourceType, List<String> columns) {
+      this(action, resource, resourceType, columns, List.of());
     }
   }
 

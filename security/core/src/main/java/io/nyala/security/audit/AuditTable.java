@@ -37,7 +37,10 @@ public final class AuditTable {
           column("agenthost", "string", "host of the server"),
           column("repo", "string", "Ranger service whose policies were enforced"),
           column("id", "string", "id of the event"),
-          column("seq_num", "bigint", "sequence number of the event; restarts with the server"));
+          column("seq_num", "bigint", "sequence number of the event; restarts with the server"),
+          column("tenant", "string", "tenant whose administrators may read reqdata"),
+          column(
+              "policydatabases", "string", "databases of a changed policy, separated by commas"));
 
   /**
    * The partition column. The audit files of each day are in a directory {@code day=yyyy-MM-dd}.

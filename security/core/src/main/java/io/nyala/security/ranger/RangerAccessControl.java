@@ -60,6 +60,8 @@ import org.slf4j.LoggerFactory;
 public final class RangerAccessControl implements AccessControl {
   private static final Logger log = LoggerFactory.getLogger(RangerAccessControl.class);
 
+  private static final String NO_POLICY_MATCHES = "no policy matches";
+
   private final ActivePolicies policies;
   private final DecisionSigner signer;
   private final AuditLog audit;
@@ -106,6 +108,12 @@ public final class RangerAccessControl implements AccessControl {
   @Override
   public boolean isAllowed(AccessContext context, AccessRequest request) {
     return decide(context.identity(), request).allowed();
+  }
+
+  @Override
+  public boolean isDeniedByPolicy(AccessContext context, AccessRequest request) {
+    Verdict verdict = decide(context.identity(), request);
+    return !verdict.allowed() && !verdict.reason().equals(NO_POLICY_MATCHES);
   }
 
   @Override
@@ -315,7 +323,7 @@ public final class RangerAccessControl implements AccessControl {
     try {
       Decision decision = decisions.apply(request);
       if (!decision.isDetermined()) {
-        return Verdict.denied(request, policySet, "no policy matches");
+        return Verdict.denied(request, policySet, NO_POLICY_MATCHES);
       }
       return new Verdict(
           request,

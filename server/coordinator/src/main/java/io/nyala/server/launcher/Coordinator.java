@@ -329,7 +329,7 @@ public final class Coordinator implements AutoCloseable {
         closeOnShutdown(new MonitoringServices(configuration, storage, execution, pools));
     MonitoringAccess monitoringAccess =
         new MonitoringAccess(
-            accessControl, Pools.from(configuration).administrators(), policies.audit());
+            accessControl, Pools.from(configuration).administrators(), policies.audit(), tenants);
     HistoryServices historyServices =
         closeOnShutdown(
             new HistoryServices(
@@ -342,7 +342,7 @@ public final class Coordinator implements AutoCloseable {
     QueryHistory history = historyServices.history();
     LedgerServices ledger =
         closeOnShutdown(
-            new LedgerServices(configuration, storage, accessControl, execution, cluster));
+            new LedgerServices(configuration, storage, monitoringAccess, execution, cluster));
     OperationService operations =
         closeOnShutdown(
             new OperationService(

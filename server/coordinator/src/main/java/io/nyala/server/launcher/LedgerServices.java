@@ -11,7 +11,7 @@ import io.nyala.server.web.WebRoutes;
 import io.nyala.server.web.route.CostRoutes;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.cost.NameNodeBudgets;
-import io.nyala.spi.security.AccessControl;
+import io.nyala.spi.tenant.StorageUsage;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.cost.StorageCounters;
 import java.time.InstantSource;
@@ -28,7 +28,7 @@ final class LedgerServices implements AutoCloseable {
   LedgerServices(
       SiteConfiguration configuration,
       CoordinatorStorage storage,
-      AccessControl accessControl,
+      MonitoringAccess access,
       ExecutionServices execution,
       ClusterServices cluster) {
     LedgerConfig config = LedgerConfig.from(configuration);
@@ -40,6 +40,7 @@ final class LedgerServices implements AutoCloseable {
         new CoordinatorCosts(
             new StorageCounters(),
             cluster::coordinatorCount,
+            access.tenants(),
             InstantSource.system(),
             NameNodeBudgets.Timer.SYSTEM);
     this.ledger =
@@ -49,13 +50,17 @@ final class LedgerServices implements AutoCloseable {
             new HdfsSharedFiles(storage.hdfs(), config.directory()),
             execution.coordinator()::takeCostReports);
     if (new ActivityTables(storage.catalog().metastore()).isNameFree(CostTable.NAME)) {
-      CostTable.addTo(storage.systemTables(), ledger, accessControl);
+      CostTable.addTo(storage.systemTables(), ledger, access.accessControl());
     }
     ledger.start();
   }
 
   CoordinatorCosts costs() {
     return costs;
+  }
+
+  void showStorageUsage(StorageUsage usage) {
+    ledger.showStorageUsage(usage);
   }
 
   void addRoutesTo(WebRoutes routes, MonitoringAccess access) {

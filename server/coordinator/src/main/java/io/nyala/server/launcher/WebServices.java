@@ -21,6 +21,7 @@ import io.nyala.server.web.WebRoutes;
 import io.nyala.server.web.connect.ClusterAddresses;
 import io.nyala.server.web.connect.ConnectRoutes;
 import io.nyala.server.web.connect.DriverJar;
+import io.nyala.server.web.route.AuditRoutes;
 import io.nyala.server.web.route.ClusterRoutes;
 import io.nyala.server.web.route.QueryListRoutes;
 import io.nyala.server.web.route.TableRoutes;
@@ -68,6 +69,7 @@ final class WebServices {
     WebStatements statements = new WebStatements(operations, driver, clock);
     new ClusterRoutes(cluster.sourcesForOverview(storage), access, SteadyClock.create())
         .addTo(routes);
+    new AuditRoutes(access, statements, clock).addTo(routes);
     new QueryListRoutes(history, statements, clock).addTo(routes);
     new TableRoutes(driver, new VisibleTables(storage.catalog()), statements, history, clock)
         .addTo(routes);
@@ -86,6 +88,7 @@ final class WebServices {
       if (readsProfile) {
         history.requireUnrestrictedProfiles(identity);
       }
+      return history.overseenTenants(identity, readsProfile);
     };
   }
 

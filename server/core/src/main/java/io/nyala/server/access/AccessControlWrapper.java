@@ -1,7 +1,9 @@
 package io.nyala.server.access;
 
+import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessDecision;
+import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.PolicySubqueryRules;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TableProtection;
@@ -16,6 +18,11 @@ import java.util.Set;
  */
 public interface AccessControlWrapper extends AccessControl {
   AccessControl delegate();
+
+  @Override
+  default boolean isDeniedByPolicy(AccessContext context, AccessRequest request) {
+    return delegate().isDeniedByPolicy(context, request);
+  }
 
   @Override
   default boolean hasOwnerPolicies() {

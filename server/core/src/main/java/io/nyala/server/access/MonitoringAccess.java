@@ -16,6 +16,9 @@ import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.Tenant;
+import io.nyala.spi.tenant.TenantRole;
+import io.nyala.spi.tenant.Tenants;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -32,12 +35,39 @@ import java.util.stream.Stream;
  * @param listedAdministrators the users who are administrators even without SERVICEADMIN
  */
 public record MonitoringAccess(
-    AccessControl accessControl, Set<String> listedAdministrators, AuditLog audit) {
+    AccessControl accessControl,
+    Set<String> listedAdministrators,
+    AuditLog audit,
+    Tenants tenants) {
   private static final AccessRequest ADMINISTER_SERVICE =
       new AccessRequest(AccessAction.SERVICEADMIN, new ServiceObject());
 
   public MonitoringAccess {
     listedAdministrators = Set.copyOf(listedAdministrators);
+  }
+
+  /** Creates the rules of a cluster without tenants. */
+  public MonitoringAccess(
+      AccessControl accessControl, Set<String> listedAdministrators, AuditLog audit) {
+    this(accessControl, listedAdministrators, audit, new Tenants(accessControl));
+  }
+
+  /**
+   * Returns the tenants whose rows of a system table a user may see, as their administrator. There
+   * are none if a policy denies the user any column of the table.
+   */
+  public List<Tenant> overseenTenants(UserIdentity user, String table, List<Column> columns) {
+    List<Tenant> administered = tenants.withMember(user, TenantRole.ADMINISTRATORS);
+    AccessContext context = new AccessContext(user, "", "");
+    return administered.isEmpty()
+            || columns.stream()
+                .map(column -> new ColumnObject(SystemDatabase.NAME, table, column.name()))
+                .anyMatch(
+                    column ->
+                        accessControl.isDeniedByPolicy(
+                            context, new AccessRequest(AccessAction.SELECT, column)))
+        ? List.of()
+        : administered;
   }
 
   /** Returns whether a user may see the queries, pools and costs of all users. */

@@ -15,6 +15,7 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
 import io.nyala.storage.metastore.client.SystemTables;
 import io.nyala.storage.metastore.client.SystemTables.RowVisibilityRule;
+import io.nyala.storage.metastore.client.SystemTables.TenantRows;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -29,6 +30,9 @@ import java.util.Set;
  * which are the rows that the table's {@link RowVisibilityRule} assigns to them. Two privileges
  * lift this limit: SERVICEADMIN, and, for a table in the database {@code sys}, SELECT on that
  * table. Requests for all other objects are passed to {@code delegate}.
+ *
+ * <p>The administrators of a tenant also get its {@link TenantRows}, even in a table that other
+ * users may not read. Denials, row filters and masks apply to these rows.
  */
 public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
     implements AccessControlWrapper {
@@ -44,9 +48,33 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
     return SystemDatabase.isSystemDatabase(database);
   }
 
-  private boolean isReadableByEveryUser(SecurableObject object) {
+  /** Returns whether the user may read some rows of the object's table without a privilege. */
+  private boolean isOpen(AccessContext context, SecurableObject object) {
     return object instanceof InTable member
-        && systemTables.rowVisibilityRule(member.tableName()).isPresent();
+        && (hasOwnRows(member) || tenantRows(context, member).isPresent());
+  }
+
+  private boolean hasOwnRows(InTable member) {
+    return systemTables.rowVisibilityRule(member.tableName()).isPresent();
+  }
+
+  /** A grant on a table without own rows takes the place of the tenant's rows. */
+  private Optional<TenantRows> tenantRows(AccessContext context, InTable member) {
+    TableObject table = new TableObject(member.database(), member.table());
+    return systemTables
+        .tenantRows(table.tableName(), context.identity())
+        .filter(rows -> hasOwnRows(table) || !delegate.isVisible(context, table))
+        .filter(
+            rows ->
+                !systemTables.columnNames(table.tableName()).stream()
+                    .allMatch(
+                        name ->
+                            isDenied(
+                                context, new ColumnObject(table.database(), table.table(), name))));
+  }
+
+  private boolean isDenied(AccessContext context, ColumnObject column) {
+    return delegate.isDeniedByPolicy(context, new AccessRequest(AccessAction.SELECT, column));
   }
 
   /**
@@ -54,7 +82,7 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
    * such privilege.
    */
   private Optional<AccessRequest> privilegeForAllRows(AccessContext context, TableObject table) {
-    if (delegate.isAllowed(context, SERVICE_ADMIN_REQUEST)) {
+    if (hasOwnRows(table) && delegate.isAllowed(context, SERVICE_ADMIN_REQUEST)) {
       return Optional.of(SERVICE_ADMIN_REQUEST);
     }
     return Optional.of(new AccessRequest(AccessAction.SELECT, table))
@@ -79,6 +107,12 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
     InTable member = (InTable) read.object();
     Optional<AccessRequest> privilege =
         privilegeForAllRows(context, new TableObject(member.database(), member.table()));
+    if (privilege.isEmpty()
+        && member instanceof ColumnObject column
+        && tenantRows(context, column).isPresent()
+        && isDenied(context, column)) {
+      return List.of(read);
+    }
     boolean isColumnDenied =
         privilege.isPresent()
             && !privilege.get().equals(SERVICE_ADMIN_REQUEST)
@@ -93,13 +127,13 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
 
   @Override
   public void require(AccessContext context, Collection<AccessRequest> requests) {
-    if (requests.stream().noneMatch(request -> isReadableByEveryUser(request.object()))) {
+    if (requests.stream().noneMatch(request -> isOpen(context, request.object()))) {
       delegate.require(context, requests);
       return;
     }
     Set<AccessRequest> delegated = new LinkedHashSet<>();
     for (AccessRequest request : requests) {
-      if (!isReadableByEveryUser(request.object())) {
+      if (!isOpen(context, request.object())) {
         delegated.add(request);
       } else if (!isRead(request)) {
         throw HiveErrors.accessDenied(
@@ -116,19 +150,19 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
 
   @Override
   public boolean isAllowed(AccessContext context, AccessRequest request) {
-    return isReadableByEveryUser(request.object())
+    return isOpen(context, request.object())
         ? isRead(request)
         : delegate.isAllowed(context, request);
   }
 
   @Override
   public boolean isVisible(AccessContext context, SecurableObject object) {
-    return isReadableByEveryUser(object) || delegate.isVisible(context, object);
+    return isOpen(context, object) || delegate.isVisible(context, object);
   }
 
   @Override
   public <T extends SecurableObject> List<T> filterVisible(AccessContext context, List<T> objects) {
-    return objects.stream().anyMatch(this::isReadableByEveryUser)
+    return objects.stream().anyMatch(object -> isOpen(context, object))
         ? objects.stream().filter(object -> isVisible(context, object)).toList()
         : delegate.filterVisible(context, objects);
   }
@@ -142,32 +176,45 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
         rule.isPresent() && !followsPolicies(database)
             ? new TablePolicy(Optional.empty(), Map.of(), delegate.policyVersion())
             : delegate.tablePolicy(context, database, table, columns);
-    if (rule.isEmpty() || rule.get().ownRowCondition().isEmpty()) {
+    if (rule.isPresent() && rule.get().ownRowCondition().isEmpty()) {
       return configured;
     }
-    return mayReadAllRows(context, new TableObject(database, table))
-        ? withPrivateColumnsMaskedInOthersRows(configured, rule.get())
-        : withOwnRowsOnly(configured, rule.get());
+    TableObject object = new TableObject(database, table);
+    String own = rule.map(RowVisibilityRule::ownRowCondition).orElse("false");
+    Set<String> privateColumns = rule.map(RowVisibilityRule::privateColumns).orElse(Set.of());
+    if (rule.isPresent() && mayReadAllRows(context, object)) {
+      return withMasks(configured, privateColumns, own);
+    }
+    Optional<TenantRows> ofTenants = tenantRows(context, object);
+    if (ofTenants.isEmpty()) {
+      return rule.isEmpty() ? configured : withFilter(configured, own);
+    }
+    TenantRows rows = ofTenants.get();
+    String ownOr = "(" + own + ") OR ";
+    TablePolicy masked = withMasks(configured, privateColumns, own);
+    return withFilter(
+        withMasks(masked, rows.detailColumns(), ownOr + rows.detailCondition()),
+        ownOr + rows.condition());
   }
 
-  private static TablePolicy withOwnRowsOnly(TablePolicy policy, RowVisibilityRule rule) {
+  private static TablePolicy withFilter(TablePolicy policy, String condition) {
     // The configured filter may end with a SQL line comment. The line feed keeps the closing
     // parenthesis out of that comment.
     String filter =
         policy
             .rowFilter()
-            .map(configured -> "(" + rule.ownRowCondition() + ") AND (" + configured + "\n)")
-            .orElse(rule.ownRowCondition());
+            .map(configured -> "(" + condition + ") AND (" + configured + "\n)")
+            .orElse(condition);
     return new TablePolicy(
         Optional.of(filter), policy.masks(), policy.policyVersion(), policy.editors());
   }
 
-  private static TablePolicy withPrivateColumnsMaskedInOthersRows(
-      TablePolicy policy, RowVisibilityRule rule) {
+  /** Makes columns NULL in the rows that do not fulfil a condition. */
+  private static TablePolicy withMasks(TablePolicy policy, Set<String> columns, String condition) {
     Map<String, String> masks = new HashMap<>(policy.masks());
-    for (String column : rule.privateColumns()) {
+    for (String column : columns) {
       String value = masks.getOrDefault(column, "`" + column + "`");
-      masks.put(column, "CASE WHEN " + rule.ownRowCondition() + " THEN (" + value + "\n) END");
+      masks.put(column, "CASE WHEN " + condition + " THEN (" + value + "\n) END");
     }
     return new TablePolicy(policy.rowFilter(), masks, policy.policyVersion(), policy.editors());
   }

@@ -50,6 +50,11 @@ public record TaggedAccess(
     return Set.of();
   }
 
+  /** Returns whether a table exists, and has tags in its parameters. */
+  public static boolean hasTags(Optional<TableSnapshot> table) {
+    return table.isPresent() && !new TableTags(table.get().parameters()).isEmpty();
+  }
+
   private TableTags lookUpTags(String database, String table) {
     return new TableTags(
         tableLookup

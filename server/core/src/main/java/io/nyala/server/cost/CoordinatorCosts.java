@@ -12,9 +12,12 @@ import io.nyala.spi.cost.NameNodeBudgetGate;
 import io.nyala.spi.cost.NameNodeBudgets;
 import io.nyala.spi.cost.OverheadMeter;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.tenant.StatementReach;
+import io.nyala.spi.tenant.Tenants;
 import io.nyala.spi.workload.PoolShare;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
@@ -33,6 +36,7 @@ public final class CoordinatorCosts {
   private final NameNodeBudgets budgets;
   private final DailyTotals totals;
   private final IntSupplier coordinatorCount;
+  private final Tenants tenants;
   private final List<BiConsumer<CostAccount, Cost>> listeners = new CopyOnWriteArrayList<>();
 
   /**
@@ -41,6 +45,7 @@ public final class CoordinatorCosts {
   public CoordinatorCosts(
       IoCounters ioCounters,
       IntSupplier coordinatorCount,
+      Tenants tenants,
       InstantSource clock,
       NameNodeBudgets.Timer timer) {
     this.ioCounters = ioCounters;
@@ -48,13 +53,20 @@ public final class CoordinatorCosts {
     this.budgets = new NameNodeBudgets(timer);
     this.totals = new DailyTotals(clock);
     this.coordinatorCount = coordinatorCount;
+    this.tenants = tenants;
   }
 
   /**
    * Returns an instance that counts no file system I/O, for a cluster with a single coordinator.
    */
   public static CoordinatorCosts withoutStorage(InstantSource clock) {
-    return new CoordinatorCosts(IoCounters.NONE, () -> 1, clock, NameNodeBudgets.Timer.SYSTEM);
+    Tenants none = new Tenants(user -> Set.of());
+    return new CoordinatorCosts(
+        IoCounters.NONE, () -> 1, none, clock, NameNodeBudgets.Timer.SYSTEM);
+  }
+
+  public Tenants tenants() {
+    return tenants;
   }
 
   public DailyTotals totals() {
@@ -150,7 +162,8 @@ public final class CoordinatorCosts {
     }
 
     private CostAccount account() {
-      return new CostAccount(workload.poolName(), user, meter.isHiddenFromUser());
+      return new CostAccount(
+          workload.poolName(), user, meter.isHiddenFromUser(), meter.reach().chargedTenantId());
     }
 
     private void addLocalCost(Cost cost) {
@@ -200,7 +213,10 @@ public final class CoordinatorCosts {
      *     later call of this method replaces the supplier
      */
     public void chargeTo(Supplier<String> pool, String user) {
-      account = () -> new CostAccount(pool.get(), user, false);
+      account =
+          () ->
+              new CostAccount(
+                  pool.get(), user, false, StatementReach.start(tenants, pool).chargedTenantId());
     }
 
     private void add(Cost cost) {

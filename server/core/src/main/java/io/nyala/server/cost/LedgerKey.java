@@ -20,7 +20,9 @@ public record LedgerKey(LocalDate day, Category category, CostAccount account) {
   public enum Category {
     USER,
     COORDINATOR_OVERHEAD,
-    EXECUTOR_OVERHEAD;
+    EXECUTOR_OVERHEAD,
+    /** The files of a tenant, whose name is the pool of the account. */
+    STORAGE;
 
     /** Returns the name under which tables and files show the category. */
     public String label() {

@@ -9,12 +9,14 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
+import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.TenantRole;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Compiles KILL QUERY. Users may cancel their own queries. Cancelling the query of another user
- * requires the privilege SERVICEADMIN.
+ * Compiles KILL QUERY. Users may cancel their own queries, and a tenant's administrators the
+ * queries in its pool. Cancelling any other query requires the privilege SERVICEADMIN.
  */
 final class KillStatement {
   private final Supplier<RunningQueries> runningQueries;
@@ -40,10 +42,7 @@ final class KillStatement {
       context.require(AccessAction.SERVICEADMIN, new ServiceObject());
       throw e;
     }
-    boolean isOwnQuery =
-        owner.equals(
-            Optional.of(new QueryOwner(context.user(), context.access().identity().realUser())));
-    if (!isOwnQuery) {
+    if (owner.isEmpty() || !mayKillWithoutPrivilege(context, owner.get())) {
       // SERVICEADMIN is also required if the query does not exist, so that the error does not
       // reveal which queries are running.
       context.require(AccessAction.SERVICEADMIN, new ServiceObject());
@@ -53,5 +52,15 @@ final class KillStatement {
           "No query '" + queryId + "' is running on any coordinator. Check the query id");
     }
     return CatalogStatementFactory.action(() -> runningQueries.get().kill(queryId, context.user()));
+  }
+
+  private static boolean mayKillWithoutPrivilege(StatementContext context, QueryOwner owner) {
+    UserIdentity caller = context.access().identity();
+    return (owner.user().equals(caller.user()) && owner.realUser().equals(caller.realUser()))
+        || (!owner.tenant().isEmpty()
+            && context
+                .accessControl()
+                .activeRoles(caller)
+                .contains(TenantRole.ADMINISTRATORS.nameIn(owner.tenant())));
   }
 }

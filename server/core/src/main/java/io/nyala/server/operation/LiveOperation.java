@@ -3,6 +3,7 @@ package io.nyala.server.operation;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
 import io.nyala.server.watch.LiveStatement;
+import io.nyala.spi.tenant.StatementReach;
 import java.util.Map;
 
 /**
@@ -33,6 +34,11 @@ record LiveOperation(Operation operation, SessionSettings statementSettings)
     Map<String, String> settings = statementSettings.explicitSettings();
     settings.keySet().removeIf(key -> SessionSetting.find(key).isEmpty());
     return settings;
+  }
+
+  @Override
+  public StatementReach reach() {
+    return operation.costMeter().reach();
   }
 
   @Override

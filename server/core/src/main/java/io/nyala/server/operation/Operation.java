@@ -28,6 +28,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.tenant.StatementReach;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -327,6 +328,7 @@ public final class Operation {
    */
   void startCostMeter(CoordinatorCosts costs) {
     cost = costs.startMeasuringStatement(session.identity().user(), workload(), cancellation);
+    costMeter().setReach(StatementReach.start(costs.tenants(), workload()::poolName));
   }
 
   /** Returns the meter that measures the resource usage of the operation's work. */

@@ -18,6 +18,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.ErrorKind;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.Tenant;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -677,6 +678,14 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   @Override
   public Optional<StatementSession> sessionOf(String queryId) {
     return findRunning(queryId).map(Operation::session);
+  }
+
+  @Override
+  public String tenantOf(String queryId) {
+    return findRunning(queryId)
+        .flatMap(operation -> operation.costMeter().reach().tenant())
+        .map(Tenant::name)
+        .orElse("");
   }
 
   @Override

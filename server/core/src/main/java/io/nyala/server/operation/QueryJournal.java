@@ -3,6 +3,7 @@ package io.nyala.server.operation;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.engine.profile.QueryProfile;
 import io.nyala.server.statement.StatementSecrets;
+import io.nyala.spi.tenant.StatementReach;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -56,7 +57,8 @@ public final class QueryJournal {
       double progress,
       long modifiedRows,
       String errorCode,
-      Optional<QueryProfile> profile) {
+      Optional<QueryProfile> profile,
+      StatementReach reach) {
     static QueryRecord of(Operation operation) {
       return new QueryRecord(
           operation.queryId(),
@@ -72,7 +74,8 @@ public final class QueryJournal {
               : operation.progress().completedFraction(),
           operation.modifiedRows(),
           operation.failure().map(failure -> failure.code().name()).orElse(""),
-          operation.profile());
+          operation.profile(),
+          operation.costMeter().reach());
     }
 
     private QueryRecord withoutProfile() {
@@ -88,7 +91,8 @@ public final class QueryJournal {
           progress,
           modifiedRows,
           errorCode,
-          Optional.empty());
+          Optional.empty(),
+          reach);
     }
   }
 

@@ -44,6 +44,7 @@ record StatementCompilerAndRunner(
             queryId,
             VariableSubstitution.apply(text, statementSession.settings()),
             operation.listener());
+    operation.costMeter().reach().markCompiled();
     log.info("Semantic Analysis Completed (retrial = false)");
     log.info("Created Hive schema: " + formatSchemaForLog(compiled));
     log.info(

@@ -15,6 +15,7 @@ import io.nyala.planner.parser.SessionStatement;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.physical.PlanDraft;
 import io.nyala.planner.plan.PlannedQuery;
+import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.access.ExemptTablesAccess;
 import io.nyala.server.access.OwnRowsAccess;
 import io.nyala.server.access.RemoteTableAccess;
@@ -51,6 +52,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
+import io.nyala.spi.security.ProtectedTables;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.workload.PoolShare;
@@ -98,6 +100,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
   private final FileServices fileServices;
   private final CatalogEditors editors;
   private final AccessControl accessControl;
+  private final ProtectedTables protectedTables;
   private final CatalogStatements catalogStatements;
   private final UserFunctions functions;
   private final QueryRunner runner;
@@ -139,6 +142,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     this.fileServices = fileServices;
     this.editors = editors;
     this.accessControl = new OwnRowsAccess(accessControl, catalog.metastore().systemTables());
+    this.protectedTables = new ProtectedTables(accessControl);
     this.catalogStatements = catalogStatements;
     this.functions = functions;
     this.runner = runner;
@@ -389,6 +393,11 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       QuerySnapshot snapshot,
       ExecutionListener listener,
       Consumer<TableName> onChange) {
+    CostMeter meter = CostMeter.current();
+    if (meter.reach().hasTenant()) {
+      String words = StatementRecording.REDACTED.textToRecord(text);
+      meter.reach().addText(session.identity(), session.currentDatabase(), words);
+    }
     StatementContext context =
         new StatementContext(
             session,
@@ -397,13 +406,18 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                 new ExemptTablesAccess(
                     new RestrictionReportingAccess(
                         new TaggedAccess(accessControl, snapshot::table),
-                        CostMeter.current()::markHiddenFromUser),
+                        meter,
+                        (table, columns) ->
+                            protectedTables.contains(table, columns)
+                                || TaggedAccess.hasTags(snapshot.table(table.tableName()))),
                     session.temporaryTables()::belongsToSession),
                 (action, table) -> {
                   if (CHANGE_ACTIONS.contains(action)) {
                     onChange.accept(table);
                   }
-                  if (!session.temporaryTables().belongsToSession(table)) {
+                  if (session.temporaryTables().belongsToSession(table)) {
+                    meter.reach().addTemporaryTable();
+                  } else {
                     listener.onAuthorized(action, table);
                   }
                 }),

@@ -1,5 +1,6 @@
 package io.nyala.server.watch;
 
+import io.nyala.spi.tenant.StatementReach;
 import java.util.Map;
 
 /**
@@ -23,6 +24,11 @@ public interface LiveStatement {
   /** Returns the settings that the client has set for the session or for the statement. */
   default Map<String, String> settings() {
     return Map.of();
+  }
+
+  /** Returns what the statement uses outside its tenant. The result outlives the statement. */
+  default StatementReach reach() {
+    return StatementReach.NONE;
   }
 
   default boolean isCompiling() {

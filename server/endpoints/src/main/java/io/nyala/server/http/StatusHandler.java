@@ -2,6 +2,7 @@ package io.nyala.server.http;
 
 import io.nyala.engine.profile.QueryProfile;
 import io.nyala.security.audit.LoginAudit;
+import io.nyala.security.audit.StatementRecording;
 import io.nyala.security.authentication.RefusalHint;
 import io.nyala.security.identity.AuthenticatedName;
 import io.nyala.security.kerberos.PrincipalMapping;
@@ -10,6 +11,7 @@ import io.nyala.server.operation.QueryJournal.QueryRecord;
 import io.nyala.server.statement.StatementSecrets;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.tenant.Tenant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
@@ -48,6 +51,7 @@ final class StatusHandler extends Handler.Abstract {
   private final Set<String> administrators;
   private final OperationService operations;
   private final QueryReadCheck queryReadCheck;
+  private final StatementRecording textForTenants;
   private final Supplier<Map<String, Object>> statusSupplier;
   private final LoginAudit loginAudit;
 
@@ -59,6 +63,7 @@ final class StatusHandler extends Handler.Abstract {
       Set<String> administrators,
       OperationService operations,
       QueryReadCheck queryReadCheck,
+      StatementRecording textForTenants,
       Supplier<Map<String, Object>> statusSupplier,
       LoginAudit loginAudit) {
     this.loginAudit = loginAudit;
@@ -67,6 +72,7 @@ final class StatusHandler extends Handler.Abstract {
     this.administrators = Set.copyOf(administrators);
     this.operations = operations;
     this.queryReadCheck = queryReadCheck;
+    this.textForTenants = textForTenants;
     this.statusSupplier = statusSupplier;
   }
 
@@ -131,9 +137,7 @@ final class StatusHandler extends Handler.Abstract {
       }
       sendJson(response, callback, HttpStatus.OK_200, JsonText.of(visibleStatus));
     } else if (path.equals(QUERIES_PATH)) {
-      queryReadCheck.require(caller.name(), caller.address(), false);
-      List<QueryRecord> queries =
-          operations.queries().stream().filter(query -> maySee(user, query)).toList();
+      List<QueryRecord> queries = visibleQueries(caller, false).toList();
       int maxStatementLength = MAX_LISTED_SQL_CHARACTERS / Math.max(1, queries.size());
       List<Map<String, Object>> rows = new ArrayList<>();
       for (QueryRecord query : queries) {
@@ -143,13 +147,13 @@ final class StatusHandler extends Handler.Abstract {
     } else if (path.startsWith(QUERIES_PATH + "/")) {
       String subPath = path.substring(QUERIES_PATH.length() + 1);
       boolean isProfileRequest = subPath.endsWith(PROFILE_SUFFIX);
-      queryReadCheck.require(caller.name(), caller.address(), isProfileRequest);
+
       String id =
           isProfileRequest
               ? subPath.substring(0, subPath.length() - PROFILE_SUFFIX.length())
               : subPath;
-      operations.queries().stream()
-          .filter(query -> query.queryId().equals(id) && maySee(user, query))
+      visibleQueries(caller, isProfileRequest)
+          .filter(query -> query.queryId().equals(id))
           .findFirst()
           .ifPresentOrElse(
               query ->
@@ -168,11 +172,48 @@ final class StatusHandler extends Handler.Abstract {
   }
 
   /**
-   * Returns whether a user may see a query. A request for a query that the user may not see gets
-   * the same 404 response as a request for an unknown query.
+   * Returns the queries that a caller may see. A request for any other query gets the same 404
+   * response as a request for an unknown query.
    */
-  private boolean maySee(String user, QueryRecord query) {
-    return query.user().equals(user) || administrators.contains(user);
+  private Stream<QueryRecord> visibleQueries(Caller caller, boolean readsProfile) {
+    List<String> tenants =
+        queryReadCheck.require(caller.name(), caller.address(), readsProfile).stream()
+            .map(Tenant::id)
+            .toList();
+    return operations.queries().stream()
+        .flatMap(
+            query ->
+                query.user().equals(caller.user()) || administrators.contains(caller.user())
+                    ? Stream.of(query)
+                    : query
+                        .reach()
+                        .tenant()
+                        .map(Tenant::id)
+                        .filter(tenants::contains)
+                        .map(tenant -> redactForTenant(query))
+                        .stream());
+  }
+
+  /** Hides the literals, and all details of a query that is not confined to its tenant. */
+  private QueryRecord redactForTenant(QueryRecord query) {
+    boolean isConfined = !query.reach().confiningTenant().isEmpty();
+    return new QueryRecord(
+        query.queryId(),
+        query.sessionId(),
+        query.user(),
+        query.realUser(),
+        isConfined
+            ? textForTenants.textToRecord(
+                StatementSecrets.hideSecretsAndSetValues(query.statement()))
+            : "",
+        query.state(),
+        query.startedAtMillis(),
+        query.endedAtMillis(),
+        isConfined ? query.progress() : 0,
+        isConfined ? query.modifiedRows() : -1,
+        isConfined ? query.errorCode() : "",
+        query.profile().filter(profile -> isConfined),
+        query.reach());
   }
 
   private static Map<String, Object> toJsonFields(QueryRecord query, int maxStatementLength) {

@@ -2,6 +2,7 @@ package io.nyala.server.http;
 
 import io.nyala.engine.config.Pools;
 import io.nyala.security.audit.LoginAudit;
+import io.nyala.security.audit.StatementRecording;
 import io.nyala.security.authentication.NegotiateScheme;
 import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.kerberos.PrincipalMapping;
@@ -121,6 +122,7 @@ public final class StatusServer implements AutoCloseable {
             administrators,
             operations,
             queryReadCheck,
+            StatementRecording.from(configuration),
             status,
             loginAudit);
     server.setHandler(

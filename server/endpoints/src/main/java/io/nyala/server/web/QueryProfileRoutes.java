@@ -28,13 +28,15 @@ public record QueryProfileRoutes(QueryHistory history, Clock clock) {
 
   /**
    * @param profileError why the stored profile cannot be read; empty if there was no such error
+   * @param isConcealed see {@link HistoryView#isConcealed}
    */
   public record ProfiledQuery(
       QueryRecord query,
       long elapsedMillis,
       boolean isEnded,
       Optional<ProfileDocument> profile,
-      String profileError) {}
+      String profileError,
+      boolean isConcealed) {}
 
   /** Another run of the same statement, possibly with other literals. */
   public record OtherRun(String queryId, String state, long startedAtMillis, long elapsedMillis) {}
@@ -61,7 +63,12 @@ public record QueryProfileRoutes(QueryHistory history, Clock clock) {
       profileError = String.valueOf(e.getMessage());
     }
     return new ProfiledQuery(
-        query, elapsedMillis(query), query.state().isEnded(), profile, profileError);
+        query,
+        elapsedMillis(query),
+        query.state().isEnded(),
+        profile,
+        profileError,
+        view.isConcealed(query));
   }
 
   private OtherRuns otherRuns(WebRequest request) {
@@ -99,7 +106,6 @@ public record QueryProfileRoutes(QueryHistory history, Clock clock) {
   }
 
   private long elapsedMillis(QueryRecord query) {
-    long end = query.state().isEnded() ? query.endedAtMillis() : clock.millis();
-    return Math.max(0, end - query.startedAtMillis());
+    return query.elapsedMillis(clock.millis());
   }
 }

@@ -269,6 +269,11 @@ final class ZooKeeperClusterTest {
   /** Runs one query of Ann, for whom Hue acts. */
   private record OneQuery(String id, List<String> kills) implements RunningQueries {
     @Override
+    public String tenantOf(String queryId) {
+      return "sales";
+    }
+
+    @Override
     public Optional<StatementSession> sessionOf(String queryId) {
       UserIdentity ann = new UserIdentity("ann b", "hue@R", Set.of(), "127.0.0.1", "hue");
       return queryId.equals(id)
@@ -294,7 +299,8 @@ final class ZooKeeperClusterTest {
     closeLater(
         new ClusterQueries(new OneQuery("nyala_2", kills), second, "c2", () -> all, PATIENCE));
 
-    assertThat(first.ownerOf("nyala_2")).contains(new RunningQueries.QueryOwner("ann b", "hue"));
+    assertThat(first.ownerOf("nyala_2"))
+        .contains(new RunningQueries.QueryOwner("ann b", "hue", "sales"));
     assertThat(first.ownerOf("nyala_3")).isEmpty();
     assertThat(first.ownerOf("x".repeat(2 << 20))).isEmpty();
     assertThat(kills).isEmpty();

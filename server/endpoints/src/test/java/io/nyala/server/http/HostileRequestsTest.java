@@ -191,7 +191,7 @@ final class HostileRequestsTest {
             new SpnegoAcceptor(service),
             PrincipalMapping.parse("DEFAULT", "NYALA.TEST"),
             endpoint.operations,
-            (reader, address, readsProfile) -> {},
+            (reader, address, readsProfile) -> List.of(),
             () -> Map.of("name", "coordinator"),
             new LoginAudit(entry -> {}, Clock.systemUTC()))) {
       attack(

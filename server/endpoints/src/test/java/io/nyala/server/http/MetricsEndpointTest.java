@@ -112,7 +112,7 @@ final class MetricsEndpointTest {
             new SpnegoAcceptor(service),
             PrincipalMapping.parse("DEFAULT", "NYALA.TEST"),
             endpoint.operations,
-            (user, address, readsProfile) -> {},
+            (user, address, readsProfile) -> List.of(),
             Map::of,
             new LoginAudit(REFUSALS::add, Clock.systemUTC()));
     opened.serveMetrics(metrics);

@@ -70,7 +70,7 @@ final class StatusServerTest {
         new SpnegoAcceptor(service),
         PrincipalMapping.parse("DEFAULT", "NYALA.TEST"),
         endpoint.operations,
-        (user, address, readsProfile) -> {},
+        (user, address, readsProfile) -> List.of(),
         () -> status,
         new LoginAudit(entry -> {}, Clock.systemUTC()));
   }

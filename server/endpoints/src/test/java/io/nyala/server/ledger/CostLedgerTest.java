@@ -33,6 +33,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -107,7 +108,9 @@ class CostLedgerTest {
 
     List<String> jsonLines() {
       return CostTable.jsonLines(
-          ledger, key -> true, CostTable.COLUMNS.stream().map(Column::name).collect(toSet()));
+          ledger.rows(LocalDate.MIN, LocalDate.MAX, key -> true),
+          ledger.tenants(),
+          CostTable.COLUMNS.stream().map(Column::name).collect(toSet()));
     }
 
     void save() {
@@ -122,7 +125,7 @@ class CostLedgerTest {
     Map<String, Long> calls() {
       Map<String, Long> calls = new TreeMap<>();
       ledger
-          .rowsSince(ledger.firstKeptDay())
+          .rows(LocalDate.MIN, LocalDate.MAX, key -> true)
           .forEach(
               (key, amount) -> {
                 if (key.category() == Category.USER) {
@@ -234,11 +237,13 @@ class CostLedgerTest {
             "{\"day\":\"2026-03-09\",\"category\":\"user\",\"pool\":\"etl\",\"user_name\":\"alice\","
                 + "\"protected\":false,\"statements\":3,\"cpu_seconds\":2.5,\"memory_gib_hours\":0.5,"
                 + "\"read_bytes\":1000,\"written_bytes\":200,\"namenode_calls\":30,"
-                + "\"metastore_calls\":4,\"budget_wait_seconds\":0.5}",
+                + "\"metastore_calls\":4,\"budget_wait_seconds\":0.5,"
+                + "\"stored_bytes\":null,\"tenant\":null}",
             "{\"day\":\"2026-03-09\",\"category\":\"executor_overhead\",\"pool\":null,"
                 + "\"user_name\":null,\"protected\":false,\"statements\":0,\"cpu_seconds\":1.0,"
                 + "\"memory_gib_hours\":0.0,\"read_bytes\":0,\"written_bytes\":0,"
-                + "\"namenode_calls\":2,\"metastore_calls\":0,\"budget_wait_seconds\":0.0}");
+                + "\"namenode_calls\":2,\"metastore_calls\":0,\"budget_wait_seconds\":0.0,"
+                + "\"stored_bytes\":null,\"tenant\":null}");
   }
 
   @Test
@@ -263,7 +268,7 @@ class CostLedgerTest {
       JsonNode own = new JsonMapper().readTree(web.get("alice", "/api/ui/costs").body());
       assertThat(own.findValuesAsText("nameNodeCalls")).containsOnly("1");
       assertThat(own.findValuesAsText("name"))
-          .containsOnly("user", "user alice", "alice", "2026-03-10");
+          .containsOnly("user", "user alice", "alice", "2026-03-10", "2026-03");
       JsonNode all = new JsonMapper().readTree(web.get("hue", "/api/ui/costs?days=1").body());
       assertThat(all.path("users").findValuesAsText("nameNodeCalls")).containsOnly("11", "100");
       assertThat(all.findValuesAsText("name")).contains("coordinator_overhead");

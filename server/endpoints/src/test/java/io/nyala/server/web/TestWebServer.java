@@ -86,7 +86,7 @@ public final class TestWebServer implements AutoCloseable {
             new SpnegoAcceptor(kerberosLogin("HTTP/localhost")),
             PrincipalMapping.parse("DEFAULT", "NYALA.TEST"),
             endpoint.operations,
-            (user, address, readsProfile) -> {},
+            (user, address, readsProfile) -> List.of(),
             () -> Map.of("name", "coordinator"),
             audit);
     WebRoutes routes = new WebRoutes();

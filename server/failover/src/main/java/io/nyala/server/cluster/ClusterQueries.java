@@ -29,10 +29,12 @@ import java.util.stream.Stream;
  * on this coordinator, all other coordinators are asked through ZooKeeper. The coordinator that
  * received the statement checks the privileges and writes the audit record. Thread-safe.
  *
- * <p>Coordinators send each other two kinds of request: {@code owner <query id>} and {@code kill
- * <query id> <user>}. Both are answered with the query's owner, as {@code <user> <real user>}. The
- * real user is the one who logged in, and may act on behalf of another user. The answer is empty if
- * the query does not run on the answering coordinator.
+ * <p>Coordinators send each other requests such as {@code owner <query id>} and {@code kill <query
+ * id> <user>}. Both are answered with the query's owner, as {@code <user> <real user>}. The real
+ * user is the one who logged in, and may act on behalf of another user. The answer is empty if the
+ * query does not run on the answering coordinator. The request {@code tenant <query id>} is
+ * answered with the query's tenant as a third word. Releases without tenants answer it like {@code
+ * owner}.
  */
 public final class ClusterQueries implements RunningQueries, AutoCloseable {
   /**
@@ -41,7 +43,7 @@ public final class ClusterQueries implements RunningQueries, AutoCloseable {
    */
   private static final Pattern QUERY_ID = Pattern.compile("nyala_[\\w-]{1,100}");
 
-  private static final String OWNER_REQUEST = "owner";
+  private static final String TENANT_REQUEST = "tenant";
   private static final String KILL_REQUEST = "kill";
 
   private final RunningQueries localQueries;
@@ -72,7 +74,13 @@ public final class ClusterQueries implements RunningQueries, AutoCloseable {
     if (words.get(0).equals(KILL_REQUEST)) {
       localQueries.kill(words.get(1), words.get(2));
     }
-    return owner.map(found -> encode(found.user(), found.realUser())).orElse("");
+    return owner
+        .map(
+            found ->
+                words.get(0).equals(TENANT_REQUEST)
+                    ? encode(found.user(), found.realUser(), found.tenant())
+                    : encode(found.user(), found.realUser()))
+        .orElse("");
   }
 
   @Override
@@ -84,7 +92,7 @@ public final class ClusterQueries implements RunningQueries, AutoCloseable {
   public Optional<QueryOwner> ownerOf(String queryId) {
     return localQueries
         .ownerOf(queryId)
-        .or(() -> askOtherCoordinators(queryId, encode(OWNER_REQUEST, queryId)));
+        .or(() -> askOtherCoordinators(queryId, encode(TENANT_REQUEST, queryId)));
   }
 
   @Override
@@ -112,8 +120,9 @@ public final class ClusterQueries implements RunningQueries, AutoCloseable {
     for (Map.Entry<String, CompletableFuture<String>> answer : answers.entrySet()) {
       try {
         List<String> words = decode(answer.getValue().get());
-        if (words.size() == 2) {
-          owner = Optional.of(new QueryOwner(words.get(0), words.get(1)));
+        if (words.size() >= 2) {
+          String tenant = words.size() > 2 ? words.get(2) : "";
+          owner = Optional.of(new QueryOwner(words.get(0), words.get(1), tenant));
         }
       } catch (ExecutionException e) {
         unresponsiveCoordinators.add(answer.getKey());

@@ -75,7 +75,8 @@ public final class HistoryTables {
           column("wait_reason", "string", "why a queued statement waits"),
           column("queue_position", "int", "place of a queued statement; 1 starts next"),
           column("estimated_start", "timestamp", "expected start of a queued statement, in UTC"),
-          column("has_profile", "boolean", "whether the statement's profile is kept"));
+          column("has_profile", "boolean", "whether the statement's profile is kept"),
+          column("tenant", "string", "tenant of the pool, if the statement names nothing else"));
 
   public static final List<Column> OPERATOR_COLUMNS =
       List.of(
@@ -99,7 +100,8 @@ public final class HistoryTables {
           column("partitions_read", "int", "partitions that remain after pruning"),
           column("files_read", "bigint", "files in these partitions"),
           column("on_slowest_path", "boolean", "whether the node is on the plan's slowest path"),
-          column("counters", "map<string,bigint>", "further counters, as in EXPLAIN ANALYZE"));
+          column("counters", "map<string,bigint>", "further counters, as in EXPLAIN ANALYZE"),
+          column("tenant", "string", "as in sys.queries"));
 
   private final QueryHistory history;
 

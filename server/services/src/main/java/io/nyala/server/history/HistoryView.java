@@ -4,15 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.history.HistoryReader.SegmentState;
+import io.nyala.server.history.QuerySearch.Order;
 import io.nyala.server.profile.ProfileDocument;
 import io.nyala.server.profile.ProfileJson;
 import io.nyala.server.watch.QueryIds;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.Tenant;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -31,6 +34,10 @@ import java.util.function.Supplier;
  * <p>Users see their own statements. Administrators also see the statements of other users, but
  * with three restrictions: literals are redacted as in the audit log, and error messages and
  * settings are removed. These parts could show data that a policy hides from the administrator.
+ *
+ * <p>The administrators of a tenant see the statements in its pool in the same way. A statement
+ * that is not confined to the tenant is concealed from them: they see who ran it and when, but
+ * neither its subject nor its figures. Searches filter and sort by what the user sees.
  */
 public final class HistoryView {
   /**
@@ -44,20 +51,22 @@ public final class HistoryView {
    */
   private static final long MAX_TAKEOVER_DELAY_MILLIS = Duration.ofMinutes(30).toMillis();
 
-  private static final Comparator<Match> NEWEST_FIRST =
-      Comparator.comparingLong((Match match) -> -match.query().startedAtMillis())
-          .thenComparing(match -> match.query().key());
-
   private final QueryHistory history;
   private final UserIdentity viewer;
   private final String user;
   private final boolean isAdministrator;
+
+  /** The tenants that the user administers; empty for an administrator of the platform. */
+  private final List<Tenant> tenants;
+
+  private final long nowMillis;
   private final StatementRecording redactionForOtherUsers;
 
   /** A statement that a search has found, with a function that loads its profile. */
   private record Match(QueryRecord query, Supplier<Optional<ProfileDocument>> profile) {}
 
-  HistoryView(QueryHistory history, UserIdentity viewer, boolean isAdministrator) {
+  HistoryView(
+      QueryHistory history, UserIdentity viewer, boolean isAdministrator, List<Tenant> tenants) {
     if (viewer.user().isEmpty()) {
       throw new IllegalArgumentException("A view of the query history needs a user name");
     }
@@ -65,6 +74,8 @@ public final class HistoryView {
     this.viewer = viewer;
     this.user = viewer.user();
     this.isAdministrator = isAdministrator;
+    this.tenants = tenants;
+    this.nowMillis = history.recorder().now();
     this.redactionForOtherUsers = history.redactionForOtherUsers();
   }
 
@@ -72,10 +83,20 @@ public final class HistoryView {
     return isAdministrator;
   }
 
+  /** Returns whether the user administers the platform or a tenant. */
+  public boolean showsOtherUsers() {
+    return isAdministrator || !tenants.isEmpty();
+  }
+
+  /** Returns whether this view withholds the text, tables, error, figures and profile. */
+  public boolean isConcealed(QueryRecord query) {
+    return !isAdministrator && !query.user().equals(user) && query.tenant().isEmpty();
+  }
+
   /** Returns whether this view shows the literals, settings and error message of a statement. */
   public boolean maySeeSensitiveValues(QueryRecord query) {
     return query.user().equals(user)
-        || (isAdministrator && redactionForOtherUsers == StatementRecording.FULL);
+        || (!isConcealed(query) && redactionForOtherUsers == StatementRecording.FULL);
   }
 
   private QueryRecord redact(QueryRecord query) {
@@ -88,69 +109,126 @@ public final class HistoryView {
             .build();
   }
 
-  /** Returns the newest statements that match a search and that the user may see. */
+  /** Returns the first statements that match a search and that the user may see. */
   public QueryPage search(QuerySearch search) {
     HistorySnapshot snapshot = history.snapshot(false);
-    List<Match> matches = findNewest(snapshot, search);
+    List<Match> matches = findMatches(snapshot, search);
     return new QueryPage(
         matches.stream().limit(search.limit()).map(match -> redact(match.query())).toList(),
         matches.size() > search.limit(),
         snapshot.warning());
   }
 
-  /**
-   * Returns at most {@code limit + 1} matches, newest first. The extra match tells the caller that
-   * the search has more results than its limit allows.
-   */
-  private List<Match> findNewest(HistorySnapshot snapshot, QuerySearch requested) {
-    if (!isAdministrator && !requested.user().isEmpty() && !requested.user().equals(user)) {
-      return List.of();
+  /** Divides a search into searches that together find exactly the statements of this view. */
+  private List<QuerySearch> visibleParts(QuerySearch search) {
+    if (isAdministrator) {
+      return List.of(search);
     }
-    QuerySearch search = isAdministrator ? requested : requested.withUser(user);
-    NavigableSet<Match> newest = new TreeSet<>(NEWEST_FIRST);
-    for (InMemoryQuery statement : snapshot.unstoredStatements()) {
-      search =
-          addIfMatching(
-              new Match(statement.toRecord(), statement::profileDocument), search, newest);
+    List<QuerySearch> parts = new ArrayList<>();
+    if (search.user().isEmpty() || search.user().equals(user)) {
+      parts.add(search.withUser(user));
     }
-    for (LocalDate day : snapshot.daysSince(search.fromMillis())) {
-      if (day.isBefore(HistorySegment.dayOf(search.fromMillis()))) {
-        break;
+    for (Tenant tenant : tenants) {
+      if (search.pool().isEmpty() || search.pool().equals(tenant.name())) {
+        long from = Math.max(search.fromMillis(), tenant.createdAt().toEpochMilli());
+        parts.add(search.withPool(tenant.name()).withStartFrom(from));
       }
-      for (SegmentState segment : snapshot.segments(day)) {
-        if (segment.index().mayMatch(search)) {
-          List<StoredQuery> statements = snapshot.readWithinSearchLimit(segment);
-          for (int i = statements.size() - 1; i >= 0; i--) {
-            StoredQuery stored = statements.get(i);
-            search =
-                addIfMatching(
-                    new Match(stored.query(), () -> loadProfile(segment, stored)), search, newest);
+    }
+    return parts;
+  }
+
+  private QueryRecord concealIfNeeded(QueryRecord query) {
+    return isConcealed(query) ? query.concealed() : query;
+  }
+
+  private boolean matchesAny(List<QuerySearch> parts, QueryRecord query) {
+    return parts.stream().anyMatch(part -> part.matchesFields(query, nowMillis));
+  }
+
+  /**
+   * Returns at most {@code limit + 1} matches, in the order of the search. The extra match tells
+   * the caller that the search has more results than its limit allows.
+   */
+  private List<Match> findMatches(HistorySnapshot snapshot, QuerySearch search) {
+    BestMatches best = new BestMatches(search);
+    for (InMemoryQuery statement : snapshot.unstoredStatements()) {
+      best.offer(statement.toRecord(), statement::profileDocument);
+    }
+    List<SegmentState> segments = new ArrayList<>();
+    for (LocalDate day : snapshot.daysSince(search.fromMillis())) {
+      if (search.order() != Order.START) {
+        segments.addAll(snapshot.segments(day));
+      } else if (best.isFull() && day.isBefore(HistorySegment.dayOf(best.lastValue()))) {
+        break;
+      } else {
+        best.offerAll(snapshot, snapshot.segments(day));
+      }
+    }
+    best.offerAll(snapshot, segments);
+    return List.copyOf(best.matches);
+  }
+
+  /** Keeps the matches of a search that come first in its order. */
+  private final class BestMatches {
+    private final QuerySearch search;
+    private final List<QuerySearch> parts;
+    private final NavigableSet<Match> matches;
+
+    BestMatches(QuerySearch search) {
+      this.search = search;
+      this.parts = visibleParts(search);
+      this.matches =
+          new TreeSet<>(
+              Comparator.comparingLong(
+                      (Match match) -> -search.order().measure(match.query(), nowMillis))
+                  .thenComparingLong(match -> -match.query().startedAtMillis())
+                  .thenComparing(match -> match.query().key()));
+    }
+
+    boolean isFull() {
+      return matches.size() > search.limit();
+    }
+
+    long lastValue() {
+      return search.order().measure(matches.last().query(), nowMillis);
+    }
+
+    void offer(QueryRecord recorded, Supplier<Optional<ProfileDocument>> profile) {
+      QueryRecord query = concealIfNeeded(recorded);
+      if (matchesAny(parts, query)
+          && (search.text().isEmpty() || search.matchesText(redact(query)))) {
+        matches.add(new Match(query, profile));
+        if (matches.size() > search.limit() + 1) {
+          matches.pollLast();
+        }
+      }
+    }
+
+    /** Reads the most promising segments first, and skips those that cannot improve the result. */
+    void offerAll(HistorySnapshot snapshot, List<SegmentState> segments) {
+      record Candidate(SegmentState segment, long bound) {}
+      List<Candidate> candidates = new ArrayList<>();
+      for (SegmentState segment : segments) {
+        parts.stream()
+            .filter(segment.index()::mayMatch)
+            .mapToLong(part -> segment.index().upperBound(search.order(), part.pool()))
+            .max()
+            .ifPresent(bound -> candidates.add(new Candidate(segment, bound)));
+      }
+      candidates.sort(Comparator.comparingLong(Candidate::bound).reversed());
+      for (Candidate candidate : candidates) {
+        if (isFull() && candidate.bound() < lastValue()) {
+          return;
+        }
+        List<StoredQuery> statements = snapshot.readWithinSearchLimit(candidate.segment());
+        for (int i = statements.size() - 1; i >= 0; i--) {
+          StoredQuery stored = statements.get(i);
+          if (!isFull() || search.order().measure(stored.query(), nowMillis) >= lastValue()) {
+            offer(stored.query(), () -> loadProfile(candidate.segment(), stored));
           }
         }
       }
     }
-    return List.copyOf(newest);
-  }
-
-  /**
-   * Adds a statement to {@code newest} if the statement matches. Returns the search to use for the
-   * remaining candidates. Once there are enough matches, the returned search excludes statements
-   * that are older than all of these matches.
-   */
-  private QuerySearch addIfMatching(
-      Match candidate, QuerySearch search, NavigableSet<Match> newest) {
-    QueryRecord query = candidate.query();
-    if (!search.matchesFields(query)
-        || (!search.text().isEmpty() && !search.matchesText(redact(query)))) {
-      return search;
-    }
-    newest.add(candidate);
-    if (newest.size() > search.limit() + 1) {
-      newest.pollLast();
-    }
-    return newest.size() > search.limit()
-        ? search.withStartFrom(newest.last().query().startedAtMillis())
-        : search;
   }
 
   /**
@@ -166,23 +244,24 @@ public final class HistoryView {
     for (StatementState state : StatementState.values()) {
       counts.put(state, 0L);
     }
-    QuerySearch all = QuerySearch.latest(1).withUser(isAdministrator ? "" : user);
-    QuerySearch recent = all.withStartFrom(fromMillis);
+    List<QuerySearch> all = visibleParts(QuerySearch.latest(1));
+    List<QuerySearch> recent = visibleParts(QuerySearch.latest(1).withStartFrom(fromMillis));
     HistorySnapshot snapshot = history.snapshot(false);
     snapshot.unstoredStatements().stream()
         .map(InMemoryQuery::toRecord)
-        .filter(query -> (query.state().isEnded() ? recent : all).matchesFields(query))
+        .filter(query -> matchesAny(query.state().isEnded() ? recent : all, query))
         .forEach(query -> counts.merge(query.state(), 1L, Long::sum));
     for (LocalDate day : snapshot.daysSince(fromMillis)) {
       for (SegmentState segment : snapshot.segments(day)) {
-        if (segment.index().isCountedWhole(fromMillis)) {
-          for (Map<StatementState, Long> ofUser : segment.index().countsOf(recent.user())) {
+        if (tenants.isEmpty() && segment.index().isCountedWhole(fromMillis)) {
+          for (Map<StatementState, Long> ofUser :
+              segment.index().countsOf(isAdministrator ? "" : user)) {
             ofUser.forEach((state, count) -> counts.merge(state, count, Long::sum));
           }
-        } else if (segment.index().mayMatch(recent)) {
+        } else if (recent.stream().anyMatch(segment.index()::mayMatch)) {
           snapshot.readWithinSearchLimit(segment).stream()
               .map(StoredQuery::query)
-              .filter(recent::matchesFields)
+              .filter(query -> matchesAny(recent, query))
               .forEach(query -> counts.merge(query.state(), 1L, Long::sum));
         }
       }
@@ -211,15 +290,25 @@ public final class HistoryView {
    */
   public Optional<ProfileDocument> profile(String queryId) {
     history.requireUnrestrictedProfiles(viewer);
+    boolean seesOthers = isAdministrator || !history.overseenTenants(viewer, true).isEmpty();
     return findLatest(queryId)
+        .filter(
+            match ->
+                match.query().user().equals(user) || (seesOthers && !isConcealed(match.query())))
         .flatMap(match -> match.profile().get().map(profile -> redact(profile, match.query())));
   }
 
   private ProfileDocument redact(ProfileDocument profile, QueryRecord query) {
     // The scans are hidden from the statement's user, perhaps by the policy of a view above them.
-    boolean mayCount = isAdministrator && !query.user().equals(user);
+    boolean mayCount = !query.user().equals(user);
     return (maySeeSensitiveValues(query) ? profile : profile.withoutValues())
-        .withProtectedScans(scan -> mayCount && history.mayCountPartitions(viewer, scan));
+        .withProtectedScans(
+            scan ->
+                mayCount
+                    && (isAdministrator
+                        || tenants.stream()
+                            .anyMatch(tenant -> tenant.databases().contains(scan.database())))
+                    && history.mayCountPartitions(viewer, scan));
   }
 
   private Optional<Match> findLatest(String queryId) {
@@ -231,11 +320,11 @@ public final class HistoryView {
     OptionalLong idMillis = QueryIds.creationTimeMillis(queryId);
     Optional<Match> found;
     if (idMillis.isEmpty()) {
-      found = findNewest(snapshot, byId).stream().findFirst();
+      found = findMatches(snapshot, byId).stream().findFirst();
     } else {
       long from = idMillis.getAsLong();
       found =
-          findNewest(
+          findMatches(
                   snapshot, byId.withStartFrom(from).withStartBefore(from + MAX_START_DELAY_MILLIS))
               .stream()
               .findFirst();
@@ -246,7 +335,7 @@ public final class HistoryView {
                 .withStartFrom(from)
                 .withStartBefore(lastSeen + MAX_TAKEOVER_DELAY_MILLIS);
         Optional<Match> first = found;
-        found = findNewest(snapshot, later).stream().findFirst().or(() -> first);
+        found = findMatches(snapshot, later).stream().findFirst().or(() -> first);
       }
     }
     if (found.isEmpty()) {

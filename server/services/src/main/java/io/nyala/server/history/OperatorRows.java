@@ -56,6 +56,7 @@ final class OperatorRows {
       row.put("files_read", scan.files());
     }
     row.put("counters", new TreeMap<>(node.counters()));
+    row.put("tenant", query.tenant().isEmpty() ? null : query.tenant());
     row.values().removeIf(Objects::isNull);
     return row;
   }

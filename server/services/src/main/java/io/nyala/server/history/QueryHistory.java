@@ -10,6 +10,8 @@ import io.nyala.server.watch.WatchedStatement;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.Tenant;
+import io.nyala.spi.tenant.Tenants;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +70,30 @@ public final class QueryHistory {
    */
   public HistoryView viewFor(UserIdentity identity) {
     requireUnrestrictedStatements(identity);
-    return new HistoryView(this, identity, viewers.access().isAdministrator(identity));
+    boolean isAdministrator = viewers.access().isAdministrator(identity);
+    return new HistoryView(
+        this,
+        identity,
+        isAdministrator,
+        isAdministrator ? List.of() : overseenTenants(identity, false));
+  }
+
+  /** Returns the tenants whose statements, or even profiles, a user sees as their administrator. */
+  public List<Tenant> overseenTenants(UserIdentity identity, boolean withProfiles) {
+    MonitoringAccess access = viewers.access();
+    boolean lacksProfiles =
+        withProfiles
+            && access
+                .overseenTenants(
+                    identity, HistoryTables.OPERATOR_TABLE, HistoryTables.OPERATOR_COLUMNS)
+                .isEmpty();
+    return lacksProfiles
+        ? List.of()
+        : access.overseenTenants(identity, HistoryTables.QUERY_TABLE, HistoryTables.QUERY_COLUMNS);
+  }
+
+  public Tenants tenants() {
+    return viewers.access().tenants();
   }
 
   /** Throws ACCESS_DENIED if a policy restricts {@code sys.queries} for a user. */

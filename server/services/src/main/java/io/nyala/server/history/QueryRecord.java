@@ -27,6 +27,8 @@ import java.util.UUID;
  * @param tablesRead tables and views as {@code database.table}, without the tables behind views
  * @param waiting why the statement waits, and its place in the queue; empty unless the statement is
  *     queued
+ * @param tenant the tenant of {@code pool} if all that the statement names belongs to that tenant,
+ *     otherwise empty; see {@link io.nyala.spi.tenant.StatementReach}
  */
 public record QueryRecord(
     String queryId,
@@ -51,7 +53,8 @@ public record QueryRecord(
     List<String> tablesRead,
     List<String> tablesWritten,
     Optional<QueryWait> waiting,
-    boolean hasProfile) {
+    boolean hasProfile,
+    String tenant) {
   public QueryRecord {
     settings = Map.copyOf(settings);
     tablesRead = List.copyOf(tablesRead);
@@ -105,7 +108,30 @@ public record QueryRecord(
         .tablesRead(tablesRead)
         .tablesWritten(tablesWritten)
         .waiting(waiting)
-        .hasProfile(hasProfile);
+        .hasProfile(hasProfile)
+        .tenant(tenant);
+  }
+
+  /**
+   * Returns the time from the arrival to the end, or to {@code nowMillis} if there is no end yet.
+   */
+  public long elapsedMillis(long nowMillis) {
+    return Math.max(0, (state.isEnded() ? endedAtMillis : nowMillis) - startedAtMillis);
+  }
+
+  /** Returns a copy that tells who ran the statement and when, but nothing about its subject. */
+  QueryRecord concealed() {
+    return builder(queryId, user, startedAtMillis)
+        .realUser(realUser)
+        .pool(pool)
+        .sessionId(sessionId)
+        .coordinator(coordinator)
+        .database("")
+        .state(state)
+        .endedAtMillis(endedAtMillis)
+        .queuedMillis(queuedMillis)
+        .waiting(waiting)
+        .build();
   }
 
   /** Collects the components of a {@link QueryRecord}. */
@@ -133,6 +159,7 @@ public record QueryRecord(
     private List<String> tablesWritten = List.of();
     private Optional<QueryWait> waiting = Optional.empty();
     private boolean hasProfile;
+    private String tenant = "";
 
     private Builder(String queryId, String user, long startedAtMillis) {
       this.queryId = queryId;
@@ -241,6 +268,11 @@ public record QueryRecord(
       return this;
     }
 
+    public Builder tenant(String value) {
+      tenant = value;
+      return this;
+    }
+
     public QueryRecord build() {
       return new QueryRecord(
           queryId,
@@ -265,7 +297,8 @@ public record QueryRecord(
           tablesRead,
           tablesWritten,
           waiting,
-          hasProfile);
+          hasProfile,
+          tenant);
     }
   }
 }

@@ -72,6 +72,7 @@ final class QueryRecordJson {
     row.put("tables_written", query.tablesWritten());
     query.waiting().ifPresent(wait -> putWait(wait, row));
     row.put("has_profile", query.hasProfile());
+    row.put("tenant", query.tenant());
     row.values().removeIf(""::equals);
     return row;
   }
@@ -159,6 +160,7 @@ final class QueryRecordJson {
         .tablesWritten(readStrings(row.path("tables_written")))
         .waiting(readWait(row))
         .hasProfile(row.path("has_profile").asBoolean())
+        .tenant(row.path("tenant").asText())
         .build();
   }
 

@@ -12,6 +12,8 @@ import java.util.Set;
  * @param table a table that the statement reads or writes, as {@code database.table}
  * @param fromMillis the earliest start time, inclusive
  * @param untilMillis the latest start time, exclusive
+ * @param minElapsedMillis the shortest duration
+ * @param order decides which statements are returned if there are more than {@code limit}
  */
 public record QuerySearch(
     int limit,
@@ -23,8 +25,27 @@ public record QuerySearch(
     String table,
     String fingerprint,
     long fromMillis,
-    long untilMillis) {
+    long untilMillis,
+    long minElapsedMillis,
+    Order order) {
   public static final int MAX_LIMIT = 10_000;
+
+  /** The value by which statements are sorted, largest first. */
+  public enum Order {
+    START,
+    DURATION,
+    CPU,
+    MEMORY;
+
+    long measure(QueryRecord query, long nowMillis) {
+      return switch (this) {
+        case START -> query.startedAtMillis();
+        case DURATION -> query.elapsedMillis(nowMillis);
+        case CPU -> query.usage().cpuMillis();
+        case MEMORY -> query.usage().peakMemoryBytes();
+      };
+    }
+  }
 
   public QuerySearch {
     if (limit < 1 || limit > MAX_LIMIT) {
@@ -38,42 +59,120 @@ public record QuerySearch(
 
   /** Returns a search for the newest {@code limit} statements, without further conditions. */
   public static QuerySearch latest(int limit) {
-    return new QuerySearch(limit, "", "", "", Set.of(), "", "", "", 0, Long.MAX_VALUE);
+    return new QuerySearch(
+        limit, "", "", "", Set.of(), "", "", "", 0, Long.MAX_VALUE, 0, Order.START);
   }
 
   QuerySearch withQueryId(String value) {
     return new QuerySearch(
-        limit, value, user, pool, states, text, table, fingerprint, fromMillis, untilMillis);
+        limit,
+        value,
+        user,
+        pool,
+        states,
+        text,
+        table,
+        fingerprint,
+        fromMillis,
+        untilMillis,
+        minElapsedMillis,
+        order);
   }
 
   public QuerySearch withUser(String value) {
     return new QuerySearch(
-        limit, queryId, value, pool, states, text, table, fingerprint, fromMillis, untilMillis);
+        limit,
+        queryId,
+        value,
+        pool,
+        states,
+        text,
+        table,
+        fingerprint,
+        fromMillis,
+        untilMillis,
+        minElapsedMillis,
+        order);
   }
 
   public QuerySearch withPool(String value) {
     return new QuerySearch(
-        limit, queryId, user, value, states, text, table, fingerprint, fromMillis, untilMillis);
+        limit,
+        queryId,
+        user,
+        value,
+        states,
+        text,
+        table,
+        fingerprint,
+        fromMillis,
+        untilMillis,
+        minElapsedMillis,
+        order);
   }
 
   public QuerySearch withStates(Set<StatementState> value) {
     return new QuerySearch(
-        limit, queryId, user, pool, value, text, table, fingerprint, fromMillis, untilMillis);
+        limit,
+        queryId,
+        user,
+        pool,
+        value,
+        text,
+        table,
+        fingerprint,
+        fromMillis,
+        untilMillis,
+        minElapsedMillis,
+        order);
   }
 
   public QuerySearch withText(String value) {
     return new QuerySearch(
-        limit, queryId, user, pool, states, value, table, fingerprint, fromMillis, untilMillis);
+        limit,
+        queryId,
+        user,
+        pool,
+        states,
+        value,
+        table,
+        fingerprint,
+        fromMillis,
+        untilMillis,
+        minElapsedMillis,
+        order);
   }
 
   public QuerySearch withTable(String value) {
     return new QuerySearch(
-        limit, queryId, user, pool, states, text, value, fingerprint, fromMillis, untilMillis);
+        limit,
+        queryId,
+        user,
+        pool,
+        states,
+        text,
+        value,
+        fingerprint,
+        fromMillis,
+        untilMillis,
+        minElapsedMillis,
+        order);
   }
 
   public QuerySearch withFingerprint(String value) {
     return new QuerySearch(
-        limit, queryId, user, pool, states, text, table, value, fromMillis, untilMillis);
+        limit,
+        queryId,
+        user,
+        pool,
+        states,
+        text,
+        table,
+        value,
+        fromMillis,
+        untilMillis,
+        minElapsedMillis,
+        order);
   }
 
   /**
@@ -82,7 +181,18 @@ public record QuerySearch(
    */
   public QuerySearch withStartFrom(long value) {
     return new QuerySearch(
-        limit, queryId, user, pool, states, text, table, fingerprint, value, untilMillis);
+        limit,
+        queryId,
+        user,
+        pool,
+        states,
+        text,
+        table,
+        fingerprint,
+        value,
+        untilMillis,
+        minElapsedMillis,
+        order);
   }
 
   /**
@@ -90,15 +200,59 @@ public record QuerySearch(
    */
   public QuerySearch withStartBefore(long value) {
     return new QuerySearch(
-        limit, queryId, user, pool, states, text, table, fingerprint, fromMillis, value);
+        limit,
+        queryId,
+        user,
+        pool,
+        states,
+        text,
+        table,
+        fingerprint,
+        fromMillis,
+        value,
+        minElapsedMillis,
+        order);
+  }
+
+  public QuerySearch withMinElapsed(long millis) {
+    return new QuerySearch(
+        limit,
+        queryId,
+        user,
+        pool,
+        states,
+        text,
+        table,
+        fingerprint,
+        fromMillis,
+        untilMillis,
+        millis,
+        order);
+  }
+
+  public QuerySearch withOrder(Order value) {
+    return new QuerySearch(
+        limit,
+        queryId,
+        user,
+        pool,
+        states,
+        text,
+        table,
+        fingerprint,
+        fromMillis,
+        untilMillis,
+        minElapsedMillis,
+        value);
   }
 
   /**
    * Returns whether a statement fulfils all conditions except {@link #text}. The text is checked
    * separately, because the search must run on the statement's text as redacted for the user.
    */
-  boolean matchesFields(QueryRecord query) {
-    return query.startedAtMillis() >= fromMillis
+  boolean matchesFields(QueryRecord query, long nowMillis) {
+    return query.elapsedMillis(nowMillis) >= minElapsedMillis
+        && query.startedAtMillis() >= fromMillis
         && query.startedAtMillis() < untilMillis
         && (queryId.isEmpty() || queryId.equals(query.queryId()))
         && (user.isEmpty() || user.equals(query.user()))

@@ -17,6 +17,7 @@ import io.nyala.spi.cost.Cost;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.tenant.StatementReach;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,7 @@ final class RecordedStatement implements StatementWatch, InMemoryQuery {
 
   private final QueryRecorder recorder;
   private final StatementWorkload workload;
+  private final StatementReach reach;
 
   /**
    * The history record with the fields that are known when the statement starts. Passwords are not
@@ -87,6 +89,7 @@ final class RecordedStatement implements StatementWatch, InMemoryQuery {
   RecordedStatement(WatchedStatement statement, String coordinator, QueryRecorder recorder) {
     this.recorder = recorder;
     this.workload = statement.workload();
+    this.reach = statement.live().reach();
     this.liveStatement = statement.live();
     this.initialRecord =
         QueryRecord.builder(
@@ -188,6 +191,7 @@ final class RecordedStatement implements StatementWatch, InMemoryQuery {
     QueryRecord.Builder record =
         redacted.toBuilder()
             .pool(workload.poolName())
+            .tenant(reach.confiningTenant())
             .queuedMillis(workload.queuedMillis())
             .tablesRead(namesOf(tablesRead))
             .tablesWritten(hasResultSet ? List.of() : namesOf(tablesWritten))

@@ -2,6 +2,7 @@ package io.nyala.server.history;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nyala.server.history.QuerySearch.Order;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Summarizes the statements of a {@link HistorySegment}, which is a group of history files. With
@@ -26,6 +28,8 @@ import java.util.TreeSet;
  * @param operatorBytes the number of bytes that the plan operators of these statements take in the
  *     segment's {@code .operators} file
  * @param counts the number of statements for each user and state
+ * @param maxima the largest duration, CPU time and memory of a statement, by pool; null in an index
+ *     that was stored without them
  */
 record SegmentIndex(
     int version,
@@ -37,10 +41,13 @@ record SegmentIndex(
     Map<String, Map<StatementState, Long>> counts,
     Set<String> pools,
     Set<String> tables,
-    Set<String> fingerprints) {
+    Set<String> fingerprints,
+    @Nullable Map<String, Map<Order, Long>> maxima) {
   private static final int VERSION = 1;
   private static final String ANY = "*";
   private static final int MAX_SET_SIZE = 256;
+  private static final List<Order> MEASURED_ORDERS =
+      List.of(Order.DURATION, Order.CPU, Order.MEMORY);
   private static final long LARGE_SEGMENT_BYTES = 2 << 20;
   private static final long COUNT_TOLERANCE_MILLIS = 60_000;
   private static final ObjectMapper JSON =
@@ -77,7 +84,38 @@ record SegmentIndex(
         counts,
         wildcardIfTooLarge(pools),
         wildcardIfTooLarge(tables),
-        wildcardIfTooLarge(fingerprints));
+        wildcardIfTooLarge(fingerprints),
+        maximaOf(statements, pools.size() <= MAX_SET_SIZE));
+  }
+
+  private static Map<String, Map<Order, Long>> maximaOf(
+      List<StoredQuery> statements, boolean byPool) {
+    Map<String, Map<Order, Long>> maxima = new TreeMap<>();
+    for (StoredQuery stored : statements) {
+      Map<Order, Long> ofPool =
+          maxima.computeIfAbsent(
+              byPool ? stored.query().pool() : ANY, pool -> new EnumMap<>(Order.class));
+      for (Order order : MEASURED_ORDERS) {
+        ofPool.merge(order, order.measure(stored.query(), 0), Math::max);
+      }
+    }
+    return maxima;
+  }
+
+  /** Returns a value that no statement of a pool exceeds. An empty name stands for all pools. */
+  long upperBound(Order order, String pool) {
+    if (order == Order.START) {
+      return lastStartMillis;
+    }
+    if (maxima == null) {
+      return Long.MAX_VALUE;
+    }
+    return maxima.entrySet().stream()
+        .filter(
+            entry -> pool.isEmpty() || entry.getKey().equals(pool) || entry.getKey().equals(ANY))
+        .mapToLong(entry -> entry.getValue().getOrDefault(order, Long.MAX_VALUE))
+        .max()
+        .orElse(0);
   }
 
   private static Set<String> wildcardIfTooLarge(Set<String> values) {
@@ -89,6 +127,8 @@ record SegmentIndex(
     return lastStartMillis >= search.fromMillis()
         && firstStartMillis < search.untilMillis()
         && mayContain(pools, search.pool())
+        && (search.minElapsedMillis() == 0
+            || upperBound(Order.DURATION, search.pool()) >= search.minElapsedMillis())
         && mayContain(tables, search.table())
         && mayContain(fingerprints, search.fingerprint())
         && countsOf(search.user()).stream()

@@ -4,18 +4,31 @@ import io.nyala.engine.cost.CostReport;
 import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.cost.LedgerAmount;
 import io.nyala.server.cost.LedgerKey;
+import io.nyala.server.cost.LedgerKey.Category;
 import io.nyala.server.store.SharedFiles;
+import io.nyala.spi.cost.Cost;
+import io.nyala.spi.cost.CostAccount;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
+import io.nyala.spi.tenant.StorageUsage;
+import io.nyala.spi.tenant.Tenant;
+import io.nyala.spi.tenant.Tenants;
 import io.nyala.storage.hdfs.HdfsAccess;
 import java.io.IOException;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +55,7 @@ public final class CostLedger implements AutoCloseable {
   private final CoordinatorCosts costs;
   private final LedgerFiles files;
   private final Supplier<List<CompletableFuture<CostReport>>> executorReports;
+  private volatile Optional<StorageUsage> storageUsage = Optional.empty();
   private final ScheduledExecutorService saveThread =
       DaemonThreads.newScheduler("nyala-cost-ledger");
 
@@ -111,21 +125,32 @@ public final class CostLedger implements AutoCloseable {
     return costs.totals().today();
   }
 
-  LocalDate firstKeptDay() {
+  public LocalDate firstKeptDay() {
     return today().minusDays(config.retentionDays() - 1L);
   }
 
+  Tenants tenants() {
+    return costs.tenants();
+  }
+
+  /** Adds a row for the stored bytes of each tenant and day to the results of {@link #rows}. */
+  public void showStorageUsage(StorageUsage usage) {
+    storageUsage = Optional.of(usage);
+  }
+
   /**
-   * Returns the ledger rows of all users from {@code firstDay} on. The caller must remove the rows
-   * that the requesting user may not see. Blocks while it reads files.
+   * Returns the ledger rows of a period that have not expired. Blocks while it reads files.
    *
+   * @param isSelected must refuse the rows that the requesting user may not see
    * @throws NyalaException STORAGE_ERROR if the stored rows cannot be read
    */
-  public Map<LedgerKey, LedgerAmount> rowsSince(LocalDate firstDay) {
+  public Map<LedgerKey, LedgerAmount> rows(
+      LocalDate from, LocalDate lastDay, Predicate<LedgerKey> isSelected) {
+    LocalDate firstDay = Collections.max(List.of(from, firstKeptDay()));
     Map<LocalDate, Map<LedgerKey, LedgerAmount>> own = costs.totals().snapshot();
     Map<LedgerKey, LedgerAmount> rows;
     try {
-      rows = files.read(firstDay, own.keySet());
+      rows = files.read(firstDay, lastDay, isSelected, own.keySet());
     } catch (IOException e) {
       throw new NyalaException(
           ErrorCode.STORAGE_ERROR,
@@ -135,10 +160,38 @@ public final class CostLedger implements AutoCloseable {
               + HdfsAccess.firstLineOfMessage(e),
           e);
     }
-    own.keySet().removeIf(day -> day.isBefore(firstDay));
     own.values()
         .forEach(day -> day.forEach((key, amount) -> rows.merge(key, amount, LedgerAmount::plus)));
+    storageUsage.ifPresent(usage -> addStorageRows(usage, firstDay, isSelected, rows));
+    rows.keySet()
+        .removeIf(
+            key ->
+                key.day().isBefore(firstDay)
+                    || key.day().isAfter(lastDay)
+                    || !isSelected.test(key));
     return rows;
+  }
+
+  private void addStorageRows(
+      StorageUsage usage,
+      LocalDate firstDay,
+      Predicate<LedgerKey> isSelected,
+      Map<LedgerKey, LedgerAmount> rows) {
+    Instant start = firstDay.atStartOfDay(ZoneOffset.UTC).toInstant();
+    for (Tenant tenant : tenants().all()) {
+      CostAccount account = new CostAccount(tenant.name(), "", false, tenant.id());
+      if (!isSelected.test(new LedgerKey(firstDay, Category.STORAGE, account))) {
+        continue;
+      }
+      for (StorageUsage.Sample sample :
+          usage.history(tenant.name(), Collections.max(List.of(start, tenant.createdAt())))) {
+        rows.merge(
+            new LedgerKey(
+                LocalDate.ofInstant(sample.time(), ZoneOffset.UTC), Category.STORAGE, account),
+            new LedgerAmount(0, Cost.ZERO, sample.bytes()),
+            BinaryOperator.maxBy(Comparator.comparingLong(LedgerAmount::storedBytes)));
+      }
+    }
   }
 
   /** Saves the totals one last time, and stops the background thread. */

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -84,15 +85,20 @@ final class LedgerFiles {
   }
 
   /**
-   * Returns the sums over all processes from {@code firstDay} on.
+   * Returns the sums over all processes for the selected rows from {@code firstDay} to {@code
+   * lastDay}.
    *
    * @param skippedOwnDays the days for which the files of this process are left out
    */
-  Map<LedgerKey, LedgerAmount> read(LocalDate firstDay, Set<LocalDate> skippedOwnDays)
+  Map<LedgerKey, LedgerAmount> read(
+      LocalDate firstDay,
+      LocalDate lastDay,
+      Predicate<LedgerKey> isSelected,
+      Set<LocalDate> skippedOwnDays)
       throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return readOnce(firstDay, skippedOwnDays);
+        return readOnce(firstDay, lastDay, isSelected, skippedOwnDays);
       } catch (FileNotFoundException | NoSuchFileException replacedMeanwhile) {
         if (attempt == MAX_READ_ATTEMPTS) {
           throw replacedMeanwhile;
@@ -101,7 +107,11 @@ final class LedgerFiles {
     }
   }
 
-  private Map<LedgerKey, LedgerAmount> readOnce(LocalDate firstDay, Set<LocalDate> skippedOwnDays)
+  private Map<LedgerKey, LedgerAmount> readOnce(
+      LocalDate firstDay,
+      LocalDate lastDay,
+      Predicate<LedgerKey> isSelected,
+      Set<LocalDate> skippedOwnDays)
       throws IOException {
     List<List<LedgerFile>> listed = listRevisionGroups();
     cache.keySet().retainAll(Set.copyOf(listed.stream().flatMap(List::stream).toList()));
@@ -110,6 +120,7 @@ final class LedgerFiles {
     for (List<LedgerFile> revisions : listed) {
       for (LedgerFile file : revisions) {
         if (file.day().isBefore(firstDay)
+            || file.day().isAfter(lastDay)
             || (file.process().equals(ownProcessId) && skippedOwnDays.contains(file.day()))) {
           break;
         }
@@ -118,7 +129,13 @@ final class LedgerFiles {
           if (cachedRows < MAX_CACHED_ROWS && cache.putIfAbsent(file, rows.get()) == null) {
             cachedRows += rows.get().size();
           }
-          rows.get().forEach((key, amount) -> sums.merge(key, amount, LedgerAmount::plus));
+          rows.get()
+              .forEach(
+                  (key, amount) -> {
+                    if (isSelected.test(key)) {
+                      sums.merge(key, amount, LedgerAmount::plus);
+                    }
+                  });
           break;
         }
       }

@@ -38,6 +38,7 @@ final class LedgerFormat {
                 .put("pool", key.account().pool())
                 .put("user", key.account().user())
                 .put("protected", key.account().isProtected())
+                .put("tenantId", key.account().tenantId())
                 .put("statements", amount.statements())
                 .put("cpuNanos", amount.cost().cpuNanos())
                 .put("memoryByteSeconds", amount.cost().memoryByteSeconds())
@@ -86,7 +87,8 @@ final class LedgerFormat {
     return new CostAccount(
         row.path("pool").asText(),
         row.path("user").asText(),
-        row.path("protected").asBoolean(true));
+        row.path("protected").asBoolean(true),
+        row.path("tenantId").asText());
   }
 
   private static LedgerAmount readAmount(JsonNode row) {

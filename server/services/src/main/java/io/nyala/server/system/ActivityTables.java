@@ -35,7 +35,7 @@ public final class ActivityTables {
 
   /**
    * Adds {@code sys.queries} and {@code sys.query_operators}. Every user may read the rows of their
-   * own statements.
+   * own statements. Also opens these tables and {@code sys.audit} to the administrators of tenants.
    */
   public void addHistoryTables(QueryHistory history) {
     HistoryTables tables = new HistoryTables(history);
@@ -51,6 +51,7 @@ public final class ActivityTables {
         HistoryTables.OPERATOR_COLUMNS,
         tables.operatorRows(),
         Optional.of(tables.operatorRowRule()));
+    TenantRowRules.addTo(metastore.systemTables(), history.tenants());
   }
 
   /**

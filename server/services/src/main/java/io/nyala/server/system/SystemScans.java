@@ -1,7 +1,10 @@
 package io.nyala.server.system;
 
+import static java.util.Comparator.naturalOrder;
+
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.expression.Expression;
 import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.Split;
@@ -16,12 +19,15 @@ import io.nyala.storage.snapshot.ScanRequest;
 import io.nyala.storage.snapshot.TableDigest;
 import io.nyala.storage.split.SplitPlanner;
 import io.nyala.storage.split.SplitPlanner.PlannedSplits;
+import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads system tables. Their rows are not pinned, so two scans of one query may see different rows.
@@ -60,15 +66,43 @@ final class SystemScans extends PinnedPlainTables {
     if (rows instanceof RowStorage.InMemory inMemory) {
       splits.addLines(whole, inMemory.jsonLines().get());
     } else if (rows instanceof RowStorage.PerUser perUser) {
-      Set<String> columns =
-          scan.spec().outputColumns().stream().map(ScanColumn::name).collect(Collectors.toSet());
-      splits.addLines(whole, perUser.jsonLines().apply(query.user(), columns));
+      splits.addLines(whole, perUser.jsonLines().apply(query.user(), columnsOf(scan)));
+    } else if (rows instanceof RowStorage.PerUserAndDay byDay) {
+      LocalDate first =
+          comparedDays(scan, byDay.dayColumn(), ">").max(naturalOrder()).orElse(LocalDate.MIN);
+      LocalDate last =
+          comparedDays(scan, byDay.dayColumn(), "<").min(naturalOrder()).orElse(LocalDate.MAX);
+      splits.addLines(whole, byDay.jsonLines().read(query.user(), columnsOf(scan), first, last));
     } else if (rows instanceof RowStorage.InFilesAndMemory mixed) {
       addFilesAndLines(query.partitions(scan.table(), scan.partitions()), mixed, splits);
     } else {
       return super.planSplits(scan);
     }
     return splits.finish(scan.partitions().size(), 0);
+  }
+
+  private static Set<String> columnsOf(ScanRequest scan) {
+    return scan.spec().outputColumns().stream().map(ScanColumn::name).collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the dates that bound a column on one side.
+   *
+   * @param side {@code >} for lower bounds, {@code <} for upper bounds
+   */
+  private static Stream<LocalDate> comparedDays(ScanRequest scan, String column, String side) {
+    List<LocalDate> days = new ArrayList<>();
+    for (Expression condition : scan.spec().pushedConditions()) {
+      if (condition instanceof Expression.Call call
+          && Set.of(side, side + "=", "=").contains(call.name())
+          && call.arguments().get(0) instanceof Expression.ColumnReference reference
+          && scan.spec().outputColumns().get(reference.index()).name().equals(column)
+          && call.arguments().get(1) instanceof Expression.Literal literal
+          && literal.value() instanceof Long epochDay) {
+        days.add(LocalDate.ofEpochDay(epochDay));
+      }
+    }
+    return days.stream();
   }
 
   private static void addFilesAndLines(

@@ -5,6 +5,7 @@ import io.nyala.server.history.QueryHistory;
 import io.nyala.server.history.QueryPage;
 import io.nyala.server.history.QueryRecord;
 import io.nyala.server.history.QuerySearch;
+import io.nyala.server.history.QuerySearch.Order;
 import io.nyala.server.history.QueryWait;
 import io.nyala.server.history.StatementState;
 import io.nyala.server.web.WebException;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Serves the list of the queries of all coordinators, their counts by state, and the cancellation
@@ -51,7 +53,10 @@ public record QueryListRoutes(QueryHistory history, WebStatements statements, In
       double progress,
       String statement,
       String errorCode,
-      Optional<QueryWait> waiting) {}
+      Optional<QueryWait> waiting,
+      long cpuMillis,
+      long peakMemoryBytes,
+      boolean isConcealed) {}
 
   /**
    * One page of the list.
@@ -82,16 +87,26 @@ public record QueryListRoutes(QueryHistory history, WebStatements statements, In
                 .withText(request.queryParameter("text").orElse("").strip())
                 .withTable(request.queryParameter("table").orElse("").strip())
                 .withStates(request.queryParameter("state").map(this::parseStates).orElse(Set.of()))
+                .withOrder(
+                    request
+                        .queryParameter("sort")
+                        .map(QueryListRoutes::parseOrder)
+                        .orElse(Order.START))
+                .withMinElapsed(
+                    request
+                        .queryParameter("minSeconds")
+                        .map(QueryListRoutes::parseSeconds)
+                        .orElse(0L))
                 .withStartFrom(earliestStartMillis(request))
                 .withStartBefore(
                     request.longParameter("until", Long.MAX_VALUE, 0, Long.MAX_VALUE)));
     long now = clock.millis();
     return new QueryListAnswer(
-        page.queries().stream().map(query -> rowOf(query, now)).toList(),
+        page.queries().stream().map(query -> rowOf(query, view.isConcealed(query), now)).toList(),
         page.hasMore(),
         page.warning(),
         now,
-        view.isAdministrator());
+        view.showsOtherUsers());
   }
 
   /**
@@ -119,7 +134,26 @@ public record QueryListRoutes(QueryHistory history, WebStatements statements, In
     return states;
   }
 
-  private static QueryRow rowOf(QueryRecord query, long nowMillis) {
+  private static Order parseOrder(String name) {
+    return Stream.of(Order.values())
+        .filter(order -> order.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                WebException.badRequest(
+                    "The parameter sort must be start, duration, cpu or memory."));
+  }
+
+  /** Returns milliseconds. */
+  private static long parseSeconds(String text) {
+    if (!text.matches("[0-9]{1,9}(\\.[0-9]{1,9})?")) {
+      throw WebException.badRequest(
+          "The parameter minSeconds must be a number, such as 30 or 0.5.");
+    }
+    return Math.round(Double.parseDouble(text) * 1_000);
+  }
+
+  private static QueryRow rowOf(QueryRecord query, boolean isConcealed, long nowMillis) {
     boolean isEnded = query.state().isEnded();
     return new QueryRow(
         query.queryId(),
@@ -129,12 +163,15 @@ public record QueryListRoutes(QueryHistory history, WebStatements statements, In
         query.state(),
         isEnded,
         query.startedAtMillis(),
-        Math.max(0, (isEnded ? query.endedAtMillis() : nowMillis) - query.startedAtMillis()),
+        query.elapsedMillis(nowMillis),
         query.queuedMillis(),
         query.progress(),
         shorten(query.statement().strip()),
         query.errorCode(),
-        query.waiting());
+        query.waiting(),
+        query.usage().cpuMillis(),
+        query.usage().peakMemoryBytes(),
+        isConcealed);
   }
 
   private static String shorten(String statement) {

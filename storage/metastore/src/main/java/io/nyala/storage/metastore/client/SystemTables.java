@@ -14,6 +14,7 @@ import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.model.TableSummary;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
+import java.time.LocalDate;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,8 @@ public final class SystemTables implements CatalogSource {
 
   private final Map<TableName, RegisteredTable> tables = new ConcurrentHashMap<>();
   private final Map<TableName, RowVisibilityRule> rowRules = new ConcurrentHashMap<>();
+  private final Map<TableName, Function<UserIdentity, Optional<TenantRows>>> tenantRules =
+      new ConcurrentHashMap<>();
   private final AtomicLong lastSnapshotId = new AtomicLong();
 
   /**
@@ -57,6 +60,15 @@ public final class SystemTables implements CatalogSource {
      */
     record PerUser(BiFunction<UserIdentity, Set<String>, List<String>> jsonLines)
         implements RowStorage {}
+
+    /** Rows that are computed for a user, and only for the days that the query can select. */
+    record PerUserAndDay(String dayColumn, RowsOfDays jsonLines) implements RowStorage {}
+
+    /** Like the function of {@link PerUser}, with the first and the last day. */
+    @FunctionalInterface
+    interface RowsOfDays {
+      List<String> read(UserIdentity user, Set<String> columns, LocalDate first, LocalDate last);
+    }
 
     /** Rows in partitions whose files are only ever appended to. */
     sealed interface Partitioned extends RowStorage {
@@ -111,6 +123,14 @@ public final class SystemTables implements CatalogSource {
    */
   public record RowVisibilityRule(String ownRowCondition, Set<String> privateColumns) {}
 
+  /**
+   * The rows of a system table that a user may read as the administrator of tenants.
+   *
+   * @param condition a SQL condition that selects the rows
+   * @param detailCondition selects the rows in which {@code detailColumns} are not NULL
+   */
+  public record TenantRows(String condition, String detailCondition, Set<String> detailColumns) {}
+
   private record RegisteredTable(List<Column> columns, String comment, RowStorage rows, long id) {}
 
   /** Registers a table of the system database. */
@@ -126,6 +146,29 @@ public final class SystemTables implements CatalogSource {
   /** Lets every user query a registered table. The rule decides which rows each user sees. */
   public void openToAllUsers(TableName name, RowVisibilityRule rule) {
     rowRules.put(name, rule);
+  }
+
+  /**
+   * Lets the administrators of tenants query a table of the system database.
+   *
+   * @param rule returns empty for other users; must not block
+   */
+  public void openToTenants(String name, Function<UserIdentity, Optional<TenantRows>> rule) {
+    tenantRules.put(new TableName(SystemDatabase.NAME, name), rule);
+  }
+
+  /** Returns the rows that a user gets as the administrator of tenants, unless policies deny it. */
+  public Optional<TenantRows> tenantRows(TableName name, UserIdentity user) {
+    return Optional.ofNullable(contains(name) ? tenantRules.get(name) : null)
+        .flatMap(rule -> rule.apply(user));
+  }
+
+  /** Returns the names of a system table's columns, without its partition column. */
+  public List<String> columnNames(TableName name) {
+    return Optional.ofNullable(tables.get(name)).stream()
+        .flatMap(table -> table.columns().stream())
+        .map(Column::name)
+        .toList();
   }
 
   /** Returns the rule of a table that every user may read; empty for any other table. */
