@@ -38,7 +38,8 @@ public final class LoginOptions {
   @Option(
       names = "--principal",
       paramLabel = "<user>",
-      description = "Sandbox user to log in as: admin, alice, audrey or etl (default: alice).")
+      description =
+          "Sandbox user to log in as: admin, alice, audrey, etl or an added user (default: alice).")
   private @Nullable String principal;
 
   @Option(

@@ -44,7 +44,7 @@ final class BeelineCommand implements Callable<Integer> {
       names = "--principal",
       defaultValue = SandboxPlugin.DEFAULT_USER,
       description =
-          "Sandbox user to log in as: admin, alice, audrey or etl, with or without @REALM (default:"
+          "Sandbox user to log in as: admin, alice, audrey, etl or an added user, with or without @REALM (default:"
               + " ${DEFAULT-VALUE}).")
   private String principal;
 

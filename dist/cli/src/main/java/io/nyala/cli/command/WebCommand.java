@@ -54,7 +54,7 @@ final class WebCommand implements Callable<Integer> {
       paramLabel = "<user>",
       defaultValue = SandboxPlugin.DEFAULT_USER,
       description =
-          "Sandbox user to log in as: admin, alice, audrey or etl (default: ${DEFAULT-VALUE}).")
+          "Sandbox user to log in as: admin, alice, audrey, etl or an added user (default: ${DEFAULT-VALUE}).")
   private String principal;
 
   @Option(

@@ -17,6 +17,8 @@ final class HadoopConfiguration {
    */
   private static final int IO_BUFFER_BYTES = 128 << 10;
 
+  private static final String STATIC_GROUPS_KEY = "hadoop.user.group.static.mapping.overrides";
+
   private final SandboxLayout layout;
   private final SandboxPorts ports;
 
@@ -61,6 +63,21 @@ final class HadoopConfiguration {
   }
 
   /**
+   * Replaces the {@code core-site.xml} of a coordinator or the policy admin with one that reads the
+   * groups of {@link AddedUsers} from their file, so that changes need no restart.
+   */
+  void writeCoreSiteWithLiveGroups(Path directory) throws IOException {
+    coreSiteSettings()
+        .set("hadoop.security.group.mapping", "io.nyala.security.kerberos.FileGroupMapping")
+        .set("hadoop.security.group.mapping.file", new AddedUsers(layout).file())
+        .set(STATIC_GROUPS_KEY, SandboxPrincipals.staticGroupMapping(Map.of()))
+        // Otherwise a lookup before the user is added would hide the user's groups for 30 s.
+        .set("hadoop.security.groups.negative-cache.secs", 0)
+        .setAll(clientOverrides)
+        .write(directory.resolve("core-site.xml"));
+  }
+
+  /**
    * Writes the configuration files of the HDFS daemons and the KDC. {@code tlsPassword} is the
    * password of the key store and the trust store.
    */
@@ -69,7 +86,9 @@ final class HadoopConfiguration {
         .set("hadoop.proxyuser.hive.hosts", "localhost,127.0.0.1")
         .set("hadoop.proxyuser.hive.users", "*")
         .set("hadoop.proxyuser.nyala.hosts", "localhost,127.0.0.1")
-        .set("hadoop.proxyuser.nyala.users", String.join(",", SandboxPrincipals.USERS))
+        .set(
+            "hadoop.proxyuser.nyala.users",
+            String.join(",", new AddedUsers(layout).namesWithSampleUsers()))
         .set("ha.zookeeper.quorum", ports.address("zookeeper"))
         .set("ha.zookeeper.acl", "sasl:" + SandboxPrincipals.of("hdfs") + ":rwcda")
         .set("ha.zookeeper.session-timeout.ms", 3000)
@@ -114,7 +133,7 @@ final class HadoopConfiguration {
         .write(directory.resolve("ssl-client.xml"));
   }
 
-  private ConfigurationFile coreSiteSettings() {
+  private ConfigurationFile coreSiteSettings() throws IOException {
     return new ConfigurationFile()
         .set("fs.defaultFS", "hdfs://" + SandboxLayout.NAMESERVICE)
         .set("hadoop.security.authentication", "kerberos")
@@ -124,7 +143,9 @@ final class HadoopConfiguration {
         .set("hadoop.security.crypto.buffer.size", IO_BUFFER_BYTES)
         .set("hadoop.security.auth_to_local", SandboxPrincipals.authToLocalRules())
         .set("hadoop.security.group.mapping", "org.apache.hadoop.security.NullGroupsMapping")
-        .set("hadoop.user.group.static.mapping.overrides", SandboxPrincipals.staticGroupMapping())
+        .set(
+            STATIC_GROUPS_KEY,
+            SandboxPrincipals.staticGroupMapping(new AddedUsers(layout).groupsByUser()))
         .set("fs.gs.impl", "com.google.cloud.hadoop.fs.gcs.GoogleHadoopFileSystem")
         .set("fs.gs.block.size", 64 << 20)
         .set("hadoop.tmp.dir", layout.workDirectory("hadoop"))

@@ -93,6 +93,11 @@ public final class HdfsControl {
     sendToProcessOfRole("start", role);
   }
 
+  /** Creates the missing principals, keytabs and home directories of the {@link AddedUsers}. */
+  public void registerAddedUsers() throws IOException {
+    sendToProcessOfRole("register-users", "kdc");
+  }
+
   private void sendToProcessOfRole(String verb, String role) throws IOException {
     for (ManagedProcess process : processes) {
       if (process.isRunning() && sendControlCommand(process, "status").containsKey(role)) {

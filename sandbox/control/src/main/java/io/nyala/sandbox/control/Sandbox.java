@@ -228,7 +228,7 @@ public final class Sandbox {
 
   private Void refreshTickets(StartupProgress progress) throws IOException {
     long begin = System.nanoTime();
-    for (String user : SandboxPrincipals.USERS) {
+    for (String user : new AddedUsers(layout).namesWithSampleUsers()) {
       TicketCaches.refresh(layout, ports(), user);
     }
     progress.onStepDone("tickets", elapsedSince(begin));

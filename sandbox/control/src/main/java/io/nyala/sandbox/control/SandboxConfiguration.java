@@ -96,6 +96,10 @@ final class SandboxConfiguration {
       // The web interface reads the state of HDFS from the NameNode's HTTPS port.
       hadoopConfiguration.writeTlsClientFile(layout.configurationDirectory(process), tlsPassword);
     }
+    for (String process :
+        List.of("coordinator", SandboxOptions.SECOND_COORDINATOR, "policy-admin")) {
+      hadoopConfiguration.writeCoreSiteWithLiveGroups(layout.configurationDirectory(process));
+    }
     writeExecutorConfiguration("executor1", "nyala-exec1", "dn1", "/rack1");
     writeExecutorConfiguration("executor2", "nyala-exec2", "dn3", "/rack2");
   }

@@ -62,10 +62,26 @@ public final class SandboxPrincipals {
     return all;
   }
 
-  /** Returns the users and groups in the format of Hadoop's static group mapping. */
-  static String staticGroupMapping() {
-    return "hdfs=hadoop,hdfs;hive=hadoop;nyala=hadoop;HTTP=hadoop;zookeeper=hadoop;admin=admins,users;"
-        + "alice=analysts,users;audrey=auditors,users;etl=etl,users";
+  /** Returns the groups of the sample users. */
+  static Map<String, List<String>> groupsOfSampleUsers() {
+    Map<String, List<String>> groups = new LinkedHashMap<>();
+    groups.put(ADMINISTRATOR, List.of("admins", "users"));
+    groups.put(ANALYST, List.of("analysts", "users"));
+    groups.put(AUDITOR, List.of("auditors", "users"));
+    groups.put(ETL, List.of("etl", "users"));
+    return groups;
+  }
+
+  /** Returns the services and users with their groups, as Hadoop's static group mapping. */
+  static String staticGroupMapping(Map<String, List<String>> addedUsers) {
+    StringBuilder mapping =
+        new StringBuilder("hdfs=hadoop,hdfs;hive=hadoop;nyala=hadoop;HTTP=hadoop;zookeeper=hadoop");
+    for (Map<String, List<String>> users : List.of(groupsOfSampleUsers(), addedUsers)) {
+      users.forEach(
+          (user, groups) ->
+              mapping.append(';').append(user).append('=').append(String.join(",", groups)));
+    }
+    return mapping.toString();
   }
 
   /**

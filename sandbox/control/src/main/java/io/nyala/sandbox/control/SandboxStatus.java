@@ -50,8 +50,9 @@ public record SandboxStatus(
   public record ProcessStatus(
       String name, boolean running, boolean ready, long pid, long residentBytes, String log) {}
 
-  /** A user with the absolute paths of the keytab and the ticket cache. */
-  public record UserStatus(String name, String principal, String keytab, String ticketCache) {}
+  /** A user with the groups, and with the absolute paths of the keytab and the ticket cache. */
+  public record UserStatus(
+      String name, String principal, String keytab, String ticketCache, List<String> groups) {}
 
   /** Returns the name of the active NameNode, such as {@code namenode1}, if there is one. */
   public Optional<String> activeNameNode() {
@@ -107,6 +108,8 @@ public record SandboxStatus(
         processes.add(0, status(layout, sandbox.process(name)));
       }
     }
+    Map<String, List<String>> users = SandboxPrincipals.groupsOfSampleUsers();
+    users.putAll(new AddedUsers(layout).groupsByUser());
     return new SandboxStatus(
         layout.root().toString(),
         sandbox.isRunning(),
@@ -120,7 +123,7 @@ public record SandboxStatus(
         hasPorts ? sandbox.jdbcUrl("hive2", "default") : "",
         hasPorts ? sandbox.discoveryUrl("nyala", "default") : "",
         SandboxPrincipals.of("nyala"),
-        SandboxPrincipals.USERS.stream().map(user -> status(layout, user)).toList());
+        users.keySet().stream().map(user -> status(layout, user, users.get(user))).toList());
   }
 
   private static ProcessStatus status(SandboxLayout layout, ManagedProcess process) {
@@ -134,11 +137,12 @@ public record SandboxStatus(
         layout.logFile(process.name(), "log").toString());
   }
 
-  private static UserStatus status(SandboxLayout layout, String user) {
+  private static UserStatus status(SandboxLayout layout, String user, List<String> groups) {
     return new UserStatus(
         user,
         SandboxPrincipals.of(user),
         layout.keytab(user).toString(),
-        layout.ticketCache(user).toString());
+        layout.ticketCache(user).toString(),
+        groups);
   }
 }

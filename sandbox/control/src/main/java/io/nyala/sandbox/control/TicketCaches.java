@@ -40,7 +40,8 @@ public final class TicketCaches {
               + "' in "
               + keytab.getParent()
               + ". Use one of these users: "
-              + SandboxPrincipals.USERS);
+              + new AddedUsers(layout).namesWithSampleUsers()
+              + ", or add the user with nyala sandbox add-user");
     }
     Path cache = layout.ticketCache(user);
     Path temporaryCache = cache.resolveSibling(cache.getFileName() + ".new");

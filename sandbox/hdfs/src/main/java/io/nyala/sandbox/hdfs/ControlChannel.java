@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
  * of the services. Each service is identified by its role, such as {@code namenode1}. The commands
  * come from the launcher of the sandbox (Nyala's local test cluster), from its guided tour and from
  * tests. Listens on the loopback address only. Each request is one line {@code <token> status |
- * stop <role> | start <role>}. Each answer is one line: {@code OK role=state ...} or {@code ERROR
- * message}. The token is a secret that authenticates the caller. The token is stored in a file that
- * only the file's owner can read.
+ * stop <role> | start <role> | register-users kdc}. Each answer is one line: {@code OK role=state
+ * ...} or {@code ERROR message}. The token is a secret that authenticates the caller. The token is
+ * stored in a file that only the file's owner can read.
  */
 final class ControlChannel implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlChannel.class);
@@ -80,6 +80,7 @@ final class ControlChannel implements AutoCloseable {
       switch (command) {
         case "status" -> {}
         case "stop" -> daemons.stopRole(parseRole(words));
+        case "register-users" -> daemons.registerAddedUsers(parseRole(words));
         case "start" -> daemons.startRole(parseRole(words));
         default ->
             throw new IllegalArgumentException(

@@ -127,6 +127,19 @@ final class Daemons {
     return daemon;
   }
 
+  /**
+   * Creates the principals and home directories of added users. The process of the KDC has logged
+   * in as the superuser of HDFS before it reports that it is ready.
+   */
+  synchronized void registerAddedUsers(DaemonRole kdc) throws Exception {
+    if (!(runningDaemons.get(kdc) instanceof KeyDistributionCenter center)) {
+      throw new IllegalStateException("The KDC does not run in this process");
+    }
+    center.registerPrincipals(sandboxProperties);
+    FileSystemLayout.createDirectories(
+        configurations.client(), sandboxProperties.addedUsers(), 0, Duration.ofSeconds(20));
+  }
+
   /** Stops a role of this JVM. Does nothing if the role is not running. */
   synchronized void stopRole(DaemonRole role) throws Exception {
     Daemon daemon = runningDaemons.remove(role);

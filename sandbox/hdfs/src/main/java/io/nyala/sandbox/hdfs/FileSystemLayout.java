@@ -3,7 +3,9 @@ package io.nyala.sandbox.hdfs;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -39,13 +41,20 @@ final class FileSystemLayout {
 
   private FileSystemLayout() {}
 
-  static void createDirectories(Configuration conf, int requiredDataNodes, Duration timeout)
+  static void createDirectories(
+      Configuration conf,
+      Map<String, String> groupsOfAddedUsers,
+      int requiredDataNodes,
+      Duration timeout)
       throws IOException, InterruptedException {
+    List<Directory> directories = new ArrayList<>(DIRECTORIES);
+    groupsOfAddedUsers.forEach(
+        (user, group) -> directories.add(new Directory("/user/" + user, user, group, "750")));
     URI root = FileSystem.getDefaultUri(conf);
     try (DistributedFileSystem fileSystem =
         (DistributedFileSystem) FileSystem.newInstance(root, conf)) {
       awaitWritable(fileSystem, requiredDataNodes, System.nanoTime() + timeout.toNanos());
-      for (Directory directory : DIRECTORIES) {
+      for (Directory directory : directories) {
         Path path = new Path(directory.path());
         if (!fileSystem.exists(path)) {
           fileSystem.mkdirs(path);

@@ -99,7 +99,7 @@ public final class HdfsMain {
     UserGroupInformation.loginUserFromKeytab(
         sandbox.get("hdfs.principal"), conf.get("dfs.namenode.keytab.file"));
     FileSystemLayout.createDirectories(
-        conf, Integer.parseInt(sandbox.get("datanodes")), WRITABLE_TIMEOUT);
+        conf, sandbox.addedUsers(), Integer.parseInt(sandbox.get("datanodes")), WRITABLE_TIMEOUT);
   }
 
   /**

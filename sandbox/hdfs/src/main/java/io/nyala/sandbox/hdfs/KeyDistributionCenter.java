@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Properties;
 import org.apache.kerby.kerberos.kerb.KrbException;
 import org.apache.kerby.kerberos.kerb.admin.kadmin.local.LocalKadmin;
@@ -49,19 +50,21 @@ final class KeyDistributionCenter implements Daemon {
     server.getKdcConfig().setString(KdcConfigKey.ENCRYPTION_TYPES, ENCRYPTION_TYPES);
     server.getKdcConfig().setInt(KdcConfigKey.MINIMUM_TICKET_LIFETIME, MIN_TICKET_LIFETIME_SECONDS);
     server.init();
-    registerPrincipals(server, sandbox, directory.resolve("secrets.properties"));
+    KeyDistributionCenter center = new KeyDistributionCenter(server);
+    center.registerPrincipals(sandbox);
     server.start();
     if (krb5 != null) {
       // Kerby has overwritten the system property with the path of its own generated krb5.conf.
       // Restore the previous value.
       System.setProperty("java.security.krb5.conf", krb5);
     }
-    return new KeyDistributionCenter(server);
+    return center;
   }
 
-  private static void registerPrincipals(
-      SimpleKdcServer server, SandboxProperties sandbox, Path secretsFile)
-      throws KrbException, IOException {
+  /** Creates the principals and keytabs that are missing. */
+  void registerPrincipals(SandboxProperties sandbox) throws KrbException, IOException {
+    Path secretsFile = sandbox.dataDirectory("kdc").resolve("secrets.properties");
+    List<KdcPrincipal> principals = sandbox.principals();
     Properties secrets = new Properties();
     if (Files.exists(secretsFile)) {
       try (Reader reader = Files.newBufferedReader(secretsFile)) {
@@ -70,7 +73,7 @@ final class KeyDistributionCenter implements Daemon {
     }
     SecureRandom random = new SecureRandom();
     boolean changed = false;
-    for (KdcPrincipal principal : sandbox.principals()) {
+    for (KdcPrincipal principal : principals) {
       if (!secrets.containsKey(principal.name())) {
         byte[] secret = new byte[24];
         random.nextBytes(secret);
@@ -86,8 +89,10 @@ final class KeyDistributionCenter implements Daemon {
       }
     }
     LocalKadmin kadmin = server.getKadmin();
-    for (KdcPrincipal principal : sandbox.principals()) {
-      kadmin.addPrincipal(principal.name(), secrets.getProperty(principal.name()));
+    for (KdcPrincipal principal : principals) {
+      if (kadmin.getPrincipal(principal.name()) == null) {
+        kadmin.addPrincipal(principal.name(), secrets.getProperty(principal.name()));
+      }
       if (Files.notExists(principal.keytab())) {
         createPrivateFile(principal.keytab());
         Files.delete(principal.keytab());

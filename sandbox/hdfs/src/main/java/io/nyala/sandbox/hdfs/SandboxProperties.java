@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.TreeMap;
 
 /**
  * Reads {@code sandbox.properties} in the configuration directory. The launcher of the sandbox
@@ -90,7 +92,26 @@ final class SandboxProperties {
   /** A principal of the KDC, and the keytab file that receives the key of this principal. */
   record KdcPrincipal(String name, Path keytab) {}
 
-  List<KdcPrincipal> principals() {
+  /**
+   * Returns the first group of each user in {@code users.properties}, which {@code nyala sandbox
+   * add-user} writes. Reads the file at each call.
+   */
+  Map<String, String> addedUsers() throws IOException {
+    Properties groups = new Properties();
+    Path file = path("data.dir").resolve("users.properties");
+    if (Files.exists(file)) {
+      try (Reader reader = Files.newBufferedReader(file)) {
+        groups.load(reader);
+      }
+    }
+    Map<String, String> users = new TreeMap<>();
+    groups
+        .stringPropertyNames()
+        .forEach(user -> users.put(user, groups.getProperty(user).split(",", 2)[0]));
+    return users;
+  }
+
+  List<KdcPrincipal> principals() throws IOException {
     List<KdcPrincipal> served = new ArrayList<>();
     for (String item : get("principals").split(",")) {
       int equals = item.indexOf('=');
@@ -98,6 +119,10 @@ final class SandboxProperties {
           new KdcPrincipal(
               item.substring(0, equals).trim(),
               path("keytab.dir").resolve(item.substring(equals + 1).trim())));
+    }
+    for (String user : addedUsers().keySet()) {
+      served.add(
+          new KdcPrincipal(user + "@" + realm(), path("keytab.dir").resolve(user + ".keytab")));
     }
     return served;
   }

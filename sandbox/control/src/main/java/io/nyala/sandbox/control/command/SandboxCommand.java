@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
       SandboxCommand.Start.class,
       SandboxCommand.Stop.class,
       SandboxCommand.Status.class,
+      AddUserCommand.class,
       SandboxCommand.Load.class,
       SandboxCommand.Tour.class
     })
@@ -39,7 +40,7 @@ final class SandboxCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "A subcommand is missing: start, stop, status, load or tour");
+        spec.commandLine(), "A subcommand is missing: start, stop, status, add-user, load or tour");
   }
 
   /** Starts the processes that are not running yet. They run in the background. */

@@ -20,16 +20,26 @@ final class StatusPage {
           process.residentBytes() >> 20);
     }
     if (!status.running()) {
+      if (!status.processes().isEmpty()) {
+        out.println(
+            "Users: "
+                + String.join(
+                    ", ", status.users().stream().map(SandboxStatus.UserStatus::name).toList()));
+      }
       return;
     }
     status.activeNameNode().ifPresent(role -> out.println("  active NameNode: " + role));
     out.println("Endpoints");
     print(status.endpoints(), out);
-    out.println("Users (principal, keytab, ticket cache)");
+    out.println("Users (principal and groups, keytab, ticket cache)");
     for (SandboxStatus.UserStatus user : status.users()) {
       out.printf(
-          "  %-8s %s%n           %s%n           %s%n",
-          user.name(), user.principal(), user.keytab(), user.ticketCache());
+          "  %-8s %s (%s)%n           %s%n           %s%n",
+          user.name(),
+          user.principal(),
+          String.join(", ", user.groups()),
+          user.keytab(),
+          user.ticketCache());
     }
     out.println("Connect");
     status.connectionInstructions().forEach(line -> out.println("  " + line));

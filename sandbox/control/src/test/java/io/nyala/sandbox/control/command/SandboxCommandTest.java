@@ -28,6 +28,7 @@ final class SandboxCommandTest {
         "sandbox start",
         "sandbox stop",
         "sandbox status",
+        "sandbox add-user",
         "sandbox load",
         "sandbox tour",
         "drain"
