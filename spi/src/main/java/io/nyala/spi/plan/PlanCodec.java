@@ -117,6 +117,7 @@ public final class PlanCodec {
     out.writeCount(pool.maxCpuPercent());
     out.writeCount(pool.nameNodeCallsPerSecond());
     out.writeStrings(pool.executorLabels());
+    out.writeStrings(constants.tenantFileSystems().stream().sorted().toList());
   }
 
   /**
@@ -132,7 +133,8 @@ public final class PlanCodec {
           in.readString(),
           new HashSet<>(in.readStrings()),
           in.readLong(),
-          readPoolShare(in));
+          readPoolShare(in),
+          new HashSet<>(in.readStrings()));
     } catch (DateTimeException | ArithmeticException e) {
       throw WireReader.malformedMessageError(
           "the start time or time zone of the query is invalid: " + e.getMessage());

@@ -268,6 +268,7 @@ final class ScanAndWriteCodec {
         table.columns(), (w, columns) -> w.writeList(columns, ScanAndWriteCodec::writeColumn));
     out.writeMap(table.properties());
     out.writeMap(work.details());
+    out.writeStrings(work.tenantServers());
   }
 
   private static RemoteWork readRemoteWork(WireReader in) {
@@ -278,7 +279,8 @@ final class ScanAndWriteCodec {
             in.readString(),
             in.readShared(List.class, r -> r.readList(ScanAndWriteCodec::readColumn)),
             in.readMap()),
-        in.readMap());
+        in.readMap(),
+        in.readStrings());
   }
 
   static Split readSplit(WireReader in) {

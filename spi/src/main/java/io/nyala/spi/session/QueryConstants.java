@@ -12,6 +12,8 @@ import java.util.Set;
  * @param zone the session's time zone
  * @param randomSeed the query's seed for random numbers, such as those of {@code rand()}
  * @param pool the query's resource pool; {@link PoolShare#NONE} until the coordinator runs the plan
+ * @param tenantFileSystems the file systems that tenants declare beyond the site's configuration,
+ *     as {@code scheme://authority}; empty until the coordinator runs the plan
  */
 public record QueryConstants(
     String queryId,
@@ -20,9 +22,11 @@ public record QueryConstants(
     String user,
     Set<String> groups,
     long randomSeed,
-    PoolShare pool) {
+    PoolShare pool,
+    Set<String> tenantFileSystems) {
   public QueryConstants {
     groups = Set.copyOf(groups);
+    tenantFileSystems = Set.copyOf(tenantFileSystems);
   }
 
   /** Creates the constants of a query whose resource pool is not known yet. */
@@ -36,11 +40,29 @@ public record QueryConstants(
     this(queryId, startTime, zone, user, groups, randomSeed, PoolShare.NONE);
   }
 
+  public QueryConstants(
+      String queryId,
+      Instant startTime,
+      ZoneId zone,
+      String user,
+      Set<String> groups,
+      long randomSeed,
+      PoolShare pool) {
+    this(queryId, startTime, zone, user, groups, randomSeed, pool, Set.of());
+  }
+
   public QueryConstants withPool(PoolShare share) {
-    return new QueryConstants(queryId, startTime, zone, user, groups, randomSeed, share);
+    return new QueryConstants(
+        queryId, startTime, zone, user, groups, randomSeed, share, tenantFileSystems);
   }
 
   public QueryConstants withRandomSeed(long seed) {
-    return new QueryConstants(queryId, startTime, zone, user, groups, seed, pool);
+    return new QueryConstants(
+        queryId, startTime, zone, user, groups, seed, pool, tenantFileSystems);
+  }
+
+  public QueryConstants withTenantFileSystems(Set<String> fileSystems) {
+    return new QueryConstants(
+        queryId, startTime, zone, user, groups, randomSeed, pool, fileSystems);
   }
 }

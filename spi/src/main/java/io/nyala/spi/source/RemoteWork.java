@@ -1,6 +1,7 @@
 package io.nyala.spi.source;
 
 import io.nyala.spi.catalog.RemoteTable;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -9,13 +10,21 @@ import java.util.Optional;
  *
  * @param details the part of the table to read, or the destination of a write. The Kafka or JDBC
  *     implementation defines the keys of this map
+ * @param tenantServers the servers of the table that only the declaration of its tenant allows. The
+ *     coordinator sets them for each run, never from the table's properties
  */
-public record RemoteWork(RemoteTable table, Map<String, String> details)
+public record RemoteWork(RemoteTable table, Map<String, String> details, List<String> tenantServers)
     implements SplitDetails, WriteDetails {
   public static final String KIND = "remote";
 
   public RemoteWork {
     details = Map.copyOf(details);
+    tenantServers = List.copyOf(tenantServers);
+  }
+
+  /** Creates work that needs only the servers that the site allows. */
+  public RemoteWork(RemoteTable table, Map<String, String> details) {
+    this(table, details, List.of());
   }
 
   @Override

@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The expected bytes are those of plan format 19, which released processes write and read. */
+/** The expected bytes are those of plan format 19. Remote work adds the servers of its tenant. */
 final class DetailsCodecTest {
   private static final String SPLIT = "00022f660204060004000000000000000000";
   private static final String WRITE =
@@ -46,7 +46,8 @@ final class DetailsCodecTest {
   private static final RemoteWork REMOTE =
       new RemoteWork(
           new RemoteTable(RemoteTableKind.KAFKA, TABLE, "o", COLUMNS, Map.of("p", "q")),
-          Map.of("k", "v"));
+          Map.of("k", "v"),
+          List.of("kafka://b:1"));
 
   @Test
   void splitsKeepTheirReleasedBytes() {
@@ -63,7 +64,8 @@ final class DetailsCodecTest {
             Optional.of(new IcebergFile.Lineage(8, 9)),
             Map.of(0, new Literal(DataType.INT, 4L))),
         "0001022f66010201016100010001022f780a0c0e01020406011012010004010800");
-    assertSplitBytes(REMOTE, "0000010001640174016f0101610400010170017101016b0176");
+    assertSplitBytes(
+        REMOTE, "0000010001640174016f0101610400010170017101016b0176010b6b61666b613a2f2f623a31");
   }
 
   @Test
@@ -78,7 +80,8 @@ final class DetailsCodecTest {
             IcebergWrite.RowOrigin.DELETED,
             9),
         "0001017301700100016608021200");
-    assertWriteBytes(REMOTE, "0000010001640174016f0101610400010170017101016b0176");
+    assertWriteBytes(
+        REMOTE, "0000010001640174016f0101610400010170017101016b0176010b6b61666b613a2f2f623a31");
   }
 
   /** A released process reads the first byte as a boolean, and refuses the value 2. */

@@ -1,6 +1,7 @@
 package io.nyala.storage;
 
 import io.nyala.spi.fault.FaultPoints;
+import io.nyala.spi.tenant.Tenants;
 import io.nyala.storage.acid.table.AcidFormat;
 import io.nyala.storage.acid.table.AcidWrites;
 import io.nyala.storage.commit.AcidWriter;
@@ -54,6 +55,7 @@ import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.plain.ForeignFormat;
 import io.nyala.storage.plain.PlainFormat;
 import io.nyala.storage.plain.PlainWrites;
+import io.nyala.storage.remote.table.RemoteFormat;
 import io.nyala.storage.service.CatalogEditors;
 import io.nyala.storage.service.CommitServices;
 import io.nyala.storage.service.FileServices;
@@ -65,6 +67,7 @@ import io.nyala.storage.split.SplitPlanner;
 import io.nyala.storage.table.TableFormat;
 import io.nyala.storage.table.TableFormats;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
@@ -366,5 +369,16 @@ public final class CoordinatorStorage implements AutoCloseable {
     restCatalogs.close();
     formats.all().forEach(TableFormat::close);
     ioPools.close();
+  }
+
+  /** Permits the servers and paths that tenants declare, from now on. */
+  public void followTenants(Tenants tenants) {
+    formats.get(RemoteFormat.class).remoteStorage().tables().follow(tenants);
+    tenants.watch(
+        all -> {
+          List<String> paths = all.stream().flatMap(tenant -> tenant.paths().stream()).toList();
+          hdfs().fileSystems().replaceTenantDirectories(paths);
+          files().locations().fileSystems().replaceTenantDirectories(paths);
+        });
   }
 }

@@ -12,10 +12,14 @@ import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.server.metadata.CatalogListing;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.tenant.Tenant;
 import io.nyala.storage.jdbc.dialect.JdbcUrl;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.hadoop.hive.metastore.api.DataConnector;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -296,5 +300,36 @@ final class RemoteDatabasesTest {
     lab.run("create table secret (id int) tblproperties ('nyala.tags.id'='PII')");
     assertThat(error("insert into shop.people (id) select id from secret"))
         .contains("remote database");
+  }
+
+  @Test
+  void aServerOfATenantServesOnlyItsConnectorsAndDatabases() {
+    String url = lab.url.replace("127.0.0.1", "localhost");
+    List<String> servers = JdbcUrl.parse(url).serverNames();
+    lab.server
+        .tenants()
+        .replace(
+            List.of(
+                new Tenant(
+                    "sales",
+                    List.of("sales"),
+                    OptionalLong.empty(),
+                    OptionalLong.empty(),
+                    Optional.empty(),
+                    servers,
+                    List.of())));
+    assertThat(error(connector("sales", url, ""))).contains(DENIED, "may not connect");
+    lab.server.readTenantRolesFrom(user -> Set.of("sales_writers", "sales_readers"));
+    lab.run(connector("sales", url, ""));
+    lab.run(remote("sales", "sales", "shop"));
+    lab.run(remote("foreign_shop", "sales", "shop"));
+    String pushed = "select count(*) from sales.people where id > 0";
+    assertThat(lab.run("explain " + pushed)).containsIgnoringCase("count(*)");
+    assertThat(lab.run(pushed)).isEqualTo("[[2]]");
+    assertThat(error("select * from foreign_shop.people")).contains("may not connect");
+    lab.server.tenants().replace(List.of());
+    assertThat(error(pushed)).contains("may not connect");
+    List.of("database sales", "database foreign_shop", "connector sales")
+        .forEach(object -> lab.run("drop " + object));
   }
 }

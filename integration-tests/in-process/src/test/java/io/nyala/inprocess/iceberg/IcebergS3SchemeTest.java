@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.inprocess.secrecy.LocalFiles;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.tenant.Tenant;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -12,6 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.iceberg.DataFiles;
@@ -70,6 +73,44 @@ final class IcebergS3SchemeTest {
       }
       assertThat(directory.resolve("pond/first.parquet")).exists();
       assertThat(admin.ask("select sum(id) from pond").text()).isEqualTo("[[6]]");
+    }
+  }
+
+  @Test
+  void aTenantsPathPermitsABucketUntilItIsWithdrawn(@TempDir Path directory) throws Exception {
+    Map<String, String> settings =
+        Map.of("fs.s3a.impl", LocalBucket.class.getName(), "fs.s3a.impl.disable.cache", "true");
+    try (LocalServer server = LocalServer.withSettings(directory, settings)) {
+      LocalServer.Client admin = server.client(TestAccessControl.ADMIN, new TestAccessControl());
+      String path =
+          server
+              .storage()
+              .files()
+              .locations()
+              .normalizeForTenant("s3a://POND" + directory.resolve("sales") + "/");
+      String create = "create external table %s (id int) location '%s'";
+      Files.createDirectories(directory.resolve("sales/t"));
+      Files.writeString(directory.resolve("sales/t/rows"), "1\n2\n");
+      assertThat(admin.ask(create.formatted("t", path + "/t")).error()).contains("not permitted");
+      server
+          .tenants()
+          .replace(
+              List.of(
+                  new Tenant(
+                      "sales",
+                      List.of("default"),
+                      OptionalLong.empty(),
+                      OptionalLong.empty(),
+                      Optional.empty(),
+                      List.of(),
+                      List.of(path))));
+      assertThat(admin.ask(create.formatted("u", path + "2")).error()).contains("not permitted");
+      assertThat(admin.ask(create.formatted("u", path + "/../hr")).error())
+          .contains("not permitted");
+      assertThat(admin.ask(create.formatted("t", path + "/t")).error()).isEmpty();
+      assertThat(admin.ask("select sum(id) from t").text()).isEqualTo("[[3]]");
+      server.tenants().replace(List.of());
+      assertThat(admin.ask("select sum(id) from t").error()).contains("not permitted");
     }
   }
 

@@ -83,6 +83,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
@@ -129,8 +130,8 @@ public final class LocalServer implements AutoCloseable {
   private final Supplier<CoordinatorStorage> secondStorage;
   private volatile FaultPoints executorFaults = FaultPoints.NONE;
   private AccessStatements accessStatements = new AccessStatements(null);
-  private volatile AccessControl tenantMembership = new TestAccessControl();
-  private final Tenants tenants = new Tenants(user -> tenantMembership.activeRoles(user));
+  private volatile Function<UserIdentity, Set<String>> tenantMembership = user -> Set.of();
+  private final Tenants tenants = new Tenants(user -> tenantMembership.apply(user));
   private final SessionRegistry sessions =
       new SessionRegistry(new SessionLimits(100, 100, Duration.ZERO), CLOCK, closed -> {});
 
@@ -251,6 +252,7 @@ public final class LocalServer implements AutoCloseable {
         .commits()
         .formats()
         .register(new SystemFormat(storage.systemTables(), storage.splitPlanner()));
+    storage.followTenants(tenants);
     this.secondStorage =
         () -> new CoordinatorStorage(hadoop, config, "second", "nyala", point -> {});
     this.pools = new IoPools(4, 4);
@@ -366,7 +368,10 @@ public final class LocalServer implements AutoCloseable {
 
   /** Returns a runner of plans on this server's executor. */
   public DistributedQueryRunner runner() {
-    return new DistributedQueryRunner(cluster.coordinator(), cluster.members());
+    DistributedQueryRunner runner =
+        new DistributedQueryRunner(cluster.coordinator(), cluster.members());
+    runner.sendTenantFileSystems(storage.hdfs().fileSystems()::tenantFileSystems);
+    return runner;
   }
 
   /** Creates a compiler of statements whose plans go to the given runner. */
@@ -439,7 +444,11 @@ public final class LocalServer implements AutoCloseable {
 
   /** Sets the policies whose roles say who belongs to the {@link #tenants}. */
   public void readTenantRolesFrom(AccessControl policies) {
-    tenantMembership = policies;
+    tenantMembership = policies::activeRoles;
+  }
+
+  public void readTenantRolesFrom(Function<UserIdentity, Set<String>> roles) {
+    tenantMembership = roles;
   }
 
   public CoordinatorStorage storage() {

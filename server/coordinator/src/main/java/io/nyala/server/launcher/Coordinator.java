@@ -273,6 +273,8 @@ public final class Coordinator implements AutoCloseable {
     AccessControl accessControl = new OwnerAwareAccess(policies.accessControl(), owners);
     Tenants tenants = new Tenants(accessControl);
     tenants.watch(all -> LOG.info("tenants in force: {}", all.size()));
+    storage.followTenants(tenants);
+    execution.runner().sendTenantFileSystems(storage.hdfs().fileSystems()::tenantFileSystems);
     new RemoteTableAccess(storage.commits().formats(), storage.files().locations())
         .installRemoteTableSource(
             storage.catalog().metastore(), storage.connectors(), accessControl);

@@ -181,7 +181,8 @@ public final class RemoteTableAccess {
    * Returns a translator that authorizes each table of the queries that it pushes to a database.
    */
   public PushedQueryTranslator queryTranslator(AccessControl policies, String queryId) {
-    return new JdbcTranslator(table -> authorizeUse(policies, queryId, table, AccessAction.READ));
+    return new JdbcTranslator(
+        remoteTables, table -> authorizeUse(policies, queryId, table, AccessAction.READ));
   }
 
   private List<AccessRequest> urlAccessRequests(RemoteTable table, List<AccessAction> actions) {

@@ -171,7 +171,7 @@ final class ConnectorStatements {
     authorizeDefinition(context, connector, false);
     return CatalogStatementFactory.action(
         () -> {
-          requireAllowedServers(connector);
+          requireAllowedServers(context, connector);
           if (store.find(name).isEmpty()) {
             store.create(connector);
           } else if (!statement.ifNotExists()) {
@@ -194,11 +194,12 @@ final class ConnectorStatements {
         context.accessControl(), context.access(), table, includingWrite);
   }
 
-  /** Checks that Nyala's configuration allows connections to each server in the connector's URL. */
-  private void requireAllowedServers(ConnectorInfo connector) {
-    for (String server : ConnectorDefinitions.parseUrl(connector).serverNames()) {
-      remoteTables.requireServerAllowed(server, "Connector " + connector.name());
-    }
+  /** Checks that the site, or a tenant of the user, allows each server in the connector's URL. */
+  private void requireAllowedServers(StatementContext context, ConnectorInfo connector) {
+    remoteTables.requireAllowedInConnector(
+        ConnectorDefinitions.parseUrl(connector).serverNames(),
+        connector.name(),
+        context.access().identity());
   }
 
   /**
@@ -214,7 +215,7 @@ final class ConnectorStatements {
         () -> {
           ConnectorInfo changed = change.apply(load(name.name()));
           authorizeDefinition(context, changed, !changed.owner().equals(context.user()));
-          requireAllowedServers(changed);
+          requireAllowedServers(context, changed);
           store.alter(changed);
         });
   }

@@ -11,19 +11,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
 /**
  * Decides which file systems the server may use, and resolves mount points to find the file system
- * that stores a path. Performs no I/O. Immutable.
+ * that stores a path. Performs no I/O. Thread-safe.
  *
  * <p>The server has credentials that its users do not have. A statement may therefore name only the
- * file systems that an administrator has configured. The same limit applies to paths that are
- * stored in the metastore or in a table's metadata, with one exception: these paths may be in any
- * HDFS cluster.
+ * file systems that an administrator has configured, and the directories that tenants have
+ * declared. The same limit applies to paths that are stored in the metastore or in a table's
+ * metadata, with one exception: these paths may be in any HDFS cluster.
  */
 public final class KnownFileSystems {
   /**
@@ -44,6 +46,15 @@ public final class KnownFileSystems {
   private final Set<String> permittedFileSystemUris = new HashSet<>();
 
   private final Set<String> fileSystemsWithSharedCredentials;
+
+  /** The tenants' directories outside the configured file systems; empty on executors. */
+  private volatile List<String> tenantDirectories = List.of();
+
+  /** The file systems of {@link #tenantDirectories}. */
+  private volatile Set<String> tenantFileSystems = Set.of();
+
+  /** The tenants' file systems that coordinators have ever sent to this executor. */
+  private final Set<String> sentFileSystems = ConcurrentHashMap.newKeySet();
 
   /**
    * Reads the permitted file systems and the mount points from Hadoop's and Nyala's configuration.
@@ -106,9 +117,58 @@ public final class KnownFileSystems {
     return mountTable;
   }
 
-  /** Returns whether a qualified path is in a file system that statements may use in locations. */
+  /** Sets the directories that tenants have declared, in normal form. Called on coordinators. */
+  public synchronized void replaceTenantDirectories(List<String> directories) {
+    tenantDirectories =
+        directories.stream()
+            .filter(directory -> FileSystemKind.of(new Path(directory)) != FileSystemKind.OTHER)
+            .filter(
+                directory ->
+                    !permittedFileSystemUris.contains(schemeAndAuthority(new Path(directory))))
+            .toList();
+    tenantFileSystems =
+        tenantDirectories.stream()
+            .map(directory -> schemeAndAuthority(new Path(directory)))
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Returns the file systems that only tenants' declarations permit, as scheme://authority. */
+  public Set<String> tenantFileSystems() {
+    return tenantFileSystems;
+  }
+
+  /**
+   * Lets an executor open the file systems that a coordinator has sent with a query. None is ever
+   * removed, because queries of different ages run together. See {@link #requireStillDeclared}.
+   */
+  public void addTenantFileSystems(Set<String> sent) {
+    sentFileSystems.addAll(sent);
+  }
+
+  /**
+   * Refuses a file in an object store that only an earlier query has permitted. A coordinator can
+   * plan such a read from its caches after the tenant has lost the path.
+   *
+   * @param sent the tenants' file systems that came with the current query
+   * @throws NyalaException NOT_SUPPORTED
+   */
+  public void requireStillDeclared(String file, Set<String> sent) {
+    for (String fileSystem : sentFileSystems) {
+      if (!sent.contains(fileSystem)
+          && !fileSystem.startsWith("hdfs:")
+          && FileSystemKind.withHadoopScheme(file).startsWith(fileSystem + "/")) {
+        throw new NyalaException(
+            ErrorCode.NOT_SUPPORTED,
+            "The files cannot be used: " + refusalReason(new Path(fileSystem + "/")));
+      }
+    }
+  }
+
+  /** Returns whether statements may use a qualified path as a location. */
   public boolean isPermittedInStatements(Path path) {
-    return permittedFileSystemUris.contains(schemeAndAuthority(path));
+    return permittedFileSystemUris.contains(schemeAndAuthority(path))
+        || tenantDirectories.stream()
+            .anyMatch(directory -> MountTable.directoryContains(directory, path.toString()));
   }
 
   /**
@@ -123,6 +183,8 @@ public final class KnownFileSystems {
     FileSystemKind kind = FileSystemKind.of(qualified);
     return kind == FileSystemKind.HDFS
         || isPermittedInStatements(qualified)
+        || tenantFileSystems.contains(schemeAndAuthority(qualified))
+        || sentFileSystems.contains(schemeAndAuthority(qualified))
         || INDIRECT_HDFS_URI.matcher(schemeAndAuthority(qualified)).matches()
         || mountTable.mounts().stream()
             .anyMatch(mount -> MountTable.directoryContains(mount.target(), qualified.toString()));
@@ -160,7 +222,8 @@ public final class KnownFileSystems {
     return "the file system "
         + name
         + " is not permitted; an administrator can add it to "
-        + FileSystemConfig.PERMITTED_KEY_NAME;
+        + FileSystemConfig.PERMITTED_KEY_NAME
+        + ", or add the directory to the paths of a tenant";
   }
 
   /**

@@ -109,6 +109,22 @@ public final class Locations {
   }
 
   /**
+   * Returns the normal form of a directory in a tenant's declaration. Unlike {@link #normalize},
+   * accepts every file system of a supported kind.
+   */
+  public String normalizeForTenant(String location) {
+    return normalize(
+        location,
+        path ->
+            FileSystemKind.of(path) != FileSystemKind.OTHER
+                || fileSystems.isPermittedInStatements(path));
+  }
+
+  public KnownFileSystems fileSystems() {
+    return fileSystems;
+  }
+
+  /**
    * Returns the normal form of a location in a policy or in the metadata of a table. Unlike {@link
    * #normalize}, accepts every file system that {@linkplain KnownFileSystems#isOpenableByServer the
    * server may open}, even one that is not permitted in statements.

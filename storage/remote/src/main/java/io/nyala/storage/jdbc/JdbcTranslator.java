@@ -16,6 +16,7 @@ import io.nyala.storage.jdbc.sql.SelectTranslator;
 import io.nyala.storage.jdbc.sql.TranslatedSelect;
 import io.nyala.storage.remote.RemoteHandler;
 import io.nyala.storage.remote.RemotePart;
+import io.nyala.storage.remote.RemoteTables;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.function.Function;
  * run. Reads the column metadata of each table only once.
  */
 public final class JdbcTranslator implements PushedQueryTranslator {
+  private final RemoteTables tables;
   private final Function<RemoteTable, RemoteHandler> tableAuthorizer;
   private final Map<TableName, Optional<DescribedTable>> describedTables = new HashMap<>();
 
@@ -37,7 +39,8 @@ public final class JdbcTranslator implements PushedQueryTranslator {
    * @param tableAuthorizer checks that a table may be used and its servers are allowed, and returns
    *     its handler. The translator calls it before contacting the table's database
    */
-  public JdbcTranslator(Function<RemoteTable, RemoteHandler> tableAuthorizer) {
+  public JdbcTranslator(RemoteTables tables, Function<RemoteTable, RemoteHandler> tableAuthorizer) {
+    this.tables = tables;
     this.tableAuthorizer = tableAuthorizer;
   }
 
@@ -66,7 +69,7 @@ public final class JdbcTranslator implements PushedQueryTranslator {
             first.dialect(),
             first.textRules(),
             table -> describe(table).orElseThrow().source())
-        .map(select -> new Translation(first, select));
+        .map(select -> new Translation(tables, first, select));
   }
 
   /**
@@ -93,7 +96,8 @@ public final class JdbcTranslator implements PushedQueryTranslator {
         });
   }
 
-  private record Translation(DescribedTable firstTable, TranslatedSelect select)
+  private record Translation(
+      RemoteTables tables, DescribedTable firstTable, TranslatedSelect select)
       implements RemoteSelect {
     /**
      * Returns the SELECT for EXPLAIN. The text of hive.sql.query is omitted, because it could name
@@ -113,7 +117,7 @@ public final class JdbcTranslator implements PushedQueryTranslator {
     public List<Split> planSplits() {
       List<Split> splits = new ArrayList<>();
       for (RemotePart part : JdbcHandler.splitIntoParts(firstTable, select)) {
-        RemoteWork work = new RemoteWork(firstTable.table(), part.details());
+        RemoteWork work = tables.createWork(firstTable.table(), part.details());
         splits.add(Split.ofRemote(splits.size(), part.name(), part.estimatedBytes(), work));
       }
       return splits;

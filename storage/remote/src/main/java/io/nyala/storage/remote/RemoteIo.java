@@ -35,7 +35,7 @@ public final class RemoteIo implements TableIo {
   public BatchSource openSource(
       ScanSpec scan, Split split, SourceContext context, HdfsBatchSourceFactory files) {
     RemoteWork part = (RemoteWork) split.details();
-    RemoteHandler handler = tables.handlerFor(part.table());
+    RemoteHandler handler = tables.handlerFor(part);
     return ReadAheadSource.ofServer(
         () -> handler.openReader(part, scan, context), scan, split, context, executor);
   }
@@ -44,7 +44,7 @@ public final class RemoteIo implements TableIo {
   public BatchSink openSink(
       WriteSpec write, String taskAttempt, SourceContext context, HdfsBatchSinkFactory files) {
     RemoteWork work = (RemoteWork) write.details();
-    RemoteHandler handler = tables.handlerFor(work.table());
+    RemoteHandler handler = tables.handlerFor(work);
     return new RemoteSink(
         () -> handler.openWriter(work, taskAttempt, context), write.table(), executor);
   }

@@ -49,6 +49,11 @@ public final class TableIoRegistry implements BatchSourceFactory, BatchSinkFacto
 
   @Override
   public BatchSource open(ScanSpec scan, Split split, SourceContext context) {
+    sources.hdfs().fileSystems().addTenantFileSystems(context.constants().tenantFileSystems());
+    sources
+        .hdfs()
+        .fileSystems()
+        .requireStillDeclared(split.path(), context.constants().tenantFileSystems());
     return split.details().equals(KindDetails.PLAIN)
         ? sources.open(scan, split, context)
         : find(split.details().kind()).openSource(scan, split, context, sources);
@@ -56,6 +61,7 @@ public final class TableIoRegistry implements BatchSourceFactory, BatchSinkFacto
 
   @Override
   public BatchSink open(WriteSpec write, String taskAttempt, SourceContext context) {
+    sources.hdfs().fileSystems().addTenantFileSystems(context.constants().tenantFileSystems());
     return write.details().equals(KindDetails.PLAIN)
         ? sinks.open(write, taskAttempt, context)
         : find(write.details().kind()).openSink(write, taskAttempt, context, sinks);

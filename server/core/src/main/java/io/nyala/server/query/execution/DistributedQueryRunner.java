@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs plans on the executors through the {@link QueryCoordinator}. Blocks the calling thread,
@@ -47,10 +48,16 @@ public final class DistributedQueryRunner implements QueryRunner {
   private final AtomicInteger preliminaryRuns = new AtomicInteger();
   private final QueryCoordinator coordinator;
   private final ClusterMembership membership;
+  private volatile Supplier<Set<String>> tenantFileSystems = Set::of;
 
   public DistributedQueryRunner(QueryCoordinator coordinator, ClusterMembership membership) {
     this.coordinator = coordinator;
     this.membership = membership;
+  }
+
+  /** Tells the executors with each plan which file systems the tenants have declared. */
+  public void sendTenantFileSystems(Supplier<Set<String>> current) {
+    tenantFileSystems = current;
   }
 
   @Override
@@ -100,7 +107,7 @@ public final class DistributedQueryRunner implements QueryRunner {
     RunSupervisor supervisor = options.supervisor();
     QueryExecution execution =
         coordinator.execute(
-            plan,
+            withTenantFileSystems(plan),
             splits,
             new QueryOptions(
                 options.memoryLimitBytes(),
@@ -141,6 +148,13 @@ public final class DistributedQueryRunner implements QueryRunner {
     }
     listener.progress(progressRedaction.redact(execution.progress(), "SUCCEEDED"));
     return createReport(profile, nodesWithoutRowCount, source);
+  }
+
+  private DistributedPlan withTenantFileSystems(DistributedPlan plan) {
+    Set<String> declared = tenantFileSystems.get();
+    return declared.isEmpty()
+        ? plan
+        : new DistributedPlan(plan.constants().withTenantFileSystems(declared), plan.fragments());
   }
 
   /**

@@ -73,7 +73,7 @@ public final class RemoteWrites implements WriteProtocol {
       @Override
       public WriteSpec spec(int index, Options options) {
         return WriteSpec.ofRemote(
-            new RemoteWork(table, transaction.details()), options.decision().orElseThrow());
+            tables.createWork(table, transaction.details()), options.decision().orElseThrow());
       }
 
       @Override
