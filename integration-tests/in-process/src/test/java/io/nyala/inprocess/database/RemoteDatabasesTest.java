@@ -319,7 +319,7 @@ final class RemoteDatabasesTest {
                     servers,
                     List.of())));
     assertThat(error(connector("sales", url, ""))).contains(DENIED, "may not connect");
-    lab.server.readTenantRolesFrom(user -> Set.of("sales_writers", "sales_readers"));
+    lab.server.readTenantRolesFrom(user -> Set.of("sales_administrators"));
     lab.run(connector("sales", url, ""));
     lab.run(remote("sales", "sales", "shop"));
     lab.run(remote("foreign_shop", "sales", "shop"));

@@ -30,8 +30,6 @@ import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.statement.CompiledStatement;
-import io.nyala.server.statement.ExecutionListener;
-import io.nyala.server.statement.QueryProgress;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.system.SystemFormat;
 import io.nyala.server.testing.LocalMetastore;
@@ -686,7 +684,8 @@ public final class LocalServer implements AutoCloseable {
 
     /** Compiles a statement without running it. */
     public CompiledStatement compile(String sql) {
-      return driver.compile(session, "query_" + number + "_" + asked++, sql, new Log(() -> {}));
+      return driver.compile(
+          session, "query_" + number + "_" + asked++, sql, new OutcomeLog(() -> {}));
     }
 
     /** Runs an INSERT or LOAD DATA that commits the given write marks together with its rows. */
@@ -711,7 +710,7 @@ public final class LocalServer implements AutoCloseable {
       if (asked % SETTLED == 0) {
         storage.writeTransactions().recover(); // else what is known of finished writes piles up
       }
-      Log log = new Log(atFirstLine);
+      OutcomeLog log = new OutcomeLog(atFirstLine);
       long written = -1;
       String error = "";
       try {
@@ -759,42 +758,6 @@ public final class LocalServer implements AutoCloseable {
   /** Without place, times and random names, which tell any two servers apart. */
   private String neutral(String text) {
     return VOLATILE.matcher(text.replace(directory, "")).replaceAll("");
-  }
-
-  /** What an operation tells while it runs. */
-  private static final class Log implements ExecutionListener {
-    private final List<String> lines = new ArrayList<>();
-    private final Runnable atFirstLine;
-    private String last = "";
-
-    Log(Runnable atFirstLine) {
-      this.atFirstLine = atFirstLine;
-    }
-
-    @Override
-    public synchronized void log(String line) {
-      lines.add(line);
-      if (lines.size() == 1) {
-        atFirstLine.run();
-      }
-    }
-
-    @Override
-    public synchronized void progress(QueryProgress progress) {
-      last = progress.toString();
-    }
-
-    /**
-     * Everything.
-     *
-     * @param ended whether the last progress is that of the end; that of a failure depends on time
-     */
-    private synchronized List<String> all(boolean ended) {
-      if (ended) {
-        lines.add(last);
-      }
-      return lines;
-    }
   }
 
   @Override

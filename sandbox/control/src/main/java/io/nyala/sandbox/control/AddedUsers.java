@@ -57,7 +57,7 @@ public record AddedUsers(SandboxLayout layout) {
   /**
    * Stores a user, or replaces the user's groups.
    *
-   * @return the user's groups, which always include {@code users}
+   * @return the user's groups, which always include {@link #COMMON_GROUP}
    * @throws IOException also if a name is not valid, or if the directory holds no sandbox
    */
   @SuppressWarnings("try") // the try block does not refer to its resource "lock"

@@ -84,7 +84,7 @@ public final class RemoteTables implements AutoCloseable {
 
   /**
    * Checks that a user may store a connector to these servers. A connector belongs to no database,
-   * so the servers of the tenants in which the user may write count. Each use of the connector is
+   * so the servers of the tenants that the user administers count. Each use of the connector is
    * checked for the tenant of the remote database.
    *
    * @param servers each as {@code scheme://host:port} in lower case
@@ -93,7 +93,7 @@ public final class RemoteTables implements AutoCloseable {
   public void requireAllowedInConnector(List<String> servers, String connector, UserIdentity user) {
     requireAllowed(
         servers,
-        serversOf(tenants.withMember(user, TenantRole.WRITERS).stream()),
+        serversOf(tenants.withMember(user, TenantRole.ADMINISTRATORS).stream()),
         "Connector " + connector);
   }
 
