@@ -14,6 +14,7 @@ const PAGES = new Map([
   ['table', {module: './table.js', menu: 'tables'}],
   ['pools', {module: './pools.js', menu: 'pools'}],
   ['costs', {module: './costs.js', menu: 'costs'}],
+  ['audit', {module: './audit.js', menu: 'tenants'}],
   ['connect', {module: './connect.js', menu: 'connect'}],
 ]);
 

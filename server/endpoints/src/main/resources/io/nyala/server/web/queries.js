@@ -7,7 +7,9 @@ import {STATE_FILTERS, queryTable} from './query-table.js';
 
 const POLL_MILLIS = 5_000;
 const PERIODS = [['', 'any time'], ['15', 'last 15 minutes'], ['60', 'last hour'], ['1440', 'last 24 hours'], ['10080', 'last 7 days']];
-const FILTER_NAMES = ['text', 'user', 'pool', 'table', 'state', 'minutes', 'until'];
+const ORDERS = [['', 'newest first'], ['duration', 'longest first'], ['cpu', 'most CPU first'], ['memory', 'most memory first']];
+const FILTER_NAMES = ['text', 'user', 'pool', 'table', 'state', 'minutes', 'until', 'minSeconds', 'sort', 'limit'];
+const MAX_LIMIT = 500;
 
 /** Formats epoch milliseconds as the value of a datetime-local field. */
 function localDateTime(epochMillis) {
@@ -33,6 +35,8 @@ function filterForm(filters, showsAllUsers, onChange) {
       labelled('State', select('state', states, filters.state)),
       labelled('Started', select('minutes', periods, filters.minutes)),
       labelled('Started before', input('until', localDateTime(filters.until), {type: 'datetime-local', step: 1})),
+      labelled('At least (seconds)', input('minSeconds', filters.minSeconds, {type: 'number', min: 0, step: 'any'}), 'narrow'),
+      labelled('Order', select('sort', ORDERS, filters.sort)),
       element('button', {class: 'main'}, 'Search'));
   form.querySelectorAll('select').forEach(list => list.addEventListener('change', submit));
   return form;
@@ -40,6 +44,10 @@ function filterForm(filters, showsAllUsers, onChange) {
 
 /** Returns links to the next older page and back to the newest queries. */
 function pagingLinks(list, filters) {
+  if (filters.sort && filters.sort !== 'start') {
+    const href = `#queries${queryString({...filters, limit: MAX_LIMIT})}`;
+    return list.hasMore && list.queries.length < MAX_LIMIT && element('p', {}, element('a', {href}, `Show up to ${MAX_LIMIT}`));
+  }
   const linkTo = (text, until) => element('a', {href: `#queries${queryString({...filters, until})}`, 'data-key': text}, text);
   // Queries that started in the same millisecond as the last one may belong to the next page. That page therefore
   // repeats this millisecond, unless the whole page started in it.
@@ -69,8 +77,8 @@ export async function show(page) {
   }
 
   const {showsAllUsers} = await update();
-  // A search by text or table can read much of the history, so it is repeated only on request.
-  page.poll(() => filters.text || filters.table || filters.until ? true : update(), POLL_MILLIS);
+  // These searches can read much of the history, so they are repeated only on request.
+  page.poll(() => ['text', 'table', 'until', 'minSeconds', 'sort'].some(name => filters[name]) ? true : update(), POLL_MILLIS);
   const form = filterForm(filters, showsAllUsers, async values => {
     filters = values;
     page.setParameters(values);

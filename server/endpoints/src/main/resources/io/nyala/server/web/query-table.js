@@ -2,7 +2,7 @@
 
 import {cancelButton} from './cancel.js';
 import {element, link, numeric, stateBadge, table} from './dom.js';
-import {duration, percent, time} from './format.js';
+import {bytes, duration, percent, time} from './format.js';
 
 /** The values of the parameter `state`, by the name that users see. */
 export const STATE_FILTERS = {
@@ -32,6 +32,7 @@ function row(query, nowMillis, onCancel) {
   return [
     [
       link(statement, 'query', query.queryId),
+      query.isConcealed && element('p', {class: 'quiet'}, 'Hidden: it may name objects outside your tenant.'),
       query.waiting && waitText(query.waiting, nowMillis),
       query.errorCode && query.state !== 'CANCELED' ? element('p', {class: 'bad'}, query.errorCode) : null,
     ],
@@ -43,6 +44,8 @@ function row(query, nowMillis, onCancel) {
       duration(query.elapsedMillis),
       query.queuedMillis >= 100 && !query.waiting && element('p', {class: 'quiet'}, `${duration(query.queuedMillis)} queued`),
     ],
+    query.cpuMillis > 0 ? duration(query.cpuMillis) : null,
+    query.peakMemoryBytes > 0 ? bytes(query.peakMemoryBytes) : null,
     query.isEnded ? null : cancelButton(query.queryId, onCancel, query.statement),
   ];
 }
@@ -56,6 +59,8 @@ export function queryTable(list, emptyText, onCancel) {
     'Pool',
     {title: 'Started', class: 'nowrap'},
     numeric('Duration'),
+    numeric('CPU'),
+    numeric('Memory'),
     {title: '', class: 'nowrap'},
   ];
   return [

@@ -15,17 +15,17 @@ const queryPath = queryId => `/api/ui/queries/${encodeURIComponent(queryId)}`;
 /** Returns `{query, elapsedMillis, isEnded, profile, profileError}`. The profile is null if none is available. */
 export const loadQuery = queryId => callApi('GET', queryPath(queryId));
 
-function summary({query, elapsedMillis, isEnded, profile}) {
+function summary({query, elapsedMillis, isEnded, profile, isConcealed}) {
   const usage = profile?.usage;
   return facts([
     ['Elapsed', duration(elapsedMillis)],
-    !isEnded && ['Progress', meter(query.progress, 1, percent(query.progress))],
+    !isEnded && !isConcealed && ['Progress', meter(query.progress, 1, percent(query.progress))],
     ['Started', time(query.startedAtMillis)],
     ['User', query.user],
     ['Pool', query.pool],
     ['Database', query.database],
     ['Application', query.application],
-    ['Rows returned', count(query.usage.rowsReturned)],
+    !isConcealed && ['Rows returned', count(query.usage.rowsReturned)],
     query.usage.rowsWritten > 0 && ['Rows written', count(query.usage.rowsWritten)],
     usage?.cpuNanos > 0 && ['CPU', duration(usage.cpuNanos / 1e6)],
     usage?.memoryBytes > 0 && ['Sum of memory peaks', bytes(usage.memoryBytes)],
@@ -33,7 +33,10 @@ function summary({query, elapsedMillis, isEnded, profile}) {
   ]);
 }
 
-function whyNoProfile({query, isEnded, profileError}) {
+function whyNoProfile({query, isEnded, profileError, isConcealed}) {
+  if (isConcealed) {
+    return 'The text, the figures and the profile of this statement are hidden, because it may name objects outside your tenant.';
+  }
   if (profileError) {
     return profileError;
   }
@@ -64,7 +67,7 @@ function queryContent(loaded, view, refresh) {
     query.errorCode ? element('p', {class: 'notice bad'}, [query.errorCode, query.errorMessage].filter(Boolean).join(': ')) : null,
     query.waiting && element('p', {class: 'notice warn'}, query.waiting.reason),
     profile && adviceSection(loaded, plan?.showNode),
-    section('Statement', element('pre', {class: 'sql', tabindex: 0, 'data-key': 'statement'}, query.statement)),
+    !loaded.isConcealed && section('Statement', element('pre', {class: 'sql', tabindex: 0, 'data-key': 'statement'}, query.statement)),
     !profile ? element('p', {class: 'notice'}, whyNoProfile(loaded)) : [
       section('Elapsed time', phaseBar(profile.phases)),
       [...profile.events, ...profile.omissions].map(text => element('p', {class: 'notice'}, text)),
