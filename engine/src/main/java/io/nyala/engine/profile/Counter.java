@@ -73,7 +73,8 @@ public enum Counter {
 
   /** Threads that have written at least one file. */
   WRITERS("writers"),
-  FILES_WRITTEN("files written");
+  FILES_WRITTEN("files written"),
+  BYTES_WRITTEN("bytes written");
 
   private final String label;
   private final String jsonKey;

@@ -34,6 +34,7 @@ public record OperatorProfile(int planNodeId, String name, long[] values) {
     redacted[Counter.SPILLED_BYTES.ordinal()] = 0;
     redacted[Counter.WRITERS.ordinal()] = 0;
     redacted[Counter.FILES_WRITTEN.ordinal()] = 0;
+    redacted[Counter.BYTES_WRITTEN.ordinal()] = 0;
     if (!keepsRowCount) {
       redacted[Counter.OUTPUT_ROWS.ordinal()] = 0;
     }

@@ -225,6 +225,7 @@ public record QueryProfile(
           NODE_LOCAL_BYTES,
           RACK_LOCAL_BYTES,
           OFF_SWITCH_BYTES,
+          BYTES_WRITTEN,
           CACHED_BYTES ->
           formatBytes(value);
       case INPUT_ROWS,

@@ -22,6 +22,8 @@ public record TaskCounters(
     long cpuNanos,
     long busyNanos,
     long maxOperatorRows,
+    long writtenBytes,
+    long writtenFiles,
     Map<Integer, Long> readBytesByNode,
     Map<Integer, Long> spilledBytesByNode) {
   public static TaskCounters of(TaskProfile task) {
@@ -33,6 +35,8 @@ public record TaskCounters(
         task.sum(Counter.CPU_NANOS),
         task.sum(Counter.WALL_NANOS) + task.sum(Counter.READ_NANOS),
         task.operators().stream().mapToLong(each -> each.get(Counter.OUTPUT_ROWS)).max().orElse(0),
+        task.sum(Counter.BYTES_WRITTEN),
+        task.sum(Counter.FILES_WRITTEN),
         amountsByNode(task, Counter.PHYSICAL_BYTES),
         amountsByNode(task, Counter.SPILLED_BYTES));
   }
@@ -55,6 +59,8 @@ public record TaskCounters(
     out.writeSignedLong(cpuNanos);
     out.writeSignedLong(busyNanos);
     out.writeSignedLong(maxOperatorRows);
+    out.writeSignedLong(writtenBytes);
+    out.writeSignedLong(writtenFiles);
     writeAmounts(out, readBytesByNode);
     writeAmounts(out, spilledBytesByNode);
   }
@@ -74,6 +80,8 @@ public record TaskCounters(
         in.readBoolean(),
         in.readNonNegativeInt(),
         in.readNonNegativeInt(),
+        in.readSignedLong(),
+        in.readSignedLong(),
         in.readSignedLong(),
         in.readSignedLong(),
         in.readSignedLong(),

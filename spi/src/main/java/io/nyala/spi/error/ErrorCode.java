@@ -207,6 +207,10 @@ public enum ErrorCode {
    * An executor that is shutting down has refused a new query. No part of the query has run there.
    */
   EXECUTOR_DRAINING(ErrorKind.RESOURCE, "58000", 50111),
+  /** A statement would take a tenant over its limit on stored bytes or files. */
+  STORAGE_LIMIT(ErrorKind.RESOURCE, "53100", 50112),
+  /** A write has exceeded a quota that is set in HDFS. */
+  FILE_SYSTEM_QUOTA(ErrorKind.RESOURCE, "53100", 50113),
   EXECUTOR_LOST(ErrorKind.EXTERNAL, "58000", 50201),
   STORAGE_ERROR(ErrorKind.EXTERNAL, "58030", 50202),
   METASTORE_ERROR(ErrorKind.EXTERNAL, "08S01", 50203),

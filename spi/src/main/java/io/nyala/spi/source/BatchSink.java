@@ -30,6 +30,16 @@ public interface BatchSink {
     return 0;
   }
 
+  /** Returns the bytes that have reached the files so far. */
+  default long writtenBytes() {
+    return 0;
+  }
+
+  /** Returns the number of files that have been created so far. */
+  default long fileCount() {
+    return 0;
+  }
+
   /** Closes all files; they are durable when the future completes. */
   CompletableFuture<SinkReport> finish();
 

@@ -39,6 +39,16 @@ public final class LazySink implements BatchSink {
   }
 
   @Override
+  public long writtenBytes() {
+    return sink == null ? 0 : sink.writtenBytes();
+  }
+
+  @Override
+  public long fileCount() {
+    return sink == null ? 0 : sink.fileCount();
+  }
+
+  @Override
   public CompletableFuture<SinkReport> finish() {
     return sink == null
         ? CompletableFuture.completedFuture(new SinkReport(List.of(), List.of()))

@@ -51,6 +51,8 @@ public final class TableWriteOperator implements Operator {
   private @Nullable Iterator<byte[]> reportRows;
   private long lastBatchReservedBytes;
   private long recordedCpuNanos;
+  private long recordedBytes;
+  private long recordedFiles;
   private boolean done;
 
   /**
@@ -73,6 +75,7 @@ public final class TableWriteOperator implements Operator {
   public void addInput(VectorBatch batch) {
     joinOrThrow(pendingAppend);
     recordCpuOfSink();
+    recordFiles(sink.writtenBytes(), sink.fileCount());
     context.faultInjectionPoints().reach(WRITE_FAULT_POINT, context.cancellation());
     VectorBatch loaded = Selection.loadAllColumns(batch);
     context.memory().release(lastBatchReservedBytes);
@@ -92,6 +95,14 @@ public final class TableWriteOperator implements Operator {
     long cpuNanos = sink.cpuNanos();
     context.statistics().add(Counter.CPU_NANOS, cpuNanos - recordedCpuNanos);
     recordedCpuNanos = cpuNanos;
+  }
+
+  /** Counts the files while they grow, so that the coordinator can stop a write over its limit. */
+  private void recordFiles(long bytes, long files) {
+    context.statistics().add(Counter.BYTES_WRITTEN, bytes - recordedBytes);
+    context.statistics().add(Counter.FILES_WRITTEN, files - recordedFiles);
+    recordedBytes = bytes;
+    recordedFiles = files;
   }
 
   @Override
@@ -114,7 +125,7 @@ public final class TableWriteOperator implements Operator {
       SinkReport report = joinOrThrow(result);
       recordCpuOfSink();
       context.statistics().add(Counter.WRITERS, report.files().isEmpty() ? 0 : 1);
-      context.statistics().add(Counter.FILES_WRITTEN, report.files().size());
+      recordFiles(sink.writtenBytes(), report.files().size());
       remainingRows = SinkReportCodec.encode(report).iterator();
       reportRows = remainingRows;
     }

@@ -34,6 +34,7 @@ import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.system.SystemFormat;
 import io.nyala.server.testing.LocalMetastore;
 import io.nyala.server.thrift.TestEndpoint;
+import io.nyala.server.write.StorageLimits;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -126,6 +127,7 @@ public final class LocalServer implements AutoCloseable {
   private final Map<String, Runnable> faults = new ConcurrentHashMap<>();
   private final AtomicInteger clients = new AtomicInteger();
   private final Supplier<CoordinatorStorage> secondStorage;
+  private StorageLimits storageLimits = StorageLimits.NONE;
   private volatile FaultPoints executorFaults = FaultPoints.NONE;
   private AccessStatements accessStatements = new AccessStatements(null);
   private volatile Function<UserIdentity, Set<String>> tenantMembership = user -> Set.of();
@@ -387,6 +389,7 @@ public final class LocalServer implements AutoCloseable {
             functions,
             userFunctions,
             accessStatements,
+            storageLimits,
             () -> {
               throw new UnsupportedOperationException("nothing to kill");
             });
@@ -425,6 +428,11 @@ public final class LocalServer implements AutoCloseable {
   /** Lets later compilers run GRANT, REVOKE and the statements about roles. */
   public void usePrivilegeStore(PrivilegeStore store) {
     accessStatements = new AccessStatements(store);
+  }
+
+  /** Holds later compilers to storage limits. */
+  public void useStorageLimits(StorageLimits limits) {
+    storageLimits = limits;
   }
 
   /** Runs the action of a fault point, if it has one. */

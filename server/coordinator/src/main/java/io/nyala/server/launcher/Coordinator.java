@@ -72,6 +72,7 @@ import io.nyala.server.takeover.change.TakeoverTimeLimits;
 import io.nyala.server.takeover.read.ReadTakeover;
 import io.nyala.server.takeover.read.ResultStore;
 import io.nyala.server.thrift.ThriftEndpoint;
+import io.nyala.server.usage.TenantStorage;
 import io.nyala.server.web.QueryProfileRoutes;
 import io.nyala.server.workload.admission.PoolQueues;
 import io.nyala.server.workload.control.PoolAudit;
@@ -282,6 +283,18 @@ public final class Coordinator implements AutoCloseable {
     UserFunctions userFunctions =
         new UserFunctions(
             storage.functions(), new FileDigests(storage.hdfs()), createFunctionWorkers(storage));
+    MonitoringAccess monitoringAccess =
+        new MonitoringAccess(
+            accessControl, Pools.from(configuration).administrators(), policies.audit(), tenants);
+    TenantStorage tenantStorage =
+        closeOnShutdown(
+            new TenantStorage(
+                tenants,
+                storage.catalog(),
+                storage.files(),
+                new ZooKeeperRecords(execution.zooKeeper(), "storage"),
+                monitoringAccess::isAdministrator,
+                clock));
     AtomicReference<RunningQueries> runningQueries = new AtomicReference<>();
     CatalogStatements catalogStatements =
         new CatalogStatements(
@@ -292,6 +305,7 @@ public final class Coordinator implements AutoCloseable {
             functions,
             userFunctions,
             new AccessStatements(policies.privilegeStore()),
+            tenantStorage.limits(),
             runningQueries::get);
     IcebergStatements.register(
         storage.catalog(),
@@ -329,9 +343,6 @@ public final class Coordinator implements AutoCloseable {
     scheduling.addStatementsTo(statements);
     MonitoringServices monitoring =
         closeOnShutdown(new MonitoringServices(configuration, storage, execution, pools));
-    MonitoringAccess monitoringAccess =
-        new MonitoringAccess(
-            accessControl, Pools.from(configuration).administrators(), policies.audit(), tenants);
     HistoryServices historyServices =
         closeOnShutdown(
             new HistoryServices(
@@ -357,6 +368,9 @@ public final class Coordinator implements AutoCloseable {
     ServerMetrics metrics = monitoring.registerObservers(operations.observers());
     operations.observers().add(history::watch);
     ledger.costs().addListener(metrics::addCost);
+
+    ledger.showStorageUsage(tenantStorage);
+    metrics.registerStorageGauges(tenantStorage);
     runningQueries.set(cluster.queriesOfCluster(operations));
     if (configuration.get(IngestConfig.ENABLED)) {
       rowIngest =
@@ -431,6 +445,7 @@ public final class Coordinator implements AutoCloseable {
     registerThriftPorts(ports, sessions, operations, identities);
     cluster.register(startupTimeout);
     startWriteRecovery(storage);
+    tenantStorage.start();
     closeOnShutdown(
             new ChangeHousekeeping(
                 storage.interruptedChanges(),

@@ -37,6 +37,7 @@ import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.server.testing.LocalScheduleEntries;
 import io.nyala.server.upload.StatementUpload;
+import io.nyala.server.write.StorageLimits;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
@@ -223,6 +224,7 @@ final class StatementProbe implements AutoCloseable {
             BuiltInFunctions.registry(),
             functions,
             new AccessStatements(null),
+            StorageLimits.NONE,
             OneQuery::new);
     IcebergStatements.register(
         storage.catalog(),

@@ -17,6 +17,7 @@ import io.nyala.server.merge.FileMerges;
 import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementRegistry;
+import io.nyala.server.write.StorageLimits;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.service.CatalogEditors;
 import io.nyala.storage.service.CommitServices;
@@ -61,8 +62,9 @@ public final class CatalogStatements {
       FunctionRegistry builtInFunctions,
       UserFunctions userFunctions,
       AccessStatements accessStatements,
+      StorageLimits storageLimits,
       Supplier<RunningQueries> runningQueries) {
-    this.changeCompiler = new TableChangeCompiler(catalog, commits);
+    this.changeCompiler = new TableChangeCompiler(catalog, commits, storageLimits);
 
     this.accessStatements = accessStatements;
     CatalogEditor editor = editors.catalogEditor();
@@ -78,7 +80,8 @@ public final class CatalogStatements {
             commits,
             fileServices.hdfs(),
             fileServices.compactionWorkers(),
-            functionStatements);
+            functionStatements,
+            storageLimits);
     this.databaseStatements =
         new DatabaseStatements(
             catalog, editors.databaseEditor(), commits.locks(), userFunctions.store());

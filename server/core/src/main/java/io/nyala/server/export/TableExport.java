@@ -10,6 +10,8 @@ import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.write.OpenTarget;
+import io.nyala.server.write.StorageLimits;
+import io.nyala.server.write.WriteRunner;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ForeignObjects;
@@ -28,6 +30,7 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.commit.DirectoryTarget;
 import io.nyala.storage.export.ExportDirectory;
@@ -44,7 +47,6 @@ import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
 import io.nyala.storage.snapshot.Catalog;
-import io.nyala.storage.table.TableFormats;
 import io.nyala.storage.write.TableWrite;
 import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
@@ -78,7 +80,7 @@ final class TableExport implements CompiledStatement {
    */
   private static final int MAX_LOCATION_LOOKUPS = 100;
 
-  private final TableFormats formats;
+  private final WriteRunner runner;
   private final Catalog catalog;
   private final StatementScope scope;
   private final StatementContext context;
@@ -93,13 +95,13 @@ final class TableExport implements CompiledStatement {
   /** Checks the table and the directory. The caller has checked the privileges on the table. */
   TableExport(
       Catalog catalog,
-      TableFormats formats,
+      WriteRunner runner,
       HdfsAccess serviceHdfs,
       RowRewriter rewriter,
       StatementScope scope,
       TableSnapshot table,
       ExportTable statement) {
-    this.formats = formats;
+    this.runner = runner;
     this.catalog = catalog;
     this.scope = scope;
     this.context = scope.context();
@@ -261,19 +263,22 @@ final class TableExport implements CompiledStatement {
     // The write transaction only supplies a lock and a staging directory, which recovery removes
     // after a crash. The transaction is never committed, because a commit could publish the
     // metadata file before the data files.
-    try (TableWrite write =
-        formats.of(files).writes().begin(List.of(target), scope.snapshot(), cancellation)) {
-      OpenTarget open = new OpenTarget(target, write, 0, () -> {});
+    try (StorageLimits.Meter meter = runner.limits().meter(context, Optional.empty());
+        TableWrite write =
+            runner.protocolOf(files).begin(List.of(target), scope.snapshot(), cancellation)) {
+      OpenTarget open = new OpenTarget(target, write, 0, () -> {}, meter);
+      meter.add(open);
       rewriteQuery.ifPresent(query -> query.fill(open, partitions.size(), cancellation));
       List<WrittenFile> written =
-          rewriteQuery.isPresent() ? open.rows().files() : copyFiles(open.location(), cancellation);
+          rewriteQuery.isPresent() ? open.rows().files() : copyFiles(open, cancellation);
+      meter.reserve();
       if (!context.mayReadAllData(table)) { // access may have been revoked during the copy
         context.requireOnAllColumns(AccessAction.SELECT, table);
         context.requireNoRowFilterOrMask(AccessAction.SELECT, table);
       }
       directory.requireEmpty();
       cancellation.preventCancellation();
-      directory.publish(exportMetadata(), written, open.location());
+      meter.commit(() -> directory.publish(exportMetadata(), written, open.location()));
       scope.listener().log("Exported " + written.size() + " files of " + nameInStatement);
       return 0;
     } finally {
@@ -281,16 +286,19 @@ final class TableExport implements CompiledStatement {
     }
   }
 
-  private List<WrittenFile> copyFiles(String stagingLocation, CancellationToken cancellation) {
+  private List<WrittenFile> copyFiles(OpenTarget open, CancellationToken cancellation) {
     StagingFileCopier copies =
-        new StagingFileCopier(hdfs, stagingLocation, context.access().queryId());
+        new StagingFileCopier(hdfs, open.location(), context.access().queryId());
     List<List<DataFile>> files = scope.snapshot().files(table, partitions);
     for (int i = 0; i < partitions.size(); i++) {
       for (DataFile file : files.get(i)) {
         copies.add(file, partitions.get(i).name(), -1);
       }
     }
-    return copies.copyAll(cancellation);
+    open.checkRoomFor(copies.totals());
+    List<WrittenFile> copied = copies.copyAll(cancellation);
+    open.countFiles(new SinkReport(copied, List.of()));
+    return copied;
   }
 
   private ExportedTable exportMetadata() {

@@ -42,7 +42,7 @@ public record TableExportStatements(
         .requiresNoRowFilterOrMask()
         .handleInScope(
             (scope, source, export) ->
-                new TableExport(catalog, commits.formats(), hdfs, rewriter, scope, source, export));
+                new TableExport(catalog, runner, hdfs, rewriter, scope, source, export));
     section
         .on(
             ImportTable.class,

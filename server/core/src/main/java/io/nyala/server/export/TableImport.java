@@ -6,6 +6,7 @@ import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.write.CommitPoint;
+import io.nyala.server.write.OpenTarget;
 import io.nyala.server.write.WriteRunner;
 import io.nyala.server.write.WriteRunner.Attempt;
 import io.nyala.server.write.WriteRunner.TargetFill;
@@ -132,8 +133,17 @@ final class TableImport {
     return statementWithImportLock(
         name,
         cancellation -> {
-          boolean unused =
-              cancellation.runUndoableChange(() -> editorFor(name).createTable(definition, false));
+          runner
+              .limits()
+              .adopt(
+                  context,
+                  name,
+                  () -> definition.location().stream().toList(),
+                  () -> {
+                    boolean unused =
+                        cancellation.runUndoableChange(
+                            () -> editorFor(name).createTable(definition, false));
+                  });
           boolean succeeded = false;
           try {
             TableSnapshot table =
@@ -177,7 +187,7 @@ final class TableImport {
               partitions.addAll(requireEmptyTargetPartitions(table));
               rewriteQuery.ifPresentOrElse(
                   query -> query.fill(open, partitions.size(), cancellation),
-                  () -> open.add(copyFiles(table, open.location(), cancellation), List.of()));
+                  () -> open.add(copyFiles(table, open, cancellation), List.of()));
               return 0;
             });
     CommitPoint commitPoint = new CommitPoint();
@@ -250,16 +260,17 @@ final class TableImport {
   }
 
   private SinkReport copyFiles(
-      TableSnapshot table, String stagingLocation, CancellationToken cancellation) {
+      TableSnapshot table, OpenTarget open, CancellationToken cancellation) {
     StagingFileCopier copies =
         new StagingFileCopier(
             hdfs.asUser(context.hdfsUser(table.name())),
-            stagingLocation,
+            open.location(),
             context.access().queryId());
     for (int i = 0; i < source.partitions().size(); i++) {
       String name = PartitionNames.canonicalName(table, source.partitions().get(i));
       source.files(i).forEach(file -> copies.add(file, name, source.rowCountOf(file)));
     }
+    open.checkRoomFor(copies.totals());
     return new SinkReport(copies.copyAll(cancellation), List.of());
   }
 

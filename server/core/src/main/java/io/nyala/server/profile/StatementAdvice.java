@@ -102,6 +102,21 @@ final class StatementAdvice {
                   "Select fewer columns, filter rows before they are joined or sorted, or process"
                       + " the data in parts, such as one month at a time.",
                   "");
+          case STORAGE_LIMIT ->
+              adviceWithoutNode(
+                  code.name(),
+                  "The statement would have exceeded the storage limit of a tenant.",
+                  "Nothing was written. Drop tables or partitions, expire Iceberg snapshots, or merge"
+                      + " small files. Only a platform administrator can raise the limit.",
+                  "");
+          case FILE_SYSTEM_QUOTA ->
+              adviceWithoutNode(
+                  code.name(),
+                  "The statement exceeded a quota of HDFS.",
+                  "The quota is set on a directory that the statement writes, and hdfs dfs -count -q"
+                      + " shows it. HDFS counts all replicas, and a whole block for each open file."
+                      + " Delete data there, or ask an administrator of HDFS to raise the quota.",
+                  "");
           case TIMED_OUT ->
               adviceWithoutNode(
                   code.name(),

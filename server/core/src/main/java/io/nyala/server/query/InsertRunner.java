@@ -15,6 +15,7 @@ import io.nyala.server.query.correction.QueryPlanning;
 import io.nyala.server.query.execution.QueryRunner;
 import io.nyala.server.query.execution.QueryRunner.RunReport;
 import io.nyala.server.query.execution.SharedAdmission;
+import io.nyala.server.query.execution.WriteProgressConsumer;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
@@ -56,7 +57,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -135,8 +135,14 @@ record InsertRunner(
               .withMissingTags(() -> InheritedTags.missingTags(write.target(), write.source()));
       fills.add(new TargetFill(target, open -> fill(open, write, 0, cancellation)));
     }
+    Optional<TableName> createdName =
+        first
+            .analysis()
+            .destination()
+            .filter(Analysis.CreateTable.class::isInstance)
+            .map(create -> ((Analysis.CreateTable) create).name());
     List<OpenTarget> committed =
-        writeRunner.run(fills, new Attempt(first.scope(), cancellation, commitPoint));
+        writeRunner.run(fills, new Attempt(first.scope(), cancellation, commitPoint, createdName));
     Map<TableName, FileMerges.CommittedWrite> tables = new LinkedHashMap<>();
     for (OpenTarget open : committed) {
       TableSnapshot table = open.target().table();
@@ -213,13 +219,7 @@ record InsertRunner(
             open.beforeQuery(check);
             LineageCapture.reportWrite(source.analysis(), planned.plan(), source.listener());
           }
-          return run(
-              planned,
-              readPlan,
-              source,
-              runners,
-              cancellation,
-              open.write()::deleteUnlessCommitted);
+          return run(planned, readPlan, source, runners, cancellation, Optional.of(open));
         };
     SinkReport report =
         open.write().publishesBeforeCommit()
@@ -253,15 +253,10 @@ record InsertRunner(
         new ReadPlan(Map.of(scan.nodeId(), splits.splits()), Map.of(scan.nodeId(), splits));
     ReadSummary.logScans(planned, Set.of(), readPlan, source.listener());
     LineageCapture.reportWrite(source.analysis(), planned.plan(), source.listener());
-    copy.output()
-        .accept(
-            run(
-                planned,
-                readPlan,
-                source,
-                Runners.of(queryRunner),
-                cancellation,
-                open.write()::deleteUnlessCommitted));
+    SinkReport report =
+        run(planned, readPlan, source, Runners.of(queryRunner), cancellation, Optional.of(open));
+    open.countFiles(report);
+    copy.output().accept(report);
   }
 
   /**
@@ -348,14 +343,14 @@ record InsertRunner(
   SinkReport run(
       PlannedQuery planned, ReadPlan readPlan, WriteSource source, CancellationToken cancellation) {
     LineageCapture.reportWrite(source.analysis(), planned.plan(), source.listener());
-    return run(planned, readPlan, source, Runners.of(queryRunner), cancellation, unused -> {});
+    return run(planned, readPlan, source, Runners.of(queryRunner), cancellation, Optional.empty());
   }
 
   /**
    * Runs a plan whose final operators (sinks) write files, and returns the sinks' report, which
    * lists the written files.
    *
-   * @param onFailure receives the report of the sinks that had finished when the plan failed
+   * @param target follows the size of the files, and deletes them if the plan fails
    */
   private SinkReport run(
       PlannedQuery planned,
@@ -363,7 +358,7 @@ record InsertRunner(
       WriteSource source,
       Runners runners,
       CancellationToken cancellation,
-      Consumer<SinkReport> onFailure) {
+      Optional<OpenTarget> target) {
     PlanWithVisibility disclosedPlan =
         new PlanWithVisibility(
             planned,
@@ -384,12 +379,14 @@ record InsertRunner(
                       .withHiddenNodes(
                           ReadSummary.hiddenPlanNodeIds(
                               planned, source.analysis().grantedAccess())),
-                  batch -> copyEncodedReportsTo(batch, rows),
+                  new WriteProgressConsumer(
+                      batch -> copyEncodedReportsTo(batch, rows),
+                      files -> target.ifPresent(open -> open.checkRoomFor(files))),
                   source.listener(),
                   cancellation);
       source.listener().log(report.summary());
     } catch (RuntimeException e) {
-      onFailure.accept(SinkReportCodec.decode(rows));
+      target.ifPresent(open -> open.write().deleteUnlessCommitted(SinkReportCodec.decode(rows)));
       throw e;
     }
     return SinkReportCodec.decode(rows);

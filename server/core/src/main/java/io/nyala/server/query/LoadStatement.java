@@ -43,6 +43,7 @@ import io.nyala.storage.metastore.model.ReadAffectingParameters;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.table.TableFormats;
+import io.nyala.storage.write.FileTotals;
 import io.nyala.storage.write.WriteProtocol;
 import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
@@ -316,6 +317,9 @@ final class LoadStatement {
             target,
             open -> {
               open.addPrivilegeCheck(privilegeCheck());
+              if (statement.local()) {
+                open.checkRoomFor(FileTotals.of(sourceListing.files(), SourceFile::bytes));
+              }
               List<String> staged =
                   statement.local()
                       ? sourceFiles.copyInto(open.location(), sourceListing.files(), cancellation)

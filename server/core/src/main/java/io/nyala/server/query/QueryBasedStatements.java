@@ -122,7 +122,12 @@ final class QueryBasedStatements {
     this.catalogStatements = catalogStatements;
     this.runner = runner;
     this.plans = plans;
-    this.writeRunner = new WriteRunner(commits.formats(), editors.tableEditor(), remoteAccess);
+    this.writeRunner =
+        new WriteRunner(
+            commits.formats(),
+            editors.tableEditor(),
+            remoteAccess,
+            catalogStatements.changeCompiler().storageLimits());
     this.insertRunner = new InsertRunner(writeRunner, fileMerges, plans, runner, clock);
     this.writes = new WriteStatements(planner, catalog, writeRunner, insertRunner);
     this.statisticsStatements =

@@ -70,7 +70,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -284,13 +284,25 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     AtomicInteger replans = new AtomicInteger();
     long earlierChange = session.latestTableChange();
     Set<TableName> targets = ConcurrentHashMap.newKeySet();
+    Map<String, Runnable> afterRemovals = new ConcurrentHashMap<>();
+    BiConsumer<AccessAction, TableName> onChange =
+        (action, table) -> {
+          targets.add(table);
+          if (action != AccessAction.UPDATE) {
+            afterRemovals.computeIfAbsent(
+                table.database(),
+                unused ->
+                    catalogStatements
+                        .changeCompiler()
+                        .storageLimits()
+                        .afterRemoval(session, table));
+          }
+        };
     CompiledStatement statement;
     try {
       statement =
           ReplannedStatement.compile(
-              () ->
-                  compiler.apply(
-                      newScope(session, queryId, text, snapshot, listener, targets::add)),
+              () -> compiler.apply(newScope(session, queryId, text, snapshot, listener, onChange)),
               () -> {
                 latestSnapshot.get().invalidateCachedTables();
                 latestSnapshot.get().endReadTransaction();
@@ -307,7 +319,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                                 text,
                                 newSnapshot,
                                 listener,
-                                targets::add)))
+                                onChange)))
                     : Optional.empty();
               },
               properties ->
@@ -332,7 +344,10 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     }
     return new ScopedStatement(
         statement,
-        () -> latestSnapshot.get().endReadTransaction(),
+        () -> {
+          latestSnapshot.get().endReadTransaction();
+          afterRemovals.values().forEach(Runnable::run);
+        },
         error ->
             planner.redactError(
                 error,
@@ -377,7 +392,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       String text,
       QuerySnapshot snapshot,
       ExecutionListener listener) {
-    return newScope(session, queryId, text, snapshot, listener, table -> {});
+    return newScope(session, queryId, text, snapshot, listener, (action, table) -> {});
   }
 
   /**
@@ -392,7 +407,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       String text,
       QuerySnapshot snapshot,
       ExecutionListener listener,
-      Consumer<TableName> onChange) {
+      BiConsumer<AccessAction, TableName> onChange) {
     CostMeter meter = CostMeter.current();
     if (meter.reach().hasTenant()) {
       String words = StatementRecording.REDACTED.textToRecord(text);
@@ -413,7 +428,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                     session.temporaryTables()::belongsToSession),
                 (action, table) -> {
                   if (CHANGE_ACTIONS.contains(action)) {
-                    onChange.accept(table);
+                    onChange.accept(action, table);
                   }
                   if (session.temporaryTables().belongsToSession(table)) {
                     meter.reach().addTemporaryTable();

@@ -3,6 +3,8 @@ package io.nyala.server.write;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WriteSpec;
+import io.nyala.spi.source.WrittenFile;
+import io.nyala.storage.write.FileTotals;
 import io.nyala.storage.write.TableWrite;
 import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
@@ -18,15 +20,23 @@ public final class OpenTarget {
   private final TableWrite write;
   private final int index;
   private final Runnable beforePublishing;
+  private final StorageLimits.Meter meter;
   private final List<Runnable> privilegeChecks = new ArrayList<>();
   private TableWrite.Rows rows = new TableWrite.Rows(0, Map.of(), List.of());
+  private FileTotals written = FileTotals.ZERO;
 
   /**
    * Opens the target with the given position in {@code write}.
    *
    * @param beforePublishing runs before the tasks start, if they may make rows visible
    */
-  public OpenTarget(WriteTarget target, TableWrite write, int index, Runnable beforePublishing) {
+  public OpenTarget(
+      WriteTarget target,
+      TableWrite write,
+      int index,
+      Runnable beforePublishing,
+      StorageLimits.Meter meter) {
+    this.meter = meter;
     this.target = target;
     this.write = write;
     this.index = index;
@@ -72,8 +82,33 @@ public final class OpenTarget {
   public long add(SinkReport report, List<ScanSpec> scans) {
     write.deleteUnlessCommitted(report);
     recheckPrivileges();
+    countFiles(report);
     rows = write.add(index, report, scans);
     return rows.count();
+  }
+
+  /** Counts files toward the storage limit that reach the commit without {@link #add}. */
+  public void countFiles(SinkReport report) {
+    written = written.plus(FileTotals.of(report.files(), WrittenFile::bytes));
+  }
+
+  /** Throws if files that are being written, or are about to be, are far over the storage limit. */
+  public void checkRoomFor(FileTotals files) {
+    meter.checkProgress(this, written.plus(files));
+  }
+
+  /** Returns the files that have been added. */
+  public FileTotals written() {
+    return written;
+  }
+
+  /** See {@link TableWrite#replacedFiles}. */
+  public FileTotals replacedFiles(String hdfsUser) {
+    return write.replacedFiles(index, hdfsUser);
+  }
+
+  public FileTotals metadataFiles() {
+    return write.metadataFiles(index);
   }
 
   public TableWrite.Rows rows() {

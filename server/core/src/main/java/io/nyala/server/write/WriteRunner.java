@@ -5,6 +5,7 @@ import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.TableCapability;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -22,6 +23,7 @@ import io.nyala.storage.write.WriteProtocol.SeveralTargets;
 import io.nyala.storage.write.WriteTarget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -32,7 +34,7 @@ import java.util.function.ToLongFunction;
  * <ol>
  *   <li>The format of the targets begins the write, and gets the statement's write marks.
  *   <li>The statement fills each target.
- *   <li>The privileges are checked again.
+ *   <li>Room is reserved within the storage limits, and the privileges are checked again.
  *   <li>The commit point is passed, and the targets get their inherited tags.
  *   <li>The {@link ChangeGate} learns the row count, and the format commits.
  * </ol>
@@ -55,13 +57,19 @@ public final class WriteRunner {
   private final TableFormats formats;
   private final TableEditor editor;
   private final RemoteTableAccess remoteAccess;
+  private final StorageLimits limits;
   private final MemoryPool commitMemory =
       MemoryPool.root(
           "deleted rows of Iceberg tables",
           Runtime.getRuntime().maxMemory() / COMMIT_HEAP_DIVISOR,
           "Run OPTIMIZE TABLE first, or give the coordinator a larger heap");
 
-  public WriteRunner(TableFormats formats, TableEditor editor, RemoteTableAccess remoteAccess) {
+  public WriteRunner(
+      TableFormats formats,
+      TableEditor editor,
+      RemoteTableAccess remoteAccess,
+      StorageLimits limits) {
+    this.limits = limits;
     this.formats = formats;
     this.editor = editor;
     this.remoteAccess = remoteAccess;
@@ -74,9 +82,24 @@ public final class WriteRunner {
    */
   public record TargetFill(WriteTarget target, ToLongFunction<OpenTarget> filler) {}
 
-  /** One execution of a statement that writes. */
+  /**
+   * One execution of a statement that writes.
+   *
+   * @param createdName see {@link StorageLimits#meter}
+   */
   public record Attempt(
-      StatementScope scope, CancellationToken cancellation, CommitPoint commitPoint) {}
+      StatementScope scope,
+      CancellationToken cancellation,
+      CommitPoint commitPoint,
+      Optional<TableName> createdName) {
+    public Attempt(StatementScope scope, CancellationToken cancellation, CommitPoint commitPoint) {
+      this(scope, cancellation, commitPoint, Optional.empty());
+    }
+  }
+
+  public StorageLimits limits() {
+    return limits;
+  }
 
   public WriteProtocol protocolOf(TableSnapshot table) {
     return formats.of(table).writes();
@@ -110,6 +133,7 @@ public final class WriteRunner {
     boolean isAtomic = protocol.severalTargets() == SeveralTargets.ATOMIC;
     List<TableWrite> writes = new ArrayList<>();
     List<OpenTarget> opened = new ArrayList<>();
+    StorageLimits.Meter meter = limits.meter(attempt.scope().context(), attempt.createdName());
     try {
       long rows = 0;
       for (int i = 0; i < targets.size(); i++) {
@@ -124,9 +148,11 @@ public final class WriteRunner {
         }
         opened.add(
             new OpenTarget(
-                target, write, isAtomic ? i : 0, () -> startPublishing(target, attempt)));
+                target, write, isAtomic ? i : 0, () -> startPublishing(target, attempt), meter));
+        meter.add(opened.get(i));
         rows += fills.get(i).filler().applyAsLong(opened.get(i));
       }
+      meter.reserve();
       prepare(writes, opened, attempt);
       if (!protocol.isOptimistic()) {
         attempt.commitPoint().markPassed();
@@ -135,10 +161,11 @@ public final class WriteRunner {
           .filter(open -> !open.write().commitsTags() && !open.write().publishesBeforeCommit())
           .forEach(open -> addTags(open.target(), attempt));
       ChangeGate.current().setRowCountOfNextCommit(rows);
-      commit(writes, targets, attempt.commitPoint());
+      meter.commit(() -> commit(writes, targets, attempt.commitPoint()));
       return opened;
     } finally {
       writes.forEach(TableWrite::close);
+      meter.close();
     }
   }
 

@@ -41,6 +41,7 @@ public final class WebException extends RuntimeException {
     int status =
         switch (error.code()) {
           case TABLE_NOT_FOUND, DATABASE_NOT_FOUND -> HttpStatus.NOT_FOUND_404;
+          case STORAGE_LIMIT, FILE_SYSTEM_QUOTA -> HttpStatus.CONFLICT_409;
           case POLICY_UNAVAILABLE -> HttpStatus.SERVICE_UNAVAILABLE_503;
           default ->
               switch (error.code().kind()) {

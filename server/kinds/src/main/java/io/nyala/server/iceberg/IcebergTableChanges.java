@@ -83,19 +83,29 @@ record IcebergTableChanges(
     if (metastore.externalCatalogs().containsDatabase(target.database())) {
       return CatalogStatementFactory.cancellableAction(
           cancellation ->
-              restTables.rename(
-                  createIcebergCaller(context, table.name(), cancellation),
-                  table.name(),
+              metastoreChanges.renameWithinLimit(
+                  context,
+                  table,
                   target,
-                  tags));
+                  () ->
+                      restTables.rename(
+                          createIcebergCaller(context, table.name(), cancellation),
+                          table.name(),
+                          target,
+                          tags)));
     }
     return metastoreChanges.withExclusiveLock(
         context,
         table,
         () -> {
           editor.addColumnTags(table.name(), context.user(), tags);
-          editor.renameWithoutMovingDirectory(
-              table.name(), target, context.user(), Optional.empty());
+          metastoreChanges.renameWithinLimit(
+              context,
+              table,
+              target,
+              () ->
+                  editor.renameWithoutMovingDirectory(
+                      table.name(), target, context.user(), Optional.empty()));
         },
         target);
   }

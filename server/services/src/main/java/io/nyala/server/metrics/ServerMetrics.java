@@ -2,6 +2,7 @@ package io.nyala.server.metrics;
 
 import io.nyala.engine.coordinator.QueryCoordinator;
 import io.nyala.server.lineage.LineageQueue;
+import io.nyala.server.usage.TenantStorage;
 import io.nyala.server.watch.StatementWatch;
 import io.nyala.server.watch.WatchedStatement;
 import io.nyala.server.workload.pool.ActivePools;
@@ -110,6 +111,10 @@ public final class ServerMetrics {
       LongSupplier sessions, Supplier<Map<String, Integer>> connections) {
     registerGauge("nyala_sessions", "Open sessions.", sessions);
     registerGauge("nyala_connections", "Open connections of clients.", "port", connections);
+  }
+
+  public void registerStorageGauges(TenantStorage storage) {
+    new StorageMetrics(storage, registry).register();
   }
 
   /** Declares a metric whose value can rise and fall. */

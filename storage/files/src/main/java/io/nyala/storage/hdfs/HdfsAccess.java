@@ -634,10 +634,13 @@ public final class HdfsAccess {
    * "Cannot", followed by {@code action} and the path, for example "Cannot delete /data/f".
    */
   public static NyalaException storageError(String action, Path path, IOException cause) {
-    return new NyalaException(
-        ErrorCode.STORAGE_ERROR,
-        "Cannot " + action + " " + path + ": " + firstLineOfMessage(cause),
-        cause);
+    return QuotaErrors.explain(cause)
+        .orElseGet(
+            () ->
+                new NyalaException(
+                    ErrorCode.STORAGE_ERROR,
+                    "Cannot " + action + " " + path + ": " + firstLineOfMessage(cause),
+                    cause));
   }
 
   /**

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.security.PrivilegedExceptionAction;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.CommonConfigurationKeysPublic;
+import org.apache.hadoop.fs.ContentSummary;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileStatus;
@@ -164,6 +165,11 @@ final class UserFileSystem extends FilterFileSystem {
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
     return runAsUser(() -> fs.getFileStatus(path));
+  }
+
+  @Override
+  public ContentSummary getContentSummary(Path path) throws IOException {
+    return runAsUser(() -> fs.getContentSummary(path));
   }
 
   @Override

@@ -193,6 +193,11 @@ public final class RcFileWriter implements FileWriter {
   }
 
   @Override
+  public long writtenBytes() {
+    return file.getPos();
+  }
+
+  @Override
   public long finish() throws IOException {
     flush();
     out.releaseCodec();

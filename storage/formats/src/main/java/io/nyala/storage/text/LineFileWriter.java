@@ -75,6 +75,11 @@ abstract class LineFileWriter implements FileWriter {
   }
 
   @Override
+  public final long writtenBytes() {
+    return lineOutput.writtenBytes();
+  }
+
+  @Override
   public final long finish() throws IOException {
     return lineOutput.finish();
   }

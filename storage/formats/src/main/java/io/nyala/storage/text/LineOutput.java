@@ -68,6 +68,10 @@ abstract class LineOutput {
     return true;
   }
 
+  final long writtenBytes() {
+    return file.getPos();
+  }
+
   /** Completes the file and returns its length. */
   long finish() throws IOException {
     writeFillerLines(needsFillerFooter() ? footerLineCount : 0);

@@ -10,6 +10,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.filesystem.FileSystemKind;
 import io.nyala.storage.hdfs.Locations;
+import io.nyala.storage.hdfs.QuotaErrors;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.MetastoreObjects;
@@ -327,7 +328,8 @@ public final class IcebergCatalog {
       }
     }
     LOG.warn("Cannot change the Iceberg table {}", table, failure);
-    return ClockErrorRetries.explain(table, failure)
+    return QuotaErrors.explain(failure)
+        .or(() -> ClockErrorRetries.explain(table, failure))
         .orElseGet(
             () ->
                 new NyalaException(

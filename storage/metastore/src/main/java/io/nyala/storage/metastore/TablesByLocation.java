@@ -8,7 +8,9 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.location.LocationIndex;
 import io.nyala.storage.metastore.location.TableLocation;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -194,6 +196,20 @@ public final class TablesByLocation {
       }
     }
     return outside;
+  }
+
+  /** Returns the directories of the tables of some databases, in a new map. */
+  public Map<TableName, String> tableLocationsIn(Set<String> databases) {
+    Map<TableName, String> found = new HashMap<>();
+    index
+        .find(location -> true)
+        .forEach(
+            (name, location) -> {
+              if (databases.contains(name.database())) {
+                found.put(name, location.fileSystem() + location.path());
+              }
+            });
+    return found;
   }
 
   private List<TableLocation> aliasesOf(String location) {

@@ -339,8 +339,8 @@ public final class CommitSteps {
 
   /**
    * Returns whether a step after the commit decision can never succeed, so that the write must be
-   * undone. A failure is permanent if new files are missing, or if HDFS does not let the user
-   * perform the step.
+   * undone. A failure is permanent if new files are missing, if a quota is exceeded, or if HDFS
+   * does not let the user perform the step.
    *
    * <p>A failure is not permanent if HDFS refuses to let this coordinator impersonate the user.
    * HDFS may allow the impersonation for a coordinator on another host.
@@ -349,7 +349,8 @@ public final class CommitSteps {
     return isUndoable(record)
         && (failure.code() == ErrorCode.ACCESS_DENIED
             ? !HdfsAccess.isImpersonationRefused(failure)
-            : failure.getCause() instanceof NoSuchFileException);
+            : failure.code() == ErrorCode.FILE_SYSTEM_QUOTA
+                || failure.getCause() instanceof NoSuchFileException);
   }
 
   /**

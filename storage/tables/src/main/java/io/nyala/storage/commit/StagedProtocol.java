@@ -1,16 +1,21 @@
 package io.nyala.storage.commit;
 
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SinkReport;
 import io.nyala.spi.source.WriteSpec;
+import io.nyala.spi.source.WrittenFile;
 import io.nyala.storage.commit.WriteTransaction.TargetOutput;
 import io.nyala.storage.marks.WriteMarks;
+import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.snapshot.TemporaryNames;
+import io.nyala.storage.write.FileTotals;
 import io.nyala.storage.write.TableWrite;
 import io.nyala.storage.write.WriteProtocol;
 import io.nyala.storage.write.WriteTarget;
@@ -19,6 +24,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The part of the write contract that plain and transactional tables share. Both kinds stage files
@@ -115,6 +123,51 @@ public abstract class StagedProtocol implements WriteProtocol {
               report, staticPartitionName(index), targets.get(index).mode() == Mode.OVERWRITE_ALL));
       WriteTransaction.Result result = staged.count(index, report.files());
       return new Rows(result.rows(), result.rowsByPartition(), report.files());
+    }
+
+    @Override
+    public FileTotals replacedFiles(int index, String hdfsUser) {
+      TableSnapshot table = targets.get(index).table();
+      catalog.invalidate(table); // The statement's own snapshot is older than its lock.
+      QuerySnapshot current = catalog.openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
+      try {
+        Predicate<String> isReplaced = replacedPartitions(index);
+        List<PartitionSnapshot> partitions =
+            table.isPartitioned()
+                ? current.partitionsWhere(table, partition -> isReplaced.test(partition.name()))
+                : List.of(ChangePlanner.asSinglePartition(table));
+        return FileTotals.of(
+            current.files(table, partitions).stream().flatMap(List::stream).toList(),
+            DataFile::length);
+      } finally {
+        current.endReadTransaction();
+      }
+    }
+
+    private Predicate<String> replacedPartitions(int index) {
+      String leading = staticPartitionName(index);
+      if (index >= outputs.size() || outputs.get(index).overwritesWholeTable()) {
+        return name -> leading.isEmpty() || (name + "/").startsWith(leading + "/");
+      }
+      Set<String> written =
+          outputs.get(index).report().files().stream()
+              .map(WrittenFile::partitionName)
+              .collect(Collectors.toSet());
+      return name -> name.equals(leading) || written.contains(name);
+    }
+
+    /** Each new directory of a table with row changes gets a file of one byte with its version. */
+    @Override
+    public FileTotals metadataFiles(int index) {
+      if (index >= outputs.size() || !targets.get(index).table().has(TableCapability.ROW_CHANGES)) {
+        return FileTotals.ZERO;
+      }
+      long directories =
+          outputs.get(index).report().files().stream()
+              .map(WrittenFile::partitionName)
+              .distinct()
+              .count();
+      return new FileTotals(directories, directories);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.sink.HdfsBatchSinkFactory;
+import io.nyala.storage.write.FileTotals;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,6 +78,10 @@ public final class StagingFileCopier {
                 bucket,
                 rows,
                 file.length())));
+  }
+
+  public FileTotals totals() {
+    return FileTotals.of(copies, copy -> copy.target().bytes());
   }
 
   /**

@@ -15,6 +15,7 @@ import io.nyala.storage.config.WriteConfig;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.QuotaErrors;
 import io.nyala.storage.statistics.PerPartitionStatisticsGatherer;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -80,6 +81,8 @@ final class StagingSink implements BatchSink {
 
   private final Object lock = new Object();
   private final AtomicLong cpuNanos = new AtomicLong();
+  private final AtomicLong writtenBytes = new AtomicLong();
+  private final AtomicLong fileCount = new AtomicLong();
   private volatile boolean isSortedByPartition;
 
   // The following fields are guarded by lock. I/O threads hold the lock while they write.
@@ -153,6 +156,16 @@ final class StagingSink implements BatchSink {
   @Override
   public long cpuNanos() {
     return cpuNanos.get();
+  }
+
+  @Override
+  public long writtenBytes() {
+    return writtenBytes.get();
+  }
+
+  @Override
+  public long fileCount() {
+    return fileCount.get();
   }
 
   @Override
@@ -272,10 +285,16 @@ final class StagingSink implements BatchSink {
       throw e;
     } catch (Exception | Error e) {
       LOG.warn("Writing {} failed", writeSpec.table(), RedactedFailure.of(e));
-      throw new NyalaException(
-          ErrorCode.INTERNAL_ERROR,
-          "Writing " + writeSpec.table() + " failed: " + HdfsAccess.firstLineOfMessage(e),
-          e);
+      throw QuotaErrors.explain(e)
+          .orElseGet(
+              () ->
+                  new NyalaException(
+                      ErrorCode.INTERNAL_ERROR,
+                      "Writing "
+                          + writeSpec.table()
+                          + " failed: "
+                          + HdfsAccess.firstLineOfMessage(e),
+                      e));
     }
   }
 
@@ -297,7 +316,9 @@ final class StagingSink implements BatchSink {
       OpenFile file = getOrOpenFile(group.getKey());
       ColumnView[] written = layout.columnsToWrite(file.slot(), columns);
       RowsForFile rows = group.getValue();
+      long bytesBefore = file.writer().writtenBytes();
       file.writer().write(written, rows.rowNumbers(), rows.count());
+      writtenBytes.addAndGet(file.writer().writtenBytes() - bytesBefore);
       if (writeSpec.statistics().gathersColumnStatistics()) {
         statisticsGatherers.add(file.partition(), written, rows.rowNumbers(), rows.count());
       }
@@ -325,6 +346,7 @@ final class StagingSink implements BatchSink {
     Path path = layout.newFilePath(stagingDirectory, partitions.get(partition), fileName);
     context.faults().reach("storage.sink.open", context.cancellation());
     hasCreatedFiles = true;
+    fileCount.incrementAndGet();
     file =
         new OpenFile(
             fileKey,
@@ -372,7 +394,9 @@ final class StagingSink implements BatchSink {
         file.writer(),
         file.writer().bufferBytes(),
         () -> {
+          long bytesBefore = file.writer().writtenBytes();
           long bytes = file.writer().finish();
+          writtenBytes.addAndGet(bytes - bytesBefore);
           layout.onFileCompleted(file.writer());
           return new WrittenFile(
               file.path().toString(),
@@ -419,7 +443,9 @@ final class StagingSink implements BatchSink {
         memory.setReservedBytes(usedBytes);
         return;
       }
+      long bytesBefore = largest.writer().writtenBytes();
       largest.writer().flush();
+      writtenBytes.addAndGet(largest.writer().writtenBytes() - bytesBefore);
       if (largest.writer().bufferBytes() >= largestBytes - largestBytes / 8) {
         if (openFiles.size() <= 1 || layout.hasOneFilePerSlot()) {
           memory.setReservedBytes(usedBytes - largestBytes + largest.writer().bufferBytes());

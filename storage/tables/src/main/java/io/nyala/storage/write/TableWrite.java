@@ -97,6 +97,19 @@ public interface TableWrite extends AutoCloseable {
    */
   Rows add(int target, SinkReport report, List<ScanSpec> scans);
 
+  /**
+   * Returns the files whose rows an overwrite replaces. Before {@link #add}, returns the most that
+   * it can replace. Blocks.
+   */
+  default FileTotals replacedFiles(int target, String hdfsUser) {
+    return FileTotals.ZERO;
+  }
+
+  /** Estimates the files that the commit adds by itself, after {@link #add}. */
+  default FileTotals metadataFiles(int target) {
+    return FileTotals.ZERO;
+  }
+
   /** Returns the rows that still have to be copied, after {@link #add}. */
   default Optional<RowCopy> rowCopy() {
     return Optional.empty();

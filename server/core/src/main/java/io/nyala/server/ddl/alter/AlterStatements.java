@@ -135,7 +135,8 @@ public final class AlterStatements {
         new PartitionMoves(
             catalog, editors.tableEditor(), editors.directoryMoves(), hdfs, changeCompiler);
     this.compactionRequests = new CompactionRequests(hdfs, compactionWorkers);
-    this.truncateStatement = new TruncateStatement(catalog, formats);
+    this.truncateStatement =
+        new TruncateStatement(catalog, formats, changeCompiler.storageLimits());
   }
 
   public void addTo(StatementRegistry table, ExpressionChecks expressions, FileMerges merges) {

@@ -89,11 +89,17 @@ public final class TableRename {
         lockId -> {
           directoryMoves.requireMovable(table);
           editor.addColumnTags(table.name(), context.user(), tags);
-          if (isImpersonated || needsDirectoryMoveByNyala(table)) {
-            directoryMovingRename.rename(context, table.name(), target, lockId);
-          } else {
-            editor.rename(table.name(), target, context.user());
-          }
+          changeCompiler.renameWithinLimit(
+              context,
+              table,
+              target,
+              () -> {
+                if (isImpersonated || needsDirectoryMoveByNyala(table)) {
+                  directoryMovingRename.rename(context, table.name(), target, lockId);
+                } else {
+                  editor.rename(table.name(), target, context.user());
+                }
+              });
         },
         target);
   }

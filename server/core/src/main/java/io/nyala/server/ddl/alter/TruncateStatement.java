@@ -7,6 +7,7 @@ import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.write.StorageLimits;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.PartitionId;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -27,7 +28,7 @@ import java.util.function.Predicate;
  * none. Readers therefore see either all rows or none. A coordinator crash leaves no partial
  * result.
  */
-record TruncateStatement(Catalog catalog, TableFormats formats) {
+record TruncateStatement(Catalog catalog, TableFormats formats, StorageLimits storageLimits) {
 
   /** Checks what TRUNCATE requires of tables of all kinds. */
   static void requireTruncatable(
@@ -76,6 +77,7 @@ record TruncateStatement(Catalog catalog, TableFormats formats) {
                     .toList());
           } finally {
             currentSnapshot.endReadTransaction();
+            storageLimits.afterRemoval(context.session(), table.name()).run();
           }
         });
   }

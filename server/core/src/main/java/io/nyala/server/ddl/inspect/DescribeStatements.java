@@ -12,6 +12,7 @@ import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.write.StorageLimits;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.Materialization;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -58,6 +60,7 @@ final class DescribeStatements {
   private final ConstraintStore constraintStore;
   private final StatisticsStore statisticsStore;
   private final TableFormats formats;
+  private final StorageLimits storageLimits;
 
   /**
    * Creates the compiler of DESCRIBE statements.
@@ -70,7 +73,9 @@ final class DescribeStatements {
       ConstraintStore constraintStore,
       StatisticsStore statisticsStore,
       TableFormats formats,
+      StorageLimits storageLimits,
       String managedWarehouseDirectory) {
+    this.storageLimits = storageLimits;
     this.formats = formats;
     this.constraintStore = constraintStore;
     this.statisticsStore = statisticsStore;
@@ -402,6 +407,11 @@ final class DescribeStatements {
         rows -> {
           DatabaseInfo info =
               metastore.database(name).orElseThrow(() -> StatementContext.databaseNotFound(name));
+          Map<String, String> parameters =
+              new LinkedHashMap<>(PropertySecrets.ofSite().hideIn(info.parameters()));
+          if (statement.extended()) {
+            parameters.putAll(storageLimits.describe(context, name));
+          }
           String[] row = {
             info.name(),
             info.comment(),
@@ -411,9 +421,7 @@ final class DescribeStatements {
             info.ownerType(),
             info.connector(),
             info.remoteName(),
-            info.parameters().isEmpty()
-                ? ""
-                : PropertySecrets.ofSite().hideIn(info.parameters()).toString()
+            parameters.isEmpty() ? "" : parameters.toString()
           };
           rows.add(java.util.Arrays.copyOf(row, columns));
         });

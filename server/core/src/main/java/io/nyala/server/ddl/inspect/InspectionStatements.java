@@ -31,6 +31,7 @@ import io.nyala.server.ddl.function.FunctionStatements;
 import io.nyala.server.health.HdfsStatements;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
+import io.nyala.server.write.StorageLimits;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
@@ -61,7 +62,8 @@ public final class InspectionStatements {
       CommitServices commits,
       HdfsAccess hdfs,
       CompactionWorkers compactionWorkers,
-      FunctionStatements functions) {
+      FunctionStatements functions,
+      StorageLimits storageLimits) {
     this.showStatements = new ShowStatements(catalog.metastore(), constraints);
     this.describeStatements =
         new DescribeStatements(
@@ -69,6 +71,7 @@ public final class InspectionStatements {
             constraints,
             catalog.statistics(),
             commits.formats(),
+            storageLimits,
             hdfs.configuration().get("hive.metastore.warehouse.dir", ""));
     this.showTableExtended = new ShowTableExtended(catalog.metastore(), hdfs);
     this.clusterActivity = new ClusterActivityStatements(commits.locks()::list);

@@ -72,14 +72,22 @@ public record PartitionMoves(
     return changeCompiler.withExclusiveLock(
         context,
         table,
-        () -> {
-          tableEditor.addColumnTags(table.name(), context.user(), missingTags);
-          if (keys.isEmpty()) {
-            tableEditor.setLocation(table.name(), context.user(), location);
-          } else {
-            tableEditor.setPartitionLocation(table.name(), context.user(), partition, location);
-          }
-        });
+        () ->
+            changeCompiler
+                .storageLimits()
+                .adopt(
+                    context,
+                    table.name(),
+                    () -> List.of(location),
+                    () -> {
+                      tableEditor.addColumnTags(table.name(), context.user(), missingTags);
+                      if (keys.isEmpty()) {
+                        tableEditor.setLocation(table.name(), context.user(), location);
+                      } else {
+                        tableEditor.setPartitionLocation(
+                            table.name(), context.user(), partition, location);
+                      }
+                    }));
   }
 
   public CompiledStatement compileRenamePartition(
@@ -235,7 +243,16 @@ public record PartitionMoves(
           }
           catalog.metastore().tablesByLocation().requireOutsideExternalCatalogs(target);
           tableEditor.addColumnTags(target.name(), context.user(), missingTags);
-          tableEditor.exchangePartitions(sourceName, target.name(), values);
+          changeCompiler
+              .storageLimits()
+              .adopt(
+                  context,
+                  target.name(),
+                  () ->
+                      context.snapshot().partitionsWhere(source, isExchanged).stream()
+                          .map(PartitionSnapshot::location)
+                          .toList(),
+                  () -> tableEditor.exchangePartitions(sourceName, target.name(), values));
         },
         target.name());
   }

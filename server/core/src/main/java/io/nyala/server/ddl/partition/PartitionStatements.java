@@ -158,9 +158,16 @@ public final class PartitionStatements {
           directoryMoves.requireNoPendingMove(table.name());
           missingTagsPerLocation.forEach(
               each -> tableEditor.addColumnTags(table.name(), context.user(), each));
-          catalogEditor
-              .asUser(context.hdfsUser(table.name()))
-              .addPartitions(currentTable, added, statement.ifNotExists());
+          changeCompiler
+              .storageLimits()
+              .adopt(
+                  context,
+                  table.name(),
+                  () -> added.stream().flatMap(each -> each.location().stream()).toList(),
+                  () ->
+                      catalogEditor
+                          .asUser(context.hdfsUser(table.name()))
+                          .addPartitions(currentTable, added, statement.ifNotExists()));
         });
   }
 

@@ -243,7 +243,7 @@ public final class TableStatements {
       boolean ifNotExists,
       List<Constraint> constraints) {
     TableName name = table.name();
-    return CatalogStatementFactory.action(
+    Runnable store =
         () -> {
           if (!editorFor(context, name).createTable(table, ifNotExists)) {
             return;
@@ -260,7 +260,12 @@ public final class TableStatements {
                   .undo(name, table.location().isPresent());
             }
           }
-        });
+        };
+    return CatalogStatementFactory.action(
+        () ->
+            changeCompiler
+                .storageLimits()
+                .adopt(context, name, () -> table.location().stream().toList(), store));
   }
 
   /** Registers a fully created temporary table with its session. Does nothing for other tables. */

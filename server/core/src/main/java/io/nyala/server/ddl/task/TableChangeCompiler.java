@@ -6,6 +6,7 @@ import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.write.StorageLimits;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -20,6 +21,8 @@ import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
 import io.nyala.storage.table.TableFormats;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,12 +49,35 @@ public final class TableChangeCompiler {
   private final TableFormats formats;
   private final MetastoreLocks locks;
   private final MetastoreTransactions transactions;
+  private final StorageLimits storageLimits;
 
-  public TableChangeCompiler(Catalog catalog, CommitServices commits) {
+  public TableChangeCompiler(Catalog catalog, CommitServices commits, StorageLimits storageLimits) {
+    this.storageLimits = storageLimits;
     this.catalog = catalog;
     this.formats = commits.formats();
     this.locks = commits.locks();
     this.transactions = commits.metastoreTransactions();
+  }
+
+  public StorageLimits storageLimits() {
+    return storageLimits;
+  }
+
+  /** Runs a rename, if the table's files fit within the storage limit of its new database. */
+  public void renameWithinLimit(
+      StatementContext context, TableSnapshot table, TableName target, Runnable rename) {
+    storageLimits.adopt(context, target, () -> directoriesOf(context, table), rename);
+  }
+
+  private static List<String> directoriesOf(StatementContext context, TableSnapshot table) {
+    List<String> directories = new ArrayList<>();
+    if (table.has(FILES) && !table.isView()) {
+      directories.add(table.location());
+      if (table.has(HIVE_PARTITIONS)) {
+        context.snapshot().partitions(table).forEach(each -> directories.add(each.location()));
+      }
+    }
+    return directories;
   }
 
   /**

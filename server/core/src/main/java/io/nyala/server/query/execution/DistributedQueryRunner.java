@@ -23,6 +23,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.spi.workload.PoolShare;
+import io.nyala.storage.write.FileTotals;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -135,7 +136,13 @@ public final class DistributedQueryRunner implements QueryRunner {
           execution,
           supervisor,
           batch -> runProfile.deliver(batch, consumer),
-          () -> listener.progress(progressRedaction.redact(execution.progress(), "RUNNING")));
+          () -> {
+            listener.progress(progressRedaction.redact(execution.progress(), "RUNNING"));
+            if (consumer instanceof WriteProgressConsumer write
+                && !execution.results().whenReadable().isDone()) {
+              write.onProgress().accept(writtenFiles(execution));
+            }
+          });
     } catch (NyalaException e) {
       throw RedactedErrors.redactFileError(options.hiddenNodes(), plan.constants().queryId(), e);
     } finally {
@@ -163,6 +170,12 @@ public final class DistributedQueryRunner implements QueryRunner {
    */
   private int nextPreliminaryAttempt() {
     return ATTEMPTS_PER_RUN * (1 + Math.floorMod(preliminaryRuns.getAndIncrement(), 1_000_000));
+  }
+
+  private static FileTotals writtenFiles(QueryExecution execution) {
+    return execution.taskCounters().stream()
+        .map(task -> new FileTotals(task.writtenBytes(), task.writtenFiles()))
+        .reduce(FileTotals.ZERO, FileTotals::plus);
   }
 
   private static void reportWaitForQuerySlot(QueryExecution execution, ExecutionListener listener) {

@@ -234,6 +234,8 @@ final class IngestHandler extends Handler.Abstract {
     int status =
         switch (error.code()) {
           case TABLE_NOT_FOUND, DATABASE_NOT_FOUND -> HttpStatus.NOT_FOUND_404;
+          // Not 507, because senders such as Vector retry nearly all statuses from 500 on.
+          case STORAGE_LIMIT, FILE_SYSTEM_QUOTA -> HttpStatus.CONFLICT_409;
           case POLICY_UNAVAILABLE,
               INVALID_DECISION,
               CANCELED,

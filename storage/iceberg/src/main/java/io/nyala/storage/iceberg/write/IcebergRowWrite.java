@@ -9,6 +9,7 @@ import io.nyala.storage.iceberg.ScannedFile;
 import io.nyala.storage.iceberg.table.IcebergStates;
 import io.nyala.storage.marks.WriteMarks;
 import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.write.FileTotals;
 import io.nyala.storage.write.TableWrite;
 import io.nyala.storage.write.WriteTarget;
 import java.util.List;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * append, an overwrite, {@link RowChanges} or a {@link FileRewrite}.
  */
 final class IcebergRowWrite implements TableWrite {
+  /** A commit writes at least a manifest, a list of manifests and a metadata file. */
+  private static final FileTotals METADATA_OF_COMMIT = new FileTotals(16 << 10, 3);
+
   private final IcebergTableWrite write;
   private final WriteTarget target;
   private final QuerySnapshot snapshot;
@@ -31,6 +35,8 @@ final class IcebergRowWrite implements TableWrite {
 
   /** The changes of an UPDATE, DELETE or MERGE whose query has run; otherwise null. */
   private @Nullable RowChanges changes;
+
+  private boolean isFilled;
 
   IcebergRowWrite(
       IcebergTableWrite write,
@@ -78,11 +84,24 @@ final class IcebergRowWrite implements TableWrite {
 
   @Override
   public Rows add(int index, SinkReport report, List<ScanSpec> scans) {
+    isFilled = true;
     if (!target.changesRows()) {
       return new Rows(write.addFiles(report), Map.of(), List.of());
     }
     changes = write.collectRowChanges(report, scans, RowChangeKind.of(target));
     return new Rows(changes.changedRowCount(), Map.of(), List.of());
+  }
+
+  @Override
+  public FileTotals replacedFiles(int index, String hdfsUser) {
+    return write.replacedFiles(target.staticPartition(), isFilled);
+  }
+
+  @Override
+  public FileTotals metadataFiles(int index) {
+    return write.newDataFiles().isEmpty() && (changes == null || changes.changedRowCount() == 0)
+        ? FileTotals.ZERO
+        : METADATA_OF_COMMIT;
   }
 
   @Override

@@ -15,7 +15,10 @@ import io.nyala.storage.iceberg.IcebergSnapshot;
 import io.nyala.storage.iceberg.IcebergValues;
 import io.nyala.storage.iceberg.files.WriteReport;
 import io.nyala.storage.marks.WriteMarks;
+import io.nyala.storage.write.FileTotals;
 import io.nyala.storage.write.WriteProtocol;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.OverwriteFiles;
 import org.apache.iceberg.PartitionField;
@@ -43,8 +47,10 @@ import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.expressions.Expression;
 import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.util.SnapshotUtil;
+import org.apache.iceberg.util.StructLikeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -206,6 +212,40 @@ final class IcebergTableWrite {
               .conflictDetectionFilter(replacedRows)
               .validateNoConflictingData()
               .validateNoConflictingDeletes();
+        });
+  }
+
+  /**
+   * Returns the data files that {@link #commitOverwrite} removes from the current snapshot.
+   *
+   * @param hasAllFiles false if more new files may come, which can be in any partition
+   */
+  FileTotals replacedFiles(List<Literal> staticPartition, boolean hasAllFiles) {
+    if (readSnapshot == null || readSnapshotId().isEmpty()) {
+      return FileTotals.ZERO;
+    }
+    boolean isDynamic = partitionSpec.isPartitioned() && staticPartition.isEmpty();
+    StructLikeSet written = StructLikeSet.create(partitionSpec.partitionType());
+    newDataFiles.forEach(file -> written.add(file.partition()));
+    return callTranslatingErrors(
+        () -> {
+          FileTotals sum = FileTotals.ZERO;
+          try (CloseableIterable<FileScanTask> tasks =
+              table
+                  .newScan()
+                  .useSnapshot(readSnapshotId().getAsLong())
+                  .filter(isDynamic ? Expressions.alwaysTrue() : partitionFilter(staticPartition))
+                  .planWith(services.tables().manifestExecutor())
+                  .planFiles()) {
+            for (FileScanTask task : tasks) {
+              if (!isDynamic || !hasAllFiles || written.contains(task.file().partition())) {
+                sum = sum.plus(new FileTotals(task.file().fileSizeInBytes(), 1));
+              }
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return sum;
         });
   }
 

@@ -4,6 +4,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.QuotaErrors;
 import org.apache.hadoop.hive.metastore.api.AlreadyExistsException;
 import org.apache.hadoop.hive.metastore.api.InvalidInputException;
 import org.apache.hadoop.hive.metastore.api.InvalidObjectException;
@@ -44,7 +45,8 @@ final class MetastoreErrors {
       return ddlError(ErrorCode.DDL_FAILED, e.getClass().getSimpleName(), e);
     }
     if (e instanceof MetaException) {
-      return ddlError(ErrorCode.METASTORE_ERROR, "MetaException", e);
+      return QuotaErrors.explain(e)
+          .orElseGet(() -> ddlError(ErrorCode.METASTORE_ERROR, "MetaException", e));
     }
     return new NyalaException(
         ErrorCode.METASTORE_ERROR,
