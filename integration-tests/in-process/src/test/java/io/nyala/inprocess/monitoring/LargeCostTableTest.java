@@ -57,6 +57,12 @@ final class LargeCostTableTest {
                   "auditor", "select sum(namenode_calls) from sys.costs where category = 'user'"))
           .isEqualTo("[[47]]");
       assertThat(server.ask(ADMIN, twoLongColumns).error()).contains("exceed the limit");
+      for (String days :
+          List.of("day < date_sub(current_date, 9)", "day between '2025-01-01' and '2025-01-31'")) {
+        assertThat(server.rows(ADMIN, twoLongColumns + " and " + days)).isEqualTo("[]");
+      }
+      assertThat(server.rows("ann", twoLongColumns + " and day >= date '2025-01-01'"))
+          .isEqualTo("[[ann, 7]]");
     }
   }
 }

@@ -31,6 +31,7 @@ import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.statement.RunningQueries;
 import io.nyala.server.system.SystemFormat;
 import io.nyala.server.testing.LocalMetastore;
 import io.nyala.server.thrift.TestEndpoint;
@@ -129,6 +130,7 @@ public final class LocalServer implements AutoCloseable {
   private final Supplier<CoordinatorStorage> secondStorage;
   private StorageLimits storageLimits = StorageLimits.NONE;
   private volatile FaultPoints executorFaults = FaultPoints.NONE;
+  private volatile Optional<RunningQueries> runningQueries = Optional.empty();
   private AccessStatements accessStatements = new AccessStatements(null);
   private volatile Function<UserIdentity, Set<String>> tenantMembership = user -> Set.of();
   private final Tenants tenants = new Tenants(user -> tenantMembership.apply(user));
@@ -390,9 +392,9 @@ public final class LocalServer implements AutoCloseable {
             userFunctions,
             accessStatements,
             storageLimits,
-            () -> {
-              throw new UnsupportedOperationException("nothing to kill");
-            });
+            () ->
+                runningQueries.orElseThrow(
+                    () -> new UnsupportedOperationException("nothing to kill")));
     IcebergStatements.register(
         storage.catalog(),
         storage.editors(),
@@ -423,6 +425,11 @@ public final class LocalServer implements AutoCloseable {
   /** Runs an action when the coordinator next passes a fault point. */
   public void atFaultPoint(String name, Runnable action) {
     faults.put(name, action);
+  }
+
+  /** Sets the queries that KILL QUERY finds. */
+  public void useRunningQueries(RunningQueries queries) {
+    runningQueries = Optional.of(queries);
   }
 
   /** Lets later compilers run GRANT, REVOKE and the statements about roles. */

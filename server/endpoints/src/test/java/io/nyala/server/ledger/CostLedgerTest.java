@@ -280,4 +280,23 @@ class CostLedgerTest {
       assertThat(web.get("hue", "/api/ui/costs").statusCode()).isEqualTo(403);
     }
   }
+
+  @Test
+  void downloadHasOneMonthAndKeepsNamesAsText() throws Exception {
+    now = Instant.parse("2026-03-31T23:00:00Z");
+    first.charge("=1+\"x\",y", 1);
+    now = now.plus(Duration.ofHours(2));
+    first.charge("bob", 10);
+    try (TestWebServer web =
+        new TestWebServer(new CostRoutes(first.ledger, TestWebServer.ACCESS)::addTo)) {
+      assertThat(web.get("hue", "/api/ui/costs.csv?month=2026-03").body().lines().skip(1))
+          .containsExactly(
+              "2026-03,user,\"user =1+\"\"x\"\",y\",\"'=1+\"\"x\"\",y\",0,0.000,0.000000,0,0,1,0,0.000,");
+      assertThat(web.get("alice", "/api/ui/costs.csv?month=2026-04").body()).doesNotContain("bob");
+      assertThat(web.get("hue", "/api/ui/costs?month=2026-04").body())
+          .contains("bob", "[\"2026-04\",\"2026-03\"]")
+          .doesNotContain("=1");
+      assertThat(web.get("hue", "/api/ui/costs.csv?month=2026-13").statusCode()).isEqualTo(400);
+    }
+  }
 }

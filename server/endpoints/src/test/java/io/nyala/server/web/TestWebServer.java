@@ -10,7 +10,9 @@ import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.SpnegoAcceptor;
 import io.nyala.security.kerberos.SpnegoToken;
 import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.http.QueryReadCheck;
 import io.nyala.server.http.StatusServer;
+import io.nyala.server.operation.OperationService;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.server.web.BrowserLogins.LoginServices;
 import io.nyala.spi.config.SiteConfiguration;
@@ -56,7 +58,32 @@ public final class TestWebServer implements AutoCloseable {
 
   /** Starts a server whose administrators follow from the given rules. */
   public TestWebServer(MonitoringAccess access, Consumer<WebRoutes> addRoutes) throws IOException {
-    this(access, addRoutes, Optional.empty(), Duration.ofHours(8), Clock.systemUTC());
+    this(
+        access,
+        addRoutes,
+        Optional.empty(),
+        Duration.ofHours(8),
+        Clock.systemUTC(),
+        Optional.empty());
+  }
+
+  /** The queries of the status API, and the check of their readers. */
+  private record StatusSource(OperationService operations, QueryReadCheck check) {}
+
+  /** Starts a server whose status API lists the given operations. */
+  public TestWebServer(
+      MonitoringAccess access,
+      Consumer<WebRoutes> addRoutes,
+      OperationService operations,
+      QueryReadCheck check)
+      throws IOException {
+    this(
+        access,
+        addRoutes,
+        Optional.empty(),
+        Duration.ofHours(8),
+        Clock.systemUTC(),
+        Optional.of(new StatusSource(operations, check)));
   }
 
   TestWebServer(
@@ -65,7 +92,7 @@ public final class TestWebServer implements AutoCloseable {
       Duration loginLifetime,
       InstantSource clock)
       throws IOException {
-    this(ACCESS, addRoutes, passwords, loginLifetime, clock);
+    this(ACCESS, addRoutes, passwords, loginLifetime, clock, Optional.empty());
   }
 
   private TestWebServer(
@@ -73,7 +100,8 @@ public final class TestWebServer implements AutoCloseable {
       Consumer<WebRoutes> addRoutes,
       Optional<HttpScheme> passwords,
       Duration loginLifetime,
-      InstantSource clock)
+      InstantSource clock,
+      Optional<StatusSource> status)
       throws IOException {
     LoginAudit audit = new LoginAudit(loginRecords::add, Clock.systemUTC());
     server =
@@ -85,8 +113,8 @@ public final class TestWebServer implements AutoCloseable {
                     "nyala.http.administrators", "hue")),
             new SpnegoAcceptor(kerberosLogin("HTTP/localhost")),
             PrincipalMapping.parse("DEFAULT", "NYALA.TEST"),
-            endpoint.operations,
-            (user, address, readsProfile) -> List.of(),
+            status.map(StatusSource::operations).orElse(endpoint.operations),
+            status.map(StatusSource::check).orElse((user, address, readsProfile) -> List.of()),
             () -> Map.of("name", "coordinator"),
             audit);
     WebRoutes routes = new WebRoutes();

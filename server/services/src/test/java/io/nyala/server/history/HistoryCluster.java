@@ -9,6 +9,7 @@ import io.nyala.server.watch.QueryIds;
 import io.nyala.server.watch.StatementWatch;
 import io.nyala.server.watch.WatchedStatement;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.Tenants;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -41,6 +42,10 @@ final class HistoryCluster {
   static final Instant START = Instant.parse("2026-03-10T12:00:00Z");
 
   final TestAccessControl policies = new TestAccessControl();
+
+  /** Each user has the role of the same name. */
+  final Tenants tenants = new Tenants(user -> Set.of(user.user()));
+
   final ObservedFiles files = new ObservedFiles();
   final InMemoryRecords zooKeeper = new InMemoryRecords();
   HistoryConfig config = new HistoryConfig(Duration.ofDays(30), 1L << 30);
@@ -95,7 +100,9 @@ final class HistoryCluster {
         new QueryHistory(
             name,
             new QueryHistory.AccessRules(
-                new MonitoringAccess(policies, Set.of("hue"), entry -> {}), recording, entry -> {}),
+                new MonitoringAccess(policies, Set.of("hue"), entry -> {}, tenants),
+                recording,
+                entry -> {}),
             Optional.of(new QueryHistory.Stores(new HistoryDirectory(files, root), shared, config)),
             clock));
   }

@@ -57,6 +57,15 @@ final class HistoryFilesTest {
 
     assertThat(reader.as("ann").countByState(0)).containsEntry(StatementState.FAILED, 1L);
     assertThat(old.files.openedCount(".queries")).as("the index suffices").isZero();
+    assertThat(
+            reader
+                .as("ann")
+                .search(
+                    QuerySearch.latest(9).withOrder(QuerySearch.Order.CPU).withMinElapsed(1_500))
+                .queries())
+        .as("an index without maxima excludes nothing")
+        .extracting(QueryRecord::queryId)
+        .contains(queryId);
     assertThat(reader.as("ann").find(queryId))
         .contains(
             QueryRecord.builder(queryId, "ann", 1773043200250L)

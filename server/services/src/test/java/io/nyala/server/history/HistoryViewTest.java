@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.history.HistoryCluster.Begun;
 import io.nyala.server.history.HistoryCluster.Member;
+import io.nyala.server.history.QuerySearch.Order;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.tenant.Tenant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -248,5 +250,49 @@ final class HistoryViewTest {
     InMemoryQuery statement =
         InMemoryQuery.withoutProfile(QueryRecord.builder(id, user, 0).build());
     recorder.addEnded(statement, user, characters, false);
+  }
+
+  private void addEnded(String id, String tenant, long elapsedMillis, long cpuMillis) {
+    cluster.advance(Duration.ofMillis(1));
+    QueryRecord query =
+        QueryRecord.builder(id, "ann", cluster.now() - elapsedMillis)
+            .pool("sales")
+            .tenant(tenant)
+            .state(StatementState.FINISHED)
+            .endedAtMillis(cluster.now())
+            .usage(new QueryUsage(0, 0, 0, cpuMillis, 1_000 - cpuMillis, 0, 0, 0, 0, 0, 0))
+            .build();
+    TestHistories.add(member.history, query, Optional.empty());
+  }
+
+  private static List<String> idsOf(HistoryView view, QuerySearch search) {
+    return view.search(search).queries().stream().map(QueryRecord::queryId).toList();
+  }
+
+  @Test
+  void sortsTheWholePeriodByVisibleFiguresAndReadsFewFiles() throws IOException {
+    cluster.tenants.replace(List.of(Tenant.of("sales")));
+    addEnded("concealed", "", 5, 900);
+    addEnded("heavy", "sales", 10, 500);
+    addEnded("long", "sales", 9_000, 400);
+    for (int day = 0; day < 10; day++) {
+      member.tick();
+      cluster.advance(Duration.ofDays(1));
+      addEnded("day" + day, "sales", 20 + day, 100 + day);
+    }
+    member.storage().close();
+    Member reader = cluster.start("second");
+    QuerySearch two = QuerySearch.latest(2);
+
+    assertThat(idsOf(reader.as(ADMIN), two.withOrder(Order.CPU)))
+        .containsExactly("concealed", "heavy");
+    assertThat(cluster.files.openedCount(".queries")).isEqualTo(1);
+    HistoryView boss = reader.as("sales_administrators");
+    assertThat(idsOf(boss, two.withOrder(Order.CPU))).containsExactly("heavy", "long");
+    assertThat(idsOf(boss, ALL.withOrder(Order.CPU))).endsWith("day0", "concealed");
+    assertThat(idsOf(boss, two.withOrder(Order.MEMORY))).containsExactly("day0", "day1");
+    assertThat(idsOf(boss, two.withOrder(Order.DURATION))).containsExactly("long", "day9");
+    assertThat(idsOf(boss, ALL.withMinElapsed(29))).containsExactly("day9", "long");
+    assertThat(boss.countByState(0)).containsEntry(StatementState.FINISHED, 13L);
   }
 }

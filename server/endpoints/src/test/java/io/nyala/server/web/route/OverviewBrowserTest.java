@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.admin.Browser;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -148,6 +149,26 @@ final class OverviewBrowserTest {
         .isZero();
     showAs("hue", "#queries");
     assertFitsWindows("queries");
+  }
+
+  @Test
+  void queriesSortAndCostsAndAuditFitTheWindow() throws Exception {
+    showAs("hue", "#queries?sort=cpu&minSeconds=20");
+    browser.await(
+        ROW_COUNT + " === 2 && document.querySelector('tbody tr').innerText.includes('insert')");
+    awaitText("1 min 15 s");
+    show("#costs");
+    for (String text : List.of("23.3 GB-hours", "0.4 MB-seconds", "500 GB")) {
+      awaitText(text);
+    }
+    assertThat(browser.value("document.querySelector('a[download]').href").asText())
+        .containsPattern("costs.csv\\?month=\\d{4}-\\d\\d$");
+    assertFitsWindows("costs");
+    show("#costs?pool=batch&days=30");
+    assertThat(browser.text()).contains("etl").doesNotContain("reports");
+    show("#audit?tenant=sales");
+    assertThat(browser.text()).contains("Audit of sales", "denied", SampleCluster.HTML_STATEMENT);
+    assertFitsWindows("audit");
   }
 
   @Test

@@ -9,12 +9,19 @@ import io.nyala.engine.profile.ExecutorUsage;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.cost.CoordinatorCosts;
+import io.nyala.server.cost.LedgerAmount;
+import io.nyala.server.cost.LedgerKey.Category;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.history.QueryRecord;
+import io.nyala.server.history.QueryUsage;
 import io.nyala.server.history.QueryWait;
 import io.nyala.server.history.StatementState;
 import io.nyala.server.history.TestHistories;
+import io.nyala.server.ledger.CostLedger;
+import io.nyala.server.ledger.LedgerConfig;
+import io.nyala.server.store.SharedFiles;
 import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.server.web.QueryProfileRoutes;
@@ -29,9 +36,13 @@ import io.nyala.server.workload.control.PoolStore;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.server.workload.pool.PoolDocumentReader;
 import io.nyala.server.workload.pool.TestPools;
+import io.nyala.spi.cost.Cost;
+import io.nyala.spi.cost.CostAccount;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.rpc.RpcAddress;
+import io.nyala.spi.tenant.StorageUsage;
+import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.workload.FairSlotQueue.PoolLoad;
 import io.nyala.storage.health.HdfsState;
 import io.nyala.storage.health.HdfsState.DataNodeState;
@@ -39,7 +50,11 @@ import io.nyala.storage.health.HdfsState.FileSystemTotals;
 import io.nyala.storage.health.HdfsState.JournalNodeState;
 import io.nyala.storage.health.HdfsState.NameNodeState;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,6 +123,7 @@ final class SampleCluster implements AutoCloseable {
     add(
         query("running", "etl", now - 40_000, "insert into t select 4711", StatementState.RUNNING)
             .pool("batch")
+            .usage(new QueryUsage(0, 0, 0, 75_000, 3L << 30, 0, 0, 0, 0, 0, 0))
             .progress(0.4));
     add(
         query("queued", "alice", now - 30_000, "select count(*) from t", StatementState.QUEUED)
@@ -154,6 +170,78 @@ final class SampleCluster implements AutoCloseable {
     new QueryListRoutes(history, statements, Clock.systemUTC()).addTo(routes);
     new QueryProfileRoutes(history, Clock.systemUTC()).addTo(routes);
     addPoolRoutes(routes);
+    addCostAndAuditRoutes(routes);
+  }
+
+  private void addCostAndAuditRoutes(WebRoutes routes) {
+    CoordinatorCosts costs = CoordinatorCosts.withoutStorage(Clock.systemUTC());
+    costs.tenants().replace(List.of(Tenant.of("batch")));
+    costs
+        .totals()
+        .add(
+            Category.USER,
+            new CostAccount("batch", "etl", false),
+            new LedgerAmount(
+                1_200, new Cost(4_000_000_000_000L, 9e13, 5L << 40, 3L << 30, 80_000, 900, 0)));
+    costs
+        .totals()
+        .add(
+            Category.USER,
+            new CostAccount("reports", LONG_NAME, false),
+            new LedgerAmount(2, new Cost(90_000_000, 356_400, 4_096, 0, 3, 2, 0)));
+    CostLedger ledger =
+        new CostLedger(
+            new LedgerConfig("costs", Duration.ofHours(1), 400), costs, new NoFiles(), List::of);
+    ledger.showStorageUsage(
+        new StorageUsage() {
+          @Override
+          public Optional<Sample> current(String tenant) {
+            return Optional.of(new Sample(Instant.now(), 500L << 30, 1));
+          }
+
+          @Override
+          public List<Sample> history(String tenant, Instant since) {
+            return current(tenant).stream().toList();
+          }
+        });
+    new CostRoutes(ledger, access).addTo(routes);
+    Map<String, Object> denial =
+        Map.of(
+            "time",
+            "2026-03-10 12:00:00.25",
+            "user",
+            "bob",
+            "access",
+            "SELECT",
+            "resource",
+            "sales/" + LONG_NAME,
+            "result",
+            0,
+            "reason",
+            "no policy matches",
+            "statement",
+            HTML_STATEMENT);
+    routes.addPost("/api/ui/audit", request -> Map.of("records", List.of(denial), "hasMore", true));
+  }
+
+  private static final class NoFiles implements SharedFiles {
+    @Override
+    public OutputStream create(String name) {
+      return OutputStream.nullOutputStream();
+    }
+
+    @Override
+    public InputStream open(String name) {
+      return InputStream.nullInputStream();
+    }
+
+    @Override
+    public void delete(String name) {}
+
+    @Override
+    public List<String> list() {
+      return List.of();
+    }
   }
 
   private void addPoolRoutes(WebRoutes routes) {
