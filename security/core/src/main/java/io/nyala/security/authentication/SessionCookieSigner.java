@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -23,6 +25,9 @@ public final class SessionCookieSigner {
   private final SecretKeySpec key;
   private final Duration lifetime;
   private final InstantSource clock;
+
+  /** The signed content of revoked cookies that have not expired yet. */
+  private final Set<String> revoked = ConcurrentHashMap.newKeySet();
 
   public SessionCookieSigner(Duration lifetime, InstantSource clock) {
     byte[] random = new byte[32];
@@ -81,11 +86,25 @@ public final class SessionCookieSigner {
         return Optional.empty();
       }
       int colon = content.indexOf(':');
-      boolean isUnexpired = clock.millis() < Long.parseLong(content.substring(0, colon));
-      return isUnexpired ? Optional.of(content.substring(colon + 1)) : Optional.empty();
+      return !isExpired(content) && !revoked.contains(content)
+          ? Optional.of(content.substring(colon + 1))
+          : Optional.empty();
     } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }
+  }
+
+  /** Invalidates a cookie and all copies of it. Ignores a cookie that is not valid. */
+  public void revoke(String cookie) {
+    if (verify(cookie).isPresent()) {
+      revoked.removeIf(this::isExpired);
+      revoked.add(
+          new String(decode(cookie.substring(0, cookie.indexOf('.'))), StandardCharsets.UTF_8));
+    }
+  }
+
+  private boolean isExpired(String content) {
+    return clock.millis() >= Long.parseLong(content.substring(0, content.indexOf(':')));
   }
 
   private byte[] computeMac(String content) {

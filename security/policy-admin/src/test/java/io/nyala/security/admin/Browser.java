@@ -237,6 +237,30 @@ public final class Browser implements AutoCloseable {
     }
   }
 
+  /** Presses Enter together with Ctrl, and with Shift if wanted. */
+  public void pressControlEnter(boolean withShift) throws Exception {
+    for (String type : List.of("rawKeyDown", "keyUp")) {
+      call(
+          "Input.dispatchKeyEvent",
+          Map.of(
+              "type",
+              type,
+              "key",
+              "Enter",
+              "windowsVirtualKeyCode",
+              13,
+              "modifiers",
+              withShift ? 10 : 2));
+    }
+  }
+
+  /** Saves all later downloads in a directory. */
+  public void saveDownloadsIn(Path directory) throws Exception {
+    call(
+        "Browser.setDownloadBehavior",
+        Map.of("behavior", "allow", "downloadPath", directory.toString()));
+  }
+
   /** Goes on with Tab until the element has the focus, as people without a mouse do. */
   public void tabTo(String selector) throws Exception {
     String there =

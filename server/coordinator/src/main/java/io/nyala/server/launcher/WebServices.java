@@ -12,8 +12,10 @@ import io.nyala.server.history.QueryHistory;
 import io.nyala.server.http.HttpKeys;
 import io.nyala.server.http.QueryReadCheck;
 import io.nyala.server.http.StatusServer;
+import io.nyala.server.metadata.MetadataService;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.query.QueryDriver;
+import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.web.BrowserLogins;
 import io.nyala.server.web.BrowserLogins.LoginServices;
 import io.nyala.server.web.WebHandler;
@@ -26,6 +28,8 @@ import io.nyala.server.web.route.ClusterRoutes;
 import io.nyala.server.web.route.QueryListRoutes;
 import io.nyala.server.web.route.TableRoutes;
 import io.nyala.server.web.route.WebStatements;
+import io.nyala.server.web.sql.SqlRoutes;
+import io.nyala.server.web.sql.SqlServices;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.process.SteadyClock;
 import io.nyala.spi.security.UserIdentity;
@@ -73,6 +77,18 @@ final class WebServices {
     new QueryListRoutes(history, statements, clock).addTo(routes);
     new TableRoutes(driver, new VisibleTables(storage.catalog()), statements, history, clock)
         .addTo(routes);
+  }
+
+  /** Adds the routes of the page that runs SQL. The caller must run the result periodically. */
+  Runnable addSqlPage(
+      SessionRegistry sessions, OperationService operations, MetadataService metadata) {
+    SqlRoutes sql =
+        new SqlRoutes(
+            new SqlServices(
+                sessions, operations, metadata, identities, loginAudit, Clock.systemUTC()),
+            configuration);
+    sql.addTo(routes);
+    return sql::closeAbandoned;
   }
 
   /** Adds the routes of the page that offers the JDBC driver and the settings of client tools. */

@@ -305,6 +305,11 @@ public final class MetadataService {
     }
   }
 
+  /** Returns the sorted names of the built-in functions. */
+  public List<String> functionNames() {
+    return functionNames;
+  }
+
   public MetadataResult functions(@Nullable String pattern) {
     RowBatchBuilder rows = new RowBatchBuilder(MetadataResultSchemas.FUNCTIONS);
     MetadataPattern namePattern = MetadataPattern.ofFunctions(pattern);

@@ -31,6 +31,15 @@ public final class HttpKeys {
               + " statements, and can replay intercepted logins to other services that use the"
               + " Kerberos principal HTTP/host.");
 
+  public static final ConfigKey<String> SQL =
+      ConfigKey.choice(
+          "nyala.http.sql",
+          "secure",
+          List.of("secure", "any", "off"),
+          "Where users may run SQL and read sample rows in the web interface: secure (if the port uses"
+              + " TLS or is on a loopback address), any (also if rows and logins cross the network"
+              + " unencrypted) or off.");
+
   public static final ConfigKey<String> METRICS_TOKEN_FILE =
       ConfigKey.string(
           "nyala.http.metrics.token.file",
@@ -60,7 +69,13 @@ public final class HttpKeys {
 
   public static final List<ConfigKey<?>> KEYS =
       List.of(
-          PORT, ADMINISTRATORS, CLEARTEXT, METRICS_TOKEN_FILE, LOGIN_LIFETIME, BALANCER_ADDRESSES);
+          PORT,
+          ADMINISTRATORS,
+          CLEARTEXT,
+          SQL,
+          METRICS_TOKEN_FILE,
+          LOGIN_LIFETIME,
+          BALANCER_ADDRESSES);
 
   private HttpKeys() {}
 }

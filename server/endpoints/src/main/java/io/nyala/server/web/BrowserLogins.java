@@ -186,8 +186,11 @@ public final class BrowserLogins {
     }
   }
 
-  /** Tells the browser to delete the cookie of a password or link login. */
+  /** Invalidates the cookie of a password or link login, and tells the browser to delete it. */
   Map<String, Object> logOut(Request request, Response response) {
+    Request.getCookies(request).stream()
+        .filter(cookie -> cookie.getName().equals(cookieName(request)))
+        .forEach(cookie -> cookieSigner.revoke(cookie.getValue()));
     Response.addCookie(response, cookieBuilder(request, "").maxAge(0).build());
     return Map.of();
   }

@@ -1,5 +1,7 @@
 package io.nyala.server.web;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,11 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class StaticFiles {
   /**
-   * Tells the browser to accept scripts and styles from this server's files only. A script that a
-   * user hides in a statement or a table comment therefore cannot run.
+   * Tells the browser to accept scripts and styles from this server's files only, and the import
+   * map by its hash. A script that a user hides in a statement or a table comment therefore cannot
+   * run.
    */
   private static final String CONTENT_SECURITY_POLICY =
-      "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:;"
+      "default-src 'none'; script-src 'self' "
+          + LibraryModules.importMapSource()
+          + "; style-src 'self'; connect-src 'self'; img-src data:;"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
           + " require-trusted-types-for 'script'";
 
@@ -44,6 +49,11 @@ final class StaticFiles {
 
   /** Returns the file that a request path names; empty if there is no such file. */
   Optional<LoadedFile> find(String path) {
+    if (path.startsWith("/ui/lib/")) {
+      return Optional.ofNullable(
+          filesByName.computeIfAbsent(
+              path, key -> LibraryModules.resourceOf(key).map(StaticFiles::load).orElse(null)));
+    }
     Matcher matcher = FILE_PATH.matcher(path);
     if (!path.equals("/") && !matcher.matches()) {
       return Optional.empty();
@@ -58,10 +68,16 @@ final class StaticFiles {
         return null;
       }
       byte[] content = in.readAllBytes();
+      if (name.equals("index.html")) {
+        content =
+            new String(content, UTF_8)
+                .replace("{import map}", LibraryModules.importMap())
+                .getBytes(UTF_8);
+      }
       CRC32C checksum = new CRC32C();
       checksum.update(content);
       return new LoadedFile(
-          MEDIA_TYPES.get(name.substring(name.indexOf('.') + 1)) + ";charset=utf-8",
+          MEDIA_TYPES.get(name.substring(name.lastIndexOf('.') + 1)) + ";charset=utf-8",
           "\"" + content.length + "-" + Long.toHexString(checksum.getValue()) + "\"",
           ByteBuffer.wrap(content).asReadOnlyBuffer());
     } catch (IOException e) {

@@ -30,6 +30,10 @@ public final class WebException extends RuntimeException {
     return new WebException(HttpStatus.NOT_FOUND_404, message);
   }
 
+  public static WebException gone(String message) {
+    return new WebException(HttpStatus.GONE_410, message);
+  }
+
   public static WebException conflict(String message) {
     return new WebException(HttpStatus.CONFLICT_409, message);
   }

@@ -105,7 +105,7 @@ public final class WebHandler extends Handler.Abstract {
       String code = Optional.ofNullable(request.getHeaders().get(LOGIN_CODE_HEADER)).orElse("");
       return switch (path) {
         case LOGIN_PATH -> logins.logIn(request, response, code);
-        case LOGOUT_PATH -> logins.logOut(request, response);
+        case LOGOUT_PATH -> logOut(request, response);
         default -> logins.createLink(request, response);
       };
     }
@@ -130,6 +130,18 @@ public final class WebHandler extends Handler.Abstract {
                         route.pathParameters(),
                         queryParameters(request),
                         isGet(request) ? "" : readBody(request))));
+  }
+
+  private Object logOut(Request request, Response response) {
+    try {
+      if (logins.userFromCookie(request).isPresent()) {
+        routes.runLogoutActions(logins.authenticate(request, response));
+      }
+    } catch (WebException e) {
+      LOG.debug(
+          "the user who logs out is unknown, so the user's sessions stay until they expire", e);
+    }
+    return logins.logOut(request, response);
   }
 
   private static boolean isGet(Request request) {
@@ -206,6 +218,10 @@ public final class WebHandler extends Handler.Abstract {
   private static void send(Object answer, Response response, Callback callback) {
     if (answer instanceof FileDownload file) {
       sendFile(file, response, callback);
+      return;
+    }
+    if (answer instanceof StreamedDownload download) {
+      DownloadSender.send(download, response, callback);
       return;
     }
     String json = JsonText.of(answer);

@@ -2,12 +2,14 @@ package io.nyala.server.web;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nyala.spi.security.UserIdentity;
 import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
  * The table of the JSON routes on the coordinator's HTTP port. Paths below {@code /api/v1} are a
@@ -23,8 +25,8 @@ public final class WebRoutes {
     /**
      * Checks the user's rights, and returns the response.
      *
-     * @return a value that {@link io.nyala.server.http.JsonText} can write, or a {@link
-     *     FileDownload}
+     * @return a value that {@link io.nyala.server.http.JsonText} can write, a {@link FileDownload}
+     *     or a {@link StreamedDownload}
      * @throws WebException to answer with an error status
      */
     Object answer(WebRequest request);
@@ -36,6 +38,7 @@ public final class WebRoutes {
   private record Route(String method, List<String> pattern, RouteAction action) {}
 
   private final List<Route> routes = new CopyOnWriteArrayList<>();
+  private final List<Consumer<UserIdentity>> logoutActions = new CopyOnWriteArrayList<>();
 
   /**
    * Adds a route for GET. The action must have no side effects, because a page of another site can
@@ -51,6 +54,15 @@ public final class WebRoutes {
 
   public void addPut(String pattern, RouteAction action) {
     add("PUT", pattern, action);
+  }
+
+  /** Adds an action that ends what a user has left open. It runs when the user logs out. */
+  public void addLogoutAction(Consumer<UserIdentity> action) {
+    logoutActions.add(action);
+  }
+
+  void runLogoutActions(UserIdentity user) {
+    logoutActions.forEach(action -> action.accept(user));
   }
 
   private void add(String method, String pattern, RouteAction action) {

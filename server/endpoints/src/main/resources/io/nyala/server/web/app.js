@@ -3,10 +3,12 @@
 import {callApi, queryString} from './api.js';
 import {element, link, showMessage, withErrorMessage} from './dom.js';
 import {logInWithCode, loginPage} from './login.js';
+import {announceUser, onUserChangeElsewhere} from './tab-storage.js';
 
 /** The module of each page, and the link in the header that is marked while the page is shown. */
 const PAGES = new Map([
   ['overview', {module: './overview.js', menu: 'overview'}],
+  ['sql', {module: './sql.js', menu: 'sql'}],
   ['queries', {module: './queries.js', menu: 'queries'}],
   ['query', {module: './query.js', menu: 'queries'}],
   ['compare', {module: './compare.js', menu: 'queries'}],
@@ -82,6 +84,7 @@ function parseFragment() {
 function showUser() {
   const logOut = withErrorMessage(async () => {
     await callApi('POST', '/api/ui/logout');
+    announceUser(null);
     me = null;
     await show();
   });
@@ -103,7 +106,10 @@ async function followLoginLink(code) {
 }
 
 async function loadPage({path, name, parts, parameters}, signal) {
-  me ??= await callApi('GET', '/api/ui/me');
+  if (!me) {
+    me = await callApi('GET', '/api/ui/me');
+    announceUser(me.user);
+  }
   if (!PAGES.has(name)) {
     throw Object.assign(new Error(`This interface has no page "${name}".`), {status: 404});
   }
@@ -165,6 +171,10 @@ async function show() {
   document.body.dataset.page = shownPage; // Browser tests wait for this attribute.
 }
 
+onUserChangeElsewhere(() => {
+  me = null;
+  show();
+});
 addEventListener('hashchange', show);
 addEventListener('keydown', event => {
   const search = document.querySelector('input[type=search]');

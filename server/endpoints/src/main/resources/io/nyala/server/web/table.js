@@ -3,6 +3,7 @@
 import {callApi, queryString} from './api.js';
 import {badge, element, facts, numeric, quiet, section, table} from './dom.js';
 import {bytes, count, time} from './format.js';
+import {sampleSection} from './table-sample.js';
 import {kindText} from './tables.js';
 
 const quoteName = name => `\`${name.replaceAll('`', '``')}\``;
@@ -113,6 +114,7 @@ export async function show(page) {
     statisticsAdvice(description),
     definition?.query && section('Query', element('pre', {class: 'sql'}, definition.query)),
     columnSection(description.columns),
+    sampleSection(description, page.signal),
     element('div', {class: 'columns'}, size && healthSection(parameters), userSection(parameters, `${database}.${name}`)),
     partitions && partitionSection(partitions),
     definition && propertySection(definition.properties),

@@ -108,6 +108,17 @@ final class BrowserLoginsTest {
   }
 
   @Test
+  void logoutInvalidatesCopiesOfTheCookie() throws Exception {
+    String cookie = cookieOf(redeem(newCode("alice")));
+    now.updateAndGet(time -> time.plusMillis(1));
+    String otherLogin = cookieOf(redeem(newCode("alice")));
+    assertThat(post("/api/ui/logout", "Cookie", cookie).statusCode()).isEqualTo(200);
+    assertThat(currentUser(cookie).statusCode()).isEqualTo(401);
+    assertThat(currentUser(cookie + "=").statusCode()).isEqualTo(401);
+    assertThat(currentUser(otherLogin).statusCode()).isEqualTo(200);
+  }
+
+  @Test
   void aCookieCannotCreateALink() throws Exception {
     String linkCookie = cookieOf(redeem(newCode("hue")));
     String kerberosCookie = cookieOf(web.get("hue", "/api/ui/me"));

@@ -142,7 +142,7 @@ final class WebHandlerTest {
   @Test
   void staticFilesNeedNoLoginAndAreRevalidated() throws Exception {
     assertThat(anonymousGet("/").headers().firstValue("Content-Security-Policy").orElseThrow())
-        .contains("default-src 'none'", "script-src 'self';", "frame-ancestors 'none'")
+        .contains("default-src 'none'", "script-src 'self' 'sha256-", "frame-ancestors 'none'")
         .doesNotContain("unsafe");
     String tag = anonymousGet("/ui/app.js").headers().firstValue("ETag").orElseThrow();
     assertThat(web.sendWithHeaders("GET", "/ui/app.js", "", Map.of("If-None-Match", tag)))

@@ -1,0 +1,258 @@
+package io.nyala.inprocess.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.nyala.security.admin.Browser;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Uses the page SQL and the sample rows of a table in Chromium. With {@code
+ * -Dnyala.test.pictures=DIRECTORY}, the test also saves screenshots.
+ */
+@Timeout(240)
+final class SqlBrowserTest {
+  private static final String PICTURE_DIRECTORY = System.getProperty("nyala.test.pictures", "");
+  private static final String EDITOR = "document.querySelector('.editor').shadowRoot";
+  private static final String TEXT = EDITOR + ".querySelector('.cm-content')";
+
+  @TempDir private static Path directory;
+  private static SqlPageServer server;
+  private static Browser browser;
+
+  @BeforeAll
+  static void start() throws Exception {
+    assumeTrue(Browser.program().isPresent(), "Chromium is not installed");
+    server = new SqlPageServer(Files.createDirectory(directory.resolve("server")));
+    browser = new Browser(directory.resolve("profile"), Map.of());
+    browser.saveDownloadsIn(Files.createDirectory(directory.resolve("downloads")));
+    browser.open(server.web.url("/#sql"));
+    browser.await("document.body.dataset.page === 'login'");
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    if (browser != null) {
+      browser.close();
+      server.close();
+    }
+  }
+
+  @BeforeEach
+  void showThePageToAlice() throws Exception {
+    if (!browser.value("document.getElementById('user').innerText").asText().contains("alice")) {
+      logIn("alice");
+    }
+    show("#sql");
+  }
+
+  @AfterEach
+  void noScriptHasFailedOrBrokenThePolicy() {
+    assertThat(browser.complaints()).isEmpty();
+  }
+
+  private static void show(String fragment) throws Exception {
+    browser.value(
+        "history.replaceState(null, '', '%s'); dispatchEvent(new HashChangeEvent('hashchange'))"
+            .formatted(fragment));
+    browser.await("document.body.dataset.page");
+  }
+
+  private static void logIn(String user) throws Exception {
+    String url = server.web.loginUrl(user);
+    show(url.substring(url.indexOf('#')));
+  }
+
+  private static void reload() throws Exception {
+    browser.value("delete document.body.dataset.page; location.reload()");
+    browser.await("document.body.dataset.page === 'sql'");
+  }
+
+  /** Replaces the editor's text, and puts the cursor at the place of {@code |}, or at the end. */
+  private static void write(String text) throws Exception {
+    String plain = text.replace("|", "");
+    browser.value(
+        """
+        import('@codemirror/view').then(({EditorView}) => {
+          const view = EditorView.findFromDOM(%s);
+          view.focus();
+          view.dispatch({changes: {from: 0, to: view.state.doc.length, insert: %s}, selection: {anchor: %d}});
+        })"""
+            .formatted(
+                TEXT,
+                new TextNode(plain),
+                text.contains("|") ? text.indexOf('|') : plain.length()));
+  }
+
+  private static String awaitOutcome() throws Exception {
+    browser.await("document.getElementById('outcomes').ariaBusy === 'false'");
+    return browser.value("document.getElementById('outcomes').innerText").asText();
+  }
+
+  private static String run(String text, boolean runsAll) throws Exception {
+    write(text);
+    browser.pressControlEnter(runsAll);
+    return awaitOutcome();
+  }
+
+  private static void click(String selector) throws Exception {
+    browser.value("document.querySelector('%s').click()".formatted(selector));
+  }
+
+  private static void awaitText(String text) throws Exception {
+    browser.await("document.body.innerText.includes('" + text + "')");
+  }
+
+  private static void assertFitsWindows(String name) throws Exception {
+    for (int width : new int[] {390, 1300}) {
+      browser.resize(width, 950);
+      browser.value("new Promise(r => requestAnimationFrame(() => requestAnimationFrame(r)))");
+      if (!PICTURE_DIRECTORY.isEmpty()) {
+        browser.picture(Path.of(PICTURE_DIRECTORY, name + "-" + width + ".png"));
+      }
+      assertThat(browser.value("document.documentElement.scrollWidth").asInt())
+          .isLessThanOrEqualTo(width);
+    }
+  }
+
+  @Test
+  void scriptShowsRowsAndAChartAndSavesCsv() throws Exception {
+    String outcome =
+        run(
+            """
+            USE sales; -- a comment; with a semicolon
+            SELECT region, amount, card, 9007199254740993L AS big, map('k', array(id)) AS nested,
+              '<img src=x>;' AS markup
+            FROM orders ORDER BY id;""",
+            true);
+    assertThat(outcome)
+        .contains("3 rows", "decimal(9,2)", "120.50", "NULL", "xxxx", "9007199254740993")
+        .contains("{\"k\":[1]}", "<img src=x>;")
+        .doesNotContain("Hidden");
+    assertThat(browser.value("document.querySelector('.outcome a').hash").asText())
+        .startsWith("#query/");
+    assertFitsWindows("sql-rows");
+
+    browser.tabTo("[name=chart]");
+    browser.press("Enter");
+    browser.await("document.querySelectorAll('.chart rect').length === 2");
+    click("[name=download]");
+    awaitText("Downloaded the whole result: 3 rows");
+    assertThat(awaitSavedFile()).hasSize(4).last().asString().startsWith("\"West\",,\"xxxx\"");
+    assertFitsWindows("sql-chart");
+  }
+
+  private static List<String> awaitSavedFile() throws Exception {
+    while (true) {
+      try (Stream<Path> files = Files.list(directory.resolve("downloads"))) {
+        for (Path file : files.filter(one -> one.toString().endsWith(".csv")).toList()) {
+          if (Files.size(file) > 0) {
+            return Files.readAllLines(file);
+          }
+        }
+      }
+      LockSupport.parkNanos(20_000_000);
+    }
+  }
+
+  @Test
+  void cursorChoosesTheStatementAndAnErrorIsMarkedAndEndsTheScript() throws Exception {
+    server.compiled.clear();
+    run("SELECT 1;| SELECT 2;\nSELECT 3", false);
+    assertThat(run("SELECT 1;\n|\nSELECT 3", false)).contains("Nothing has run");
+    assertThat(server.compiled).containsExactly("SELECT 1");
+
+    String marked = EDITOR + ".querySelector('.error').innerText";
+    assertThat(run("-- first\n  SELECT id,\n     regoin FROM sales.orders;\nSELECT 4", true))
+        .contains("failed", "Line 3, column 6:", "1 later statement did not run");
+    assertThat(browser.value(marked).asText()).isEqualTo("regoin");
+    assertFitsWindows("sql-error");
+    run("SELECT 1; SELECT 2 FROM t WHERE x = ) AND y", false);
+    assertThat(browser.value(marked).asText()).isIn(")", "=", "x");
+  }
+
+  private static void assertCompletes(String text, String typed, String option) throws Exception {
+    write(text);
+    browser.type(typed);
+    browser.await(
+        "%s.querySelector('[aria-selected] .cm-completionLabel')?.innerText === '%s' && !%1$s.querySelector('.cm-tooltip-autocomplete-disabled')"
+            .formatted(EDITOR, option));
+  }
+
+  @Test
+  void completesKeywordsFunctionsAndNames() throws Exception {
+    assertCompletes("", "SEL", "SELECT");
+    assertCompletes("SELECT ", "subs", "substr");
+    assertCompletes("SELECT * FROM ", "sal", "sales");
+    assertCompletes("SELECT * FROM sales.", "or", "orders");
+    assertCompletes("SELECT | FROM sales.orders", "amo", "amount");
+    assertCompletes("SELECT | FROM sales.notes n, sales.orders o", "o.", "amount");
+    assertFitsWindows("sql-completion");
+    browser.press("Tab");
+    assertThat(browser.value(TEXT + ".innerText").asText()).startsWith("SELECT o.amount FROM");
+  }
+
+  @Test
+  void sessionAndDraftSurviveAReloadButNotALogoutOrAnotherUser() throws Exception {
+    run("SET hivevar:kept=42", false);
+    write(SqlPageServer.ENDLESS);
+    browser.pressControlEnter(false);
+    awaitText("compiling");
+    reload();
+    awaitText("compiling");
+    assertThat(browser.value(TEXT + ".innerText").asText()).contains("endless");
+    click("#cancel");
+    assertThat(awaitOutcome()).contains("cancelled");
+    assertThat(run("SELECT ${kept} + 1", false)).contains("43");
+
+    logIn("bob");
+    show("#sql");
+    assertThat(browser.value(TEXT + ".innerText").asText()).doesNotContain("kept");
+    assertThat(browser.text()).doesNotContain("43");
+    run("SELECT 'of bob'", false);
+    click("#user button");
+    browser.await("document.body.dataset.page === 'login'");
+    assertThat(browser.value("JSON.stringify(sessionStorage)").asText()).doesNotContain("bob");
+    assertThat(server.services.sessions().openSessions())
+        .noneMatch(session -> session.identity().user().equals("bob"));
+  }
+
+  @Test
+  void statementDoesNotRunIfItsSessionHasEnded() throws Exception {
+    run("USE sales", false);
+    server.services.sessions().openSessions().forEach(server.services.sessions()::close);
+    assertThat(run("SELECT current_database() AS db", false)).contains("The session has ended");
+    browser.pressControlEnter(false);
+    assertThat(awaitOutcome()).contains("1 row", "sales");
+  }
+
+  @Test
+  void pageOfATableReadsSampleRowsOnRequestAndLinksToAQuery() throws Exception {
+    write("SELECT 1 -- unfinished");
+    server.compiled.clear();
+    show("#table/sales/orders");
+    assertThat(server.compiled).isEmpty();
+    click("#show-sample");
+    awaitText("North");
+    assertThat(browser.text()).contains("xxxx").doesNotContain("Hidden", "4711");
+    assertFitsWindows("sql-sample");
+    click("a[href^=\"#sql?\"]");
+    browser.await(TEXT + ".innerText.includes('FROM `sales`.`orders`')");
+    assertThat(server.compiled).hasSize(1);
+    click("#run");
+    assertThat(awaitOutcome()).contains("3 rows");
+  }
+}

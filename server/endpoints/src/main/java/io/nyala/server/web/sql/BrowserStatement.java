@@ -1,0 +1,122 @@
+package io.nyala.server.web.sql;
+
+import io.nyala.server.operation.Operation;
+import io.nyala.server.operation.OperationState;
+import io.nyala.server.operation.StatementRequest;
+import io.nyala.server.session.Session;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * One statement of a tab. A result that fits into the operation's buffer is kept for a download. A
+ * query with a larger result is closed after the preview, so that it holds no slot of its pool
+ * while the user reads. Thread-safe.
+ */
+final class BrowserStatement implements BrowserWork {
+  private static final Duration RESULT_LIFETIME = Duration.ofMinutes(30);
+
+  /**
+   * @param isKept whether a download can read the result without running the statement again
+   */
+  record StatementAnswer(WorkStatus status, Optional<ResultPreview> result, boolean isKept) {}
+
+  private final SqlServices services;
+  private final Operation operation;
+  private final boolean mayHaveSideEffects;
+
+  private volatile Instant lastAskedAt;
+  private volatile boolean wasAbandoned;
+
+  /** Whether the operation was closed, or was passed to a download. */
+  private volatile boolean isReleased;
+
+  BrowserStatement(SqlServices services, Session session, StatementRequest request) {
+    this.services = services;
+    this.mayHaveSideEffects = request.mayHaveSideEffects(session);
+    this.lastAskedAt = services.clock().instant();
+    this.operation = services.operations().start(session, request);
+  }
+
+  boolean mayHaveSideEffects() {
+    return mayHaveSideEffects;
+  }
+
+  /** Waits briefly, so that a short statement needs only one request. */
+  void awaitRowsOrEnd(Duration timeout) {
+    operation.whenRowsOrEnd(timeout).join();
+  }
+
+  @Override
+  public synchronized StatementAnswer status() {
+    lastAskedAt = services.clock().instant();
+    OperationState state = operation.state();
+    Optional<NyalaException> failure =
+        operation.failure().map(error -> wasAbandoned ? BrowserWork.abandonedError() : error);
+    // Only a read may be stopped early. Any other statement runs to its end.
+    boolean stopsEarly =
+        state == OperationState.ROWS_READY
+            && !mayHaveSideEffects
+            && operation.whenFetchable(0).isDone();
+    boolean isFinished = state.isTerminal() || stopsEarly;
+    Optional<ResultPreview> result = Optional.empty();
+    if (isFinished && failure.isEmpty() && operation.schema().isPresent()) {
+      try {
+        result = Optional.of(preview(state));
+      } catch (NyalaException e) {
+        failure = Optional.of(e);
+      }
+    }
+    WorkStatus status = WorkStatus.of(operation, isFinished, failure, lastAskedAt.toEpochMilli());
+    if (stopsEarly) {
+      close();
+    }
+    return new StatementAnswer(status, result, result.isPresent() && !isReleased);
+  }
+
+  private ResultPreview preview(OperationState state) {
+    if (isReleased || state == OperationState.CLOSED) {
+      throw new NyalaException(
+          ErrorCode.INVALID_HANDLE, "The statement has finished, but its rows have expired.");
+    }
+    return ResultPreview.fetch(operation, services);
+  }
+
+  /** Passes the operation to the caller, who must close it; empty unless all rows are kept. */
+  synchronized Optional<Operation> takeResult() {
+    if (isReleased || operation.state() != OperationState.FINISHED || !operation.hasResultSet()) {
+      return Optional.empty();
+    }
+    isReleased = true;
+    return Optional.of(operation);
+  }
+
+  @Override
+  public boolean isRunning() {
+    return !operation.state().isTerminal();
+  }
+
+  @Override
+  public void cancel() {
+    services.operations().cancel(operation);
+  }
+
+  @Override
+  public synchronized void close() {
+    if (!isReleased) {
+      isReleased = true;
+      services.operations().closePermanently(operation);
+    }
+  }
+
+  @Override
+  public void closeIfAbandoned(Instant now) {
+    boolean isRunning = isRunning();
+    if (!isReleased && now.isAfter(lastAskedAt.plus(isRunning ? MAX_SILENCE : RESULT_LIFETIME))) {
+      wasAbandoned = isRunning;
+      close();
+    }
+  }
+}

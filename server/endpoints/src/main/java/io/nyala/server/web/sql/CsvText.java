@@ -1,0 +1,106 @@
+package io.nyala.server.web.sql;
+
+import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.server.operation.ResultPage;
+import io.nyala.server.statement.ResultSchema;
+import java.nio.ByteBuffer;
+
+/**
+ * Writes a result as CSV (RFC 4180) for spreadsheets. Everything but numbers is quoted, so NULL,
+ * which is an empty field, differs from the empty string. Text that a spreadsheet could read as a
+ * formula gets an apostrophe in front. Not thread-safe.
+ */
+final class CsvText {
+  /** Tells Excel that the file is in UTF-8. */
+  private static final int BYTE_ORDER_MARK = 0xFEFF;
+
+  private final BytesBuilder out = new BytesBuilder();
+  private final BytesBuilder value = new BytesBuilder();
+
+  /** Returns the lines of a page, valid until the next call. The first page includes the header. */
+  ByteBuffer linesOf(ResultPage page) {
+    ResultSchema schema = page.schema();
+    out.reset();
+    if (page.offset() == 0) {
+      appendHeader(schema);
+    }
+    for (ResultPage.Slice slice : page.slices()) {
+      ColumnText[] columns = ColumnText.of(schema, slice.batch());
+      boolean[] isNumeric = new boolean[columns.length];
+      for (int i = 0; i < columns.length; i++) {
+        isNumeric[i] = schema.columns().get(i).type().isNumeric();
+      }
+      for (int row = slice.from(); row < slice.to(); row++) {
+        appendRow(columns, isNumeric, row);
+      }
+    }
+    return ByteBuffer.wrap(out.array(), 0, out.size());
+  }
+
+  private void appendHeader(ResultSchema schema) {
+    out.appendCodePoint(BYTE_ORDER_MARK);
+    for (int i = 0; i < schema.columns().size(); i++) {
+      if (i > 0) {
+        out.append((byte) ',');
+      }
+      value.reset();
+      value.append(schema.columns().get(i).label());
+      appendValueAsText();
+    }
+    endLine();
+  }
+
+  private void appendRow(ColumnText[] columns, boolean[] isNumeric, int row) {
+    for (int i = 0; i < columns.length; i++) {
+      if (i > 0) {
+        out.append((byte) ',');
+      }
+      if (!columns[i].isNull(row)) {
+        columns[i].write(row, value);
+        if (isNumeric[i]) {
+          out.append(value.array(), 0, value.size());
+        } else {
+          appendValueAsText();
+        }
+      }
+    }
+    endLine();
+  }
+
+  private void endLine() {
+    out.append((byte) '\r');
+    out.append((byte) '\n');
+  }
+
+  private void appendValueAsText() {
+    out.append((byte) '"');
+    if (looksLikeFormula()) {
+      out.append((byte) '\'');
+    }
+    byte[] bytes = value.array();
+    for (int i = 0; i < value.size(); i++) {
+      if (bytes[i] == '"') {
+        out.append((byte) '"');
+      }
+      out.append(bytes[i]);
+    }
+    out.append((byte) '"');
+  }
+
+  /** Skips spaces and control characters, because spreadsheets may trim them. */
+  private boolean looksLikeFormula() {
+    byte[] bytes = value.array();
+    int i = 0;
+    while (i < value.size() && bytes[i] >= 0 && bytes[i] <= ' ') {
+      i++;
+    }
+    if (i == value.size()) {
+      return false;
+    }
+    int first = bytes[i];
+    if (i + 2 < value.size() && first == (byte) 0xEF && bytes[i + 1] == (byte) 0xBC) {
+      first = (bytes[i + 2] & 0x3F) + ' '; // the ASCII character of a full-width form
+    }
+    return first == '=' || first == '+' || first == '-' || first == '@';
+  }
+}
