@@ -14,8 +14,11 @@ import io.nyala.server.ingest.RowIngest;
 import io.nyala.server.ingest.rows.BatchBody;
 import io.nyala.server.ingest.rows.BatchFormat;
 import io.nyala.server.ingest.rows.PostedRowValidator;
+import io.nyala.server.statement.StatementContext;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.server.thrift.http.ThriftHttpServer;
+import io.nyala.server.write.OpenTarget;
+import io.nyala.server.write.StorageLimits;
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.config.SiteConfiguration;
@@ -92,9 +95,25 @@ final class PostedRowsTest {
     }
   }
 
+  /** Has no room for the table "crowded". */
+  private static final class FullTable implements StorageLimits, StorageLimits.Meter {
+    @Override
+    public Meter meter(StatementContext context, Optional<TableName> createdName) {
+      return this;
+    }
+
+    @Override
+    public void add(OpenTarget open) {
+      if (open.target().table().name().table().equals("crowded")) {
+        throw new NyalaException(ErrorCode.STORAGE_LIMIT, "No room");
+      }
+    }
+  }
+
   @BeforeAll
   static void start() throws Exception {
     server = LocalServer.withSettings(directory, Map.of());
+    server.useStorageLimits(new FullTable());
     admin = server.client("admin", POLICIES);
     endpoint = server.endpoint(POLICIES);
     SiteConfiguration site =
@@ -187,6 +206,12 @@ final class PostedRowsTest {
       }
     }
     return bytes.toByteArray();
+  }
+
+  @Test
+  void storageLimitGetsAStatusThatSendersDoNotRetry() {
+    sql("create table crowded (i int)");
+    assertThat(post("crowded", "{\"i\":1}")).startsWith("409").contains("No room");
   }
 
   @Test

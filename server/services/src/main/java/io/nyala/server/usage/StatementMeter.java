@@ -86,8 +86,14 @@ final class StatementMeter implements StorageLimits.Meter {
   public void close() {
     for (Charge charge : charges.values()) {
       charge.account.release();
-      if (!charge.isSettled && charge.account.isLarge(charge.unstagedSoFar)) {
-        charge.account.noteRemoval(); // A measurement may have counted the deleted files.
+      FileTotals undone =
+          charge.targets.stream()
+              .map(OpenTarget::written)
+              .reduce(charge.unstagedSoFar, FileTotals::plus);
+      if (!charge.isSettled && charge.account.isLarge(undone)) {
+        // A measurement may have counted the deleted files, or missed those that LOAD DATA had
+        // taken.
+        charge.account.noteRemoval();
       }
     }
   }

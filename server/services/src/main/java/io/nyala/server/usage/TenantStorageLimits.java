@@ -37,6 +37,7 @@ record TenantStorageLimits(
     InstantSource clock)
     implements StorageLimits {
   private static final Logger LOG = LoggerFactory.getLogger(TenantStorageLimits.class);
+  private static final long MAX_DESCRIBE_WAIT_MILLIS = 5_000;
 
   @Override
   public Meter meter(StatementContext context, Optional<TableName> createdName) {
@@ -129,13 +130,15 @@ record TenantStorageLimits(
       Supplier<List<String>> locations,
       Runnable change) {
     Optional<Tenant> owner = tenants.ofDatabase(table.database()).filter(UsageRecord::hasLimit);
-    List<String> adopted = owner.isEmpty() ? List.of() : locations.get();
+    List<String> adopted =
+        owner.isEmpty() ? List.of() : withoutCounted(context, owner.get(), table, locations.get());
     if (adopted.isEmpty()) {
       change.run();
       return;
     }
     TenantAccount account = account(context.session(), owner.get());
-    FileTotals added = account.requiringUsage(() -> sizeOfNew(owner.get(), table, adopted));
+    FileTotals added =
+        account.requiringUsage(() -> sizeOfNew(context, owner.get(), table, adopted));
     boolean succeeded = false;
     account.reserve(added, added, Uncommitted.NONE);
     try {
@@ -146,21 +149,46 @@ record TenantStorageLimits(
     }
   }
 
-  /** Returns the files in directories that do not count for the tenant yet. */
-  private FileTotals sizeOfNew(Tenant tenant, TableName table, List<String> locations) {
-    DirectorySet known = directories.all(tenant, store.read(tenant).databaseDirectories);
-    directories.addTable(tenant, table);
-    DirectorySet added = new DirectorySet();
-    locations.stream()
+  /** Leaves out the locations inside the tenant's own directories, and inside the table's. */
+  private List<String> withoutCounted(
+      StatementContext context, Tenant tenant, TableName table, List<String> locations) {
+    DirectorySet counted = directories.declared(tenant, store.cached(tenant).databaseDirectories);
+    context
+        .snapshot()
+        .table(table)
+        .map(TableSnapshot::location)
+        .filter(location -> !location.isEmpty())
+        .ifPresent(location -> counted.add(directories.normalize(location)));
+    return locations.stream()
         .filter(location -> !location.isEmpty())
         .map(directories::normalize)
-        .filter(directory -> !known.covers(directory))
-        .forEach(added::add);
+        .filter(directory -> !counted.covers(directory))
+        .toList();
+  }
+
+  /**
+   * Returns what directories add to the usage. Another table of the tenant may have them already.
+   * That search is skipped for a change of an existing table that fits in any case.
+   */
+  private FileTotals sizeOfNew(
+      StatementContext context, Tenant tenant, TableName table, List<String> adopted) {
+    directories.addTable(tenant, table);
+    UsageRecord record = store.read(tenant);
     DirectorySizes sizes = new DirectorySizes(hdfs);
-    return sizes
-        .of(added.all())
-        .minus(sizes.of(known.all().stream().filter(added::covers).toList()))
-        .atLeastZero();
+    DirectorySet added = new DirectorySet();
+    adopted.forEach(added::add);
+    FileTotals size = sizes.of(added.all());
+    if (size.equals(FileTotals.ZERO)
+        || (context.snapshot().table(table).isPresent()
+            && record.isMeasuredFor(tenant)
+            && record.hasRoomFor(tenant, size, FileTotals.ZERO))) {
+      return size;
+    }
+    DirectorySet known = directories.all(tenant, record.databaseDirectories);
+    DirectorySet shared = new DirectorySet();
+    added.all().stream().filter(known::covers).forEach(shared::add);
+    known.all().stream().filter(added::covers).forEach(shared::add);
+    return size.minus(sizes.of(shared.all())).atLeastZero();
   }
 
   @Override
@@ -182,7 +210,7 @@ record TenantStorageLimits(
     tenant.maxBytes().ifPresent(max -> fields.put("nyala.tenant.max.bytes", Long.toString(max)));
     tenant.maxFiles().ifPresent(max -> fields.put("nyala.tenant.max.files", Long.toString(max)));
     try {
-      if (UsageMeasurer.isCheap(store.read(tenant))) {
+      if (store.read(tenant).measureMillis <= MAX_DESCRIBE_WAIT_MILLIS) {
         measurer.measure(tenant, Uncommitted.NONE, false);
       }
     } catch (RuntimeException e) {

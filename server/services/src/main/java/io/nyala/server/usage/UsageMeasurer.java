@@ -130,14 +130,10 @@ final class UsageMeasurer {
         });
   }
 
-  static boolean isCheap(UsageRecord record) {
-    return record.measureMillis <= CHEAP_MILLIS;
-  }
-
   private boolean isWorthMeasuring(Tenant tenant, UsageRecord record) {
     return !record.isMeasuredFor(tenant)
         || record.hasUnmeasuredRemovals()
-        || isCheap(record)
+        || record.measureMillis <= CHEAP_MILLIS
         || clock.millis() - record.measuredAt >= PAUSE_FACTOR_BEFORE_REFUSAL * record.measureMillis;
   }
 
@@ -179,9 +175,10 @@ final class UsageMeasurer {
               record.reservations.values().removeIf(each -> start - each.at() > ABANDONED_MILLIS);
               record.scope = UsageRecord.scopeOf(tenant);
               record.measuredRemovals = before.removals;
-              record.measurements++;
               record.measuredAt = clock.millis();
-              record.measureMillis = record.measuredAt - start;
+              // The first measurement also fills caches, so its duration says little.
+              record.measureMillis = record.measurements == 0 ? 0 : record.measuredAt - start;
+              record.measurements++;
               record.unreadableDirectories = sizes.unreadableCount();
               record.databaseDirectories = ofDatabases;
               return true;
