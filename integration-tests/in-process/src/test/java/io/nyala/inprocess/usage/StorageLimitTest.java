@@ -1,8 +1,8 @@
 package io.nyala.inprocess.usage;
 
-import static io.nyala.inprocess.usage.ObservedFiles.LOOKUPS;
-import static io.nyala.inprocess.usage.ObservedFiles.NOW;
-import static io.nyala.inprocess.usage.ObservedFiles.SUMMARIES;
+import static io.nyala.inprocess.usage.MeasuredFiles.LOOKUPS;
+import static io.nyala.inprocess.usage.MeasuredFiles.NOW;
+import static io.nyala.inprocess.usage.MeasuredFiles.SUMMARIES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.inprocess.secrecy.LocalServer;
@@ -63,7 +63,7 @@ final class StorageLimitTest {
             directory,
             Map.of(
                 "fs.file.impl",
-                ObservedFiles.class.getName(),
+                MeasuredFiles.class.getName(),
                 "fs.file.impl.disable.cache",
                 "true"));
     String create =
@@ -79,8 +79,8 @@ final class StorageLimitTest {
 
   @BeforeEach
   void createDatabase() {
-    ObservedFiles.summaryMillis = 0;
-    ObservedFiles.hasQuotas = false;
+    MeasuredFiles.summaryMillis = 0;
+    MeasuredFiles.hasQuotas = false;
     sql("create database " + name + " location 'file:" + database() + "'", "use " + name);
     limit(NO_LIMIT);
   }
@@ -266,7 +266,7 @@ final class StorageLimitTest {
   void largeTenantIsMeasuredOnlyAfterRemovalsAndPauses() throws IOException {
     sql("create external table t (s string)", "create table big as " + ROWS);
     writeFile(database().resolve("spark"), 1_000_000);
-    ObservedFiles.summaryMillis = 5_000;
+    MeasuredFiles.summaryMillis = 5_000;
     limit(measured().bytes());
     SUMMARIES.set(0);
     refused("insert into t values ('a')", "insert into t values ('a')");
@@ -421,7 +421,7 @@ final class StorageLimitTest {
     sql(
         "create external table full1 (s string)",
         "create table full2 (s string) stored by iceberg");
-    ObservedFiles.hasQuotas = true;
+    MeasuredFiles.hasQuotas = true;
     for (String statement :
         List.of(
             "insert into full1 values ('a')",

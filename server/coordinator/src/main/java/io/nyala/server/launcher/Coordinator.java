@@ -370,7 +370,7 @@ public final class Coordinator implements AutoCloseable {
     ledger.costs().addListener(metrics::addCost);
 
     ledger.showStorageUsage(tenantStorage);
-    metrics.registerStorageGauges(tenantStorage);
+    metrics.registerStorageGauges(tenantStorage::statuses);
     runningQueries.set(cluster.queriesOfCluster(operations));
     if (configuration.get(IngestConfig.ENABLED)) {
       rowIngest =

@@ -15,6 +15,7 @@ import io.nyala.security.kerberos.SpnegoToken;
 import io.nyala.server.lineage.LineageEvents;
 import io.nyala.server.metrics.ServerMetrics;
 import io.nyala.server.thrift.TestEndpoint;
+import io.nyala.server.usage.TenantStorage;
 import io.nyala.server.watch.StatementWatch;
 import io.nyala.server.watch.WatchedStatement;
 import io.nyala.server.workload.StatementWorkload;
@@ -25,6 +26,8 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.StorageUsage;
+import io.nyala.spi.tenant.Tenant;
 import io.nyala.storage.metastore.client.MetastoreAddress;
 import java.io.IOException;
 import java.net.URI;
@@ -37,9 +40,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
@@ -78,6 +83,12 @@ final class MetricsEndpointTest {
             new ServerMetrics.Sources(
                 () -> 1, () -> 2, () -> 3, cluster.coordinator(), lineage.queues()));
     metrics.registerClientGauges(() -> 4, () -> Map.of("thrift", 5));
+    OptionalLong limit = OptionalLong.of(9);
+    Tenant tenant =
+        new Tenant("sales", List.of(), limit, limit, Optional.empty(), List.of(), List.of());
+    StorageUsage.Sample usage = new StorageUsage.Sample(Instant.EPOCH, 7, 1);
+    metrics.registerStorageGauges(
+        () -> List.of(new TenantStorage.Status(tenant, usage, Instant.EPOCH, 0)));
     server = open(tokenFile("token", "rw-------"));
   }
 

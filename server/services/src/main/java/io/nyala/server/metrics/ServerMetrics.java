@@ -113,8 +113,8 @@ public final class ServerMetrics {
     registerGauge("nyala_connections", "Open connections of clients.", "port", connections);
   }
 
-  public void registerStorageGauges(TenantStorage storage) {
-    new StorageMetrics(storage, registry).register();
+  public void registerStorageGauges(Supplier<List<TenantStorage.Status>> statuses) {
+    new StorageMetrics(statuses, registry).register();
   }
 
   /** Declares a metric whose value can rise and fall. */

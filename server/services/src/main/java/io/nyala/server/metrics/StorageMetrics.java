@@ -1,14 +1,15 @@
 package io.nyala.server.metrics;
 
-import io.nyala.server.usage.TenantStorage;
 import io.nyala.server.usage.TenantStorage.Status;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Registers the gauges of the tenants' storage. All coordinators report the same values. */
-record StorageMetrics(TenantStorage storage, PrometheusRegistry registry) {
+record StorageMetrics(Supplier<List<Status>> statuses, PrometheusRegistry registry) {
   void register() {
     gauge(
         "nyala_tenant_storage_bytes",
@@ -43,7 +44,7 @@ record StorageMetrics(TenantStorage storage, PrometheusRegistry registry) {
         .labelNames("tenant")
         .callback(
             values -> {
-              for (Status status : storage.statuses()) {
+              for (Status status : statuses.get()) {
                 value
                     .apply(status)
                     .ifPresent(number -> values.call((double) number, status.tenant().name()));

@@ -16,7 +16,7 @@ import org.apache.hadoop.util.Progressable;
  * Counts the calls that a NameNode would get. Directories named "locked" cannot be measured, and
  * those whose name begins with "full" have exceeded a quota.
  */
-public final class ObservedFiles extends LocalFiles {
+public final class MeasuredFiles extends LocalFiles {
   static final AtomicInteger SUMMARIES = new AtomicInteger();
   static final AtomicInteger LOOKUPS = new AtomicInteger();
 
