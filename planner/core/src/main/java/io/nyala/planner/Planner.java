@@ -5,6 +5,7 @@ import io.nyala.planner.analyzer.MaterializedViewAnalysis;
 import io.nyala.planner.analyzer.OutputColumn;
 import io.nyala.planner.analyzer.StatementAnalyzer;
 import io.nyala.planner.analyzer.ViewAnalysis;
+import io.nyala.planner.analyzer.table.PolicyDraft;
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.grammar.hive.GrammarLimits;
 import io.nyala.planner.grammar.hive.ParseSettings;
@@ -26,6 +27,7 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Parses, analyses and plans statements. Immutable and thread-safe. Deeply nested SQL causes deep
@@ -224,6 +226,21 @@ public final class Planner {
         "nyala-plan-" + context.constants().queryId(),
         () -> {
           analyzer.validateMacro(macro, context);
+          return true;
+        });
+  }
+
+  /**
+   * Checks a row filter or mask before it is saved.
+   *
+   * @param editor see {@link PolicyDraft#checkAsPolicy}; empty to check the SQL with the privileges
+   *     of the statement's user
+   */
+  public void validatePolicy(PolicyDraft draft, Optional<String> editor, PlannerContext context) {
+    DeepStackExecutor.call(
+        "nyala-plan-" + context.constants().queryId(),
+        () -> {
+          analyzer.validatePolicy(draft, editor, context);
           return true;
         });
   }

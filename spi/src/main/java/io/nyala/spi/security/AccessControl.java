@@ -88,6 +88,11 @@ public interface AccessControl {
     return TagPolicies.NONE;
   }
 
+  /** Returns the ids of the policies that list a database by name, and not through a pattern. */
+  default List<Long> policiesNaming(String database) {
+    return List.of();
+  }
+
   /**
    * Returns the rules for subqueries in row filters and masks: which other tables these subqueries
    * may read.

@@ -2,6 +2,7 @@ package io.nyala.spi.security;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The row filter and the column masks of one table for one user at one policy version.
@@ -15,18 +16,31 @@ import java.util.Optional;
  * @param editors the name of the policy editor who last changed each expression. The key is the
  *     column name for a mask and {@link #ROW_FILTER_KEY} for the row filter. Unknown editors have
  *     no entry.
+ * @param delegatedParts the keys of the expressions that a delegated administrator wrote. They must
+ *     not undo a policy on a tag.
  */
 public record TablePolicy(
     Optional<String> rowFilter,
     Map<String, String> masks,
     long policyVersion,
-    Map<String, String> editors) {
+    Map<String, String> editors,
+    Set<String> delegatedParts) {
   /** Key of the row filter in {@link #editors}. No column has this name. */
   public static final String ROW_FILTER_KEY = "";
 
   public TablePolicy {
     masks = Map.copyOf(masks);
     editors = Map.copyOf(editors);
+    delegatedParts = Set.copyOf(delegatedParts);
+  }
+
+  /** Creates a policy without expressions of delegated administrators. */
+  public TablePolicy(
+      Optional<String> rowFilter,
+      Map<String, String> masks,
+      long policyVersion,
+      Map<String, String> editors) {
+    this(rowFilter, masks, policyVersion, editors, Set.of());
   }
 
   /** Creates a policy whose editors are not known. */

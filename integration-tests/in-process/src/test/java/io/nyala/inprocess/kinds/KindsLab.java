@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.inprocess.database.DatabaseLab;
 import io.nyala.inprocess.kafka.TestBroker;
 import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.inprocess.secrecy.PolicyServices;
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.Column;
@@ -59,6 +60,8 @@ final class KindsLab implements AutoCloseable {
   private final DatabaseLab database;
   private final TSocket socket;
   private final ThriftHiveMetastore.Client metastore;
+  private final PolicyServices policies;
+  private final LocalServer.Client admin;
   private final LocalServer.Client stranger;
   private int names;
 
@@ -70,6 +73,9 @@ final class KindsLab implements AutoCloseable {
         new DatabaseLab(
             directory, "jdbc:h2:tcp://127.0.0.1:" + h2.getPort() + "/mem:kinds", broker.url());
     server = database.server;
+    policies = new PolicyServices(Files.createDirectory(directory.resolve("policies")), List.of());
+    server.usePrivilegeStore(policies.enforcement().privilegeStore());
+    admin = server.client(TestAccessControl.ADMIN, new TestAccessControl());
     stranger = server.client("ann", new TestAccessControl());
     URI uri = URI.create(server.metastore().uri());
     socket = new TSocket(uri.getHost(), uri.getPort());
@@ -90,7 +96,7 @@ final class KindsLab implements AutoCloseable {
 
   StatementOutcome ask(String sql) {
     try {
-      return database.admin.ask(sql);
+      return admin.ask(sql);
     } catch (RuntimeException e) {
       return new StatementOutcome(List.of(), List.of(), -1, List.of(), "internal error: " + e);
     }
@@ -271,5 +277,6 @@ final class KindsLab implements AutoCloseable {
     socket.close();
     database.close();
     h2.stop();
+    policies.close();
   }
 }

@@ -122,7 +122,7 @@ final class PolicyBindingTest {
    * Replaces the signatures of decisions by those that the executors of a {@link LocalServer}
    * accept.
    */
-  private static AccessControl withTestSignatures(AccessControl policies) {
+  static AccessControl withTestSignatures(AccessControl policies) {
     AccessControl signer = new TestAccessControl();
     return (AccessControl)
         Proxy.newProxyInstance(

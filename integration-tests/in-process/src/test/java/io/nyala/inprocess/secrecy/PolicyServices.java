@@ -49,6 +49,8 @@ public final class PolicyServices implements AutoCloseable {
     settings.put(
         "nyala.http.kerberos.keytab", TestEndpoint.REALM.keytab("HTTP/localhost").toString());
     settings.put("nyala.security.decision.key.file", key.toString());
+    settings.put(
+        "nyala.policy.admin.audit.directories", directory.resolve("coordinator/audit").toString());
     admin = PolicyAdminServer.start(new SiteConfiguration(settings));
     try (KerberosLogin hue = login("hue")) {
       for (String policy : stored) {

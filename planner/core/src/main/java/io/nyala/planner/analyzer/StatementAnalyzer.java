@@ -10,6 +10,7 @@ import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.analyzer.scope.TextReplacements;
+import io.nyala.planner.analyzer.table.PolicyDraft;
 import io.nyala.planner.analyzer.table.ViewErrors;
 import io.nyala.planner.authorization.AccessTracker;
 import io.nyala.planner.authorization.ColumnUse;
@@ -203,6 +204,19 @@ public final class StatementAnalyzer {
         && a.dynamicPartitionColumns().isEmpty()
         && b.dynamicPartitionColumns().isEmpty()
         && a.staticPartition().equals(b.staticPartition());
+  }
+
+  /** See {@link io.nyala.planner.Planner#validatePolicy}. */
+  public void validatePolicy(PolicyDraft draft, Optional<String> editor, PlannerContext context) {
+    boolean unused =
+        analyzeInTwoPasses(
+            context,
+            analysisContext -> {
+              editor.ifPresentOrElse(
+                  name -> draft.checkAsPolicy(analysisContext, name),
+                  () -> draft.checkAsStatement(analysisContext));
+              return true;
+            });
   }
 
   private <T> T analyzeInTwoPasses(PlannerContext context, AnalysisPass<T> pass) {

@@ -3,7 +3,7 @@ package io.nyala.planner.parser;
 import java.util.List;
 import java.util.Optional;
 
-/** The parsed statements about roles and privileges. */
+/** The parsed statements about roles, privileges, masks and row filters. */
 public sealed interface AccessStatement extends Statement {
 
   /** A user, group or role that can hold privileges and roles. */
@@ -112,4 +112,54 @@ public sealed interface AccessStatement extends Statement {
    */
   record ShowGrant(Optional<Principal> principal, Optional<Target> target)
       implements AccessStatement {}
+
+  /**
+   * The clause USING of a mask or row filter.
+   *
+   * @param text the name of a mask type, or the SQL between the parentheses
+   */
+  record UsingClause(Location location, String text, boolean isExpression) {}
+
+  /**
+   * CREATE MASK or CREATE ROW FILTER.
+   *
+   * @param column empty for a row filter
+   */
+  record CreateRestriction(
+      boolean replaces,
+      QualifiedName table,
+      Optional<Identifier> column,
+      List<Principal> members,
+      List<Principal> exempt,
+      UsingClause using)
+      implements AccessStatement {
+    public CreateRestriction {
+      members = List.copyOf(members);
+      exempt = List.copyOf(exempt);
+    }
+  }
+
+  /**
+   * DROP MASK or DROP ROW FILTER.
+   *
+   * @param column empty for a row filter
+   * @param members empty for all
+   */
+  record DropRestriction(
+      boolean ifExists, QualifiedName table, Optional<Identifier> column, List<Principal> members)
+      implements AccessStatement {
+    public DropRestriction {
+      members = List.copyOf(members);
+    }
+  }
+
+  /**
+   * SHOW MASKS or SHOW ROW FILTERS.
+   *
+   * @param target empty for the current database
+   */
+  record ShowRestrictions(boolean listsMasks, Optional<Target> target) implements AccessStatement {}
+
+  /** SHOW ACCESS: lists the privileges, row filter and masks that a user has on a table. */
+  record ShowAccess(QualifiedName table, String user) implements AccessStatement {}
 }

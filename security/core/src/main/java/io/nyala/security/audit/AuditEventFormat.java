@@ -127,6 +127,7 @@ record AuditEventFormat(String service, String host, StatementRecording statemen
     ObjectNode entry = JsonNodeFactory.instance.objectNode();
     entry.put("id", event.path("id").asText());
     entry.put("time", timeOf(event).toString());
+    entry.put("service", event.path("repo").asText());
     entry.put("user", event.path("reqUser").asText());
     entry.put("principal", event.path("principal").asText());
     if (event.has("realUser")) {

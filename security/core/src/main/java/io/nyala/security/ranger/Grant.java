@@ -16,7 +16,8 @@ public record Grant(
     String privilege,
     boolean grantOption,
     long createdAtMillis,
-    String grantor) {
+    String grantor,
+    long policyId) {
   /**
    * The resource of the policy. Each component is empty if the policy has no resource of that kind.
    */

@@ -23,9 +23,10 @@ import org.apache.ranger.plugin.util.ServicePolicies;
 final class GrantListing {
   private GrantListing() {}
 
-  static List<Grant> of(ServicePolicies policies, Optional<SecurableObject> object) {
+  static List<Grant> of(PolicyEngine engine, Optional<SecurableObject> object) {
+    ServicePolicies policies = engine.policySet().policies();
     List<Grant> grants = new ArrayList<>();
-    for (RangerPolicy policy : policies.getPolicies()) {
+    for (RangerPolicy policy : engine.policySet().resourcePolicies()) {
       if (policy.getPolicyType() == RangerPolicy.POLICY_TYPE_ACCESS
           && Boolean.TRUE.equals(policy.getIsEnabled())
           && (object.isEmpty() || appliesToObjectOrContents(policies, policy, object.get()))) {
@@ -41,14 +42,18 @@ final class GrantListing {
    */
   static boolean appliesToObjectOrContents(
       ServicePolicies policies, RangerPolicy policy, SecurableObject object) {
+    MatchType match = matchType(policies, policy, object);
+    return match != MatchType.NONE && match != MatchType.ANCESTOR;
+  }
+
+  static MatchType matchType(
+      ServicePolicies policies, RangerPolicy policy, SecurableObject object) {
     RangerDefaultPolicyResourceMatcher matcher = new RangerDefaultPolicyResourceMatcher();
     matcher.setServiceDef(policies.getServiceDef());
     matcher.setPolicy(policy);
     matcher.init();
-    MatchType match =
-        matcher.getMatchType(
-            new RangerAccessResourceImpl(PolicyEngine.toRangerResource(object)), new HashMap<>());
-    return match != MatchType.NONE && match != MatchType.ANCESTOR;
+    return matcher.getMatchType(
+        new RangerAccessResourceImpl(PolicyEngine.toRangerResource(object)), new HashMap<>());
   }
 
   private static void addGrants(List<Grant> grants, RangerPolicy policy, RangerPolicyItem item) {
@@ -69,7 +74,8 @@ final class GrantListing {
                   policy.getCreateTime() == null
                       ? 0
                       : policy.getCreateTime().toInstant().toEpochMilli(),
-                  policy.getCreatedBy() == null ? "" : policy.getCreatedBy()));
+                  policy.getCreatedBy() == null ? "" : policy.getCreatedBy(),
+                  policy.getId()));
         }
       }
     }

@@ -109,7 +109,9 @@ public final class PolicyEnforcement implements AutoCloseable {
             admin.withRetryDuration(retryDuration),
             refresher,
             () -> refresher.refreshWithRetries(retryDuration),
-            configuration.get(SecurityKeys.POLICY_SERVICE)),
+            configuration.get(SecurityKeys.POLICY_SERVICE),
+            audit,
+            subqueryRules),
         evaluations);
   }
 

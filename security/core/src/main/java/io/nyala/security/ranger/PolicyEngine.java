@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.nyala.security.ranger.DecisionCache.Decision;
 import io.nyala.security.ranger.DecisionCache.FilterAndMasks;
 import io.nyala.security.ranger.DecisionCache.TableRead;
+import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.security.ranger.policy.JdbcAwareUrlMatcher;
 import io.nyala.security.ranger.policy.PolicyHardening;
 import io.nyala.security.ranger.policy.PolicyJson;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.ranger.authorization.hadoop.config.RangerPluginConfig;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerRole;
@@ -91,6 +93,7 @@ final class PolicyEngine {
   private final List<Long> partlyEvaluablePolicyIds;
   private final InstantSource clock;
   private final Map<Long, String> lastEditorsByPolicyId;
+  private final Set<Long> delegatedPolicyIds;
 
   /**
    * Caches decisions. Null if decisions can change while the policies stay the same, for example
@@ -112,6 +115,11 @@ final class PolicyEngine {
     this.partlyEvaluablePolicyIds = List.copyOf(partlyEvaluablePolicyIds);
     this.policySet = policySet;
     this.lastEditorsByPolicyId = policySet.lastEditorsByPolicyId();
+    this.delegatedPolicyIds =
+        policySet.resourcePolicies().stream()
+            .filter(policy -> DelegatedAuthors.authorOf(policy).isPresent())
+            .map(RangerPolicy::getId)
+            .collect(Collectors.toSet());
     this.rangerEngine = rangerEngine;
     this.zones =
         new RangerSecurityZoneMatcher(
@@ -337,6 +345,11 @@ final class PolicyEngine {
   /** Returns the name of the user who last edited a policy; empty if the editor is not known. */
   Optional<String> lastEditorOf(long policyId) {
     return Optional.ofNullable(lastEditorsByPolicyId.get(policyId));
+  }
+
+  /** Returns whether a delegated administrator wrote a row filter or mask policy. */
+  boolean isDelegated(long policyId) {
+    return delegatedPolicyIds.contains(policyId);
   }
 
   /**

@@ -162,6 +162,11 @@ public final class PolicySimulation implements AutoCloseable {
    * @param subqueryRules determines which tables row filters and masks may read
    */
   RangerAccessControl accessControl(AuditLog audit, PolicySubqueryRules subqueryRules) {
+    return accessControl(engine, accessTime, audit, subqueryRules);
+  }
+
+  static RangerAccessControl accessControl(
+      PolicyEngine engine, Instant accessTime, AuditLog audit, PolicySubqueryRules subqueryRules) {
     return new RangerAccessControl(
         () -> Optional.of(engine),
         new DecisionSigner(new DecisionSigningKey(new byte[32]), InstantSource.fixed(accessTime)),

@@ -1,10 +1,12 @@
 package io.nyala.security.ranger;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nyala.security.audit.AuditLog;
 import io.nyala.security.ranger.client.PolicyAdminClient;
 import io.nyala.security.ranger.client.PublicApiClient;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.PolicySubqueryRules;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.ChangeStep.Effect;
@@ -32,6 +34,7 @@ public final class PrivilegeStore {
 
   private final PolicyAdminClient adminClient;
   private final ActivePolicies policies;
+  private final AdministeredPolicies inspection;
   private final BooleanSupplier refreshPolicies;
 
   /** Name of the Ranger service, which is the named set of policies that Nyala enforces. */
@@ -44,7 +47,10 @@ public final class PrivilegeStore {
       PolicyAdminClient adminClient,
       ActivePolicies policies,
       BooleanSupplier refreshPolicies,
-      String serviceName) {
+      String serviceName,
+      AuditLog audit,
+      PolicySubqueryRules subqueryRules) {
+    this.inspection = new AdministeredPolicies(this, audit, subqueryRules);
     this.refreshPolicies = refreshPolicies;
     this.adminClient = adminClient;
     this.policies = policies;
@@ -54,6 +60,10 @@ public final class PrivilegeStore {
   /** Returns a client that reads and writes whole policies and roles with the rights of a user. */
   public PublicApiClient actingAs(UserIdentity user) {
     return new PublicApiClient(adminClient, user, serviceName, refreshPolicies);
+  }
+
+  public AdministeredPolicies inspection() {
+    return inspection;
   }
 
   /** After a failure, the next poll brings the change into force. */
@@ -158,19 +168,17 @@ public final class PrivilegeStore {
   /** Returns the members of a role. */
   public List<RoleMembership> listRoleMembers(UserIdentity actingUser, String role) {
     JsonNode found = adminClient.call("GET", rolePath(actingUser, role), null);
-    String grantor = found.path("createdByUser").asText("");
+    String creator = found.path("createdByUser").asText("");
     List<RoleMembership> members = new ArrayList<>();
     Map<String, Grantee.Kind> granteeKindsByField =
         Map.of(
             "users", Grantee.Kind.USER, "groups", Grantee.Kind.GROUP, "roles", Grantee.Kind.ROLE);
     for (String list : List.of("users", "groups", "roles")) {
       for (JsonNode member : found.path(list)) {
-        members.add(
-            new RoleMembership(
-                role,
-                new Grantee(granteeKindsByField.get(list), member.path("name").asText()),
-                member.path("isAdmin").asBoolean(),
-                grantor));
+        Grantee grantee = new Grantee(granteeKindsByField.get(list), member.path("name").asText());
+        String option = RoleMembership.grantorOption(grantee.kind(), grantee.name());
+        String grantor = found.path("options").path(option).asText(creator);
+        members.add(new RoleMembership(role, grantee, member.path("isAdmin").asBoolean(), grantor));
       }
     }
     return members;
@@ -334,10 +342,10 @@ public final class PrivilegeStore {
    *     for all policies
    */
   public List<Grant> listGrants(Optional<SecurableObject> object) {
-    return GrantListing.of(requirePolicyEngine().policySet().policies(), object);
+    return GrantListing.of(requirePolicyEngine(), object);
   }
 
-  private PolicyEngine requirePolicyEngine() {
+  PolicyEngine requirePolicyEngine() {
     return policies
         .current()
         .orElseThrow(

@@ -5,6 +5,7 @@ import io.nyala.security.identity.SafeNames;
 import io.nyala.security.ranger.DecisionCache.Decision;
 import io.nyala.security.ranger.DecisionCache.FilterAndMasks;
 import io.nyala.security.ranger.DecisionCache.TableRead;
+import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
 import io.nyala.spi.error.ErrorCode;
@@ -27,6 +28,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +39,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.policyengine.RangerAccessResult;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -168,7 +171,19 @@ public final class RangerAccessControl implements AccessControl {
         filterAndMasks.rowFilter(),
         filterAndMasks.masks(),
         policySet.fingerprint(),
-        lastEditors(engine, filterAndMasks));
+        lastEditors(engine, filterAndMasks),
+        delegatedParts(engine, filterAndMasks));
+  }
+
+  private static Set<String> delegatedParts(PolicyEngine engine, FilterAndMasks filterAndMasks) {
+    Set<String> parts = new HashSet<>();
+    if (engine.isDelegated(filterAndMasks.filterPolicyId())) {
+      parts.add(TablePolicy.ROW_FILTER_KEY);
+    }
+    filterAndMasks.maskedColumnsByPolicy().entrySet().stream()
+        .filter(masked -> engine.isDelegated(masked.getKey()))
+        .forEach(masked -> parts.addAll(masked.getValue()));
+    return parts;
   }
 
   /**
@@ -257,6 +272,22 @@ public final class RangerAccessControl implements AccessControl {
         policies.current().orElseThrow(RangerAccessControl::policiesUnavailableError),
         table,
         clock.instant());
+  }
+
+  @Override
+  public List<Long> policiesNaming(String database) {
+    return policies.current().stream()
+        .flatMap(engine -> engine.policySet().resourcePolicies().stream())
+        .filter(
+            policy ->
+                PolicyJson.allResourcesOf(policy).stream()
+                    .map(levels -> levels.get("database"))
+                    .filter(names -> names != null && !Boolean.TRUE.equals(names.getIsExcludes()))
+                    .anyMatch(
+                        names -> names.getValues().stream().anyMatch(database::equalsIgnoreCase)))
+        .map(RangerPolicy::getId)
+        .sorted()
+        .toList();
   }
 
   @Override

@@ -63,7 +63,7 @@ public record StatementEvaluationRequest(
      * Returns whether the decision applies a row filter or mask, as opposed to allowing or denying
      * access.
      */
-    boolean appliesFilterOrMask() {
+    public boolean appliesFilterOrMask() {
       return allowed && reason.endsWith(DecisionAudit.APPLIES_SUFFIX);
     }
   }

@@ -1,7 +1,9 @@
 package io.nyala.security.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nyala.security.admin.rights.AuthorizedPolicies;
 import io.nyala.security.admin.rights.CallerAuthorization;
+import io.nyala.security.admin.rights.InquiryRedaction;
 import io.nyala.security.audit.AuditArchive;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.DefaultValue;
@@ -16,19 +18,19 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 
-/** Serves the recorded access decisions to administrators. */
+/** Serves the recorded access decisions about the caller's objects. */
 @Path("/nyala/v1/audit")
 @Produces(MediaType.APPLICATION_JSON)
 public final class AuditResource {
   private static final int MAX_RECORDS = 1_000;
 
   private final AuditArchive archive;
-  private final CallerAuthorization authorization;
+  private final AuthorizedPolicies authorizedPolicies;
   private final InstantSource clock;
 
-  AuditResource(AuditArchive archive, CallerAuthorization authorization, InstantSource clock) {
+  AuditResource(AuditArchive archive, AuthorizedPolicies authorizedPolicies, InstantSource clock) {
     this.archive = archive;
-    this.authorization = authorization;
+    this.authorizedPolicies = authorizedPolicies;
     this.clock = clock;
   }
 
@@ -47,15 +49,18 @@ public final class AuditResource {
       @QueryParam("reads") @DefaultValue("true") boolean includeReads,
       @QueryParam("limit") @DefaultValue("200") int limit,
       @Context HttpServletRequest request) {
-    authorization.requireReadPermission(request);
+    InquiryRedaction redaction = new InquiryRedaction(authorizedPolicies.scopeOf(request));
     List<String> words = List.of(text.toLowerCase(Locale.ROOT).trim().split("\\s+"));
-    return archive.findNewest(
-        clock.instant().minus(Duration.ofDays(Math.max(0, days))),
-        entry ->
-            !(deniedOnly && entry.path("allowed").asBoolean())
-                && (includeReads || !CallerAuthorization.isAllowedRead(entry))
-                && words.stream().allMatch(word -> containsWord(entry, word)),
-        Math.min(Math.max(1, limit), MAX_RECORDS));
+    List<JsonNode> found =
+        archive.findNewest(
+            clock.instant().minus(Duration.ofDays(Math.max(0, days))),
+            entry ->
+                !(deniedOnly && entry.path("allowed").asBoolean())
+                    && (includeReads || !CallerAuthorization.isAllowedRead(entry))
+                    && redaction.maySee(entry)
+                    && words.stream().allMatch(word -> containsWord(redaction.redact(entry), word)),
+            Math.min(Math.max(1, limit), MAX_RECORDS));
+    return found.stream().map(redaction::redact).toList();
   }
 
   private static boolean containsWord(JsonNode entry, String word) {

@@ -1,5 +1,6 @@
 package io.nyala.security.admin;
 
+import io.nyala.security.admin.rights.AuthorizedPolicies;
 import io.nyala.security.admin.rights.CallerAuthorization;
 import io.nyala.security.admin.store.ServiceDefinitions;
 import jakarta.servlet.http.HttpServletRequest;
@@ -28,16 +29,21 @@ import org.apache.ranger.plugin.store.ServicePredicateUtil;
 public final class DefinitionResource {
   private final ServiceDefinitions definitions;
   private final CallerAuthorization authorization;
+  private final AuthorizedPolicies authorizedPolicies;
 
-  DefinitionResource(ServiceDefinitions definitions, CallerAuthorization authorization) {
+  DefinitionResource(
+      ServiceDefinitions definitions,
+      CallerAuthorization authorization,
+      AuthorizedPolicies authorizedPolicies) {
     this.definitions = definitions;
     this.authorization = authorization;
+    this.authorizedPolicies = authorizedPolicies;
   }
 
   @GET
   @ReadsParameters(query = {"serviceType", SearchParameters.PAGE_PARAMETERS})
   public List<RangerServiceDef> list(@Context HttpServletRequest request) {
-    authorization.requireReadPermission(request);
+    var unused = authorizedPolicies.scopeOf(request);
     SearchParameters search = SearchParameters.of(request);
     List<RangerServiceDef> found = new ArrayList<>(definitions.listAll());
     new ServicePredicateUtil(null).applyFilter(found, search.filter());
@@ -54,14 +60,14 @@ public final class DefinitionResource {
   @GET
   @Path("/{id:\\d+}")
   public RangerServiceDef get(@PathParam("id") long id, @Context HttpServletRequest request) {
-    authorization.requireReadPermission(request);
+    var unused = authorizedPolicies.scopeOf(request);
     return definitions.getById(id);
   }
 
   @GET
   @Path("/name/{name}")
   public RangerServiceDef get(@PathParam("name") String name, @Context HttpServletRequest request) {
-    authorization.requireReadPermission(request);
+    var unused = authorizedPolicies.scopeOf(request);
     return definitions.getByName(name);
   }
 

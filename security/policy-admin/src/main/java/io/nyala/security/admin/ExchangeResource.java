@@ -2,6 +2,7 @@ package io.nyala.security.admin;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.nyala.security.admin.rights.AuthorizedPolicies;
 import io.nyala.security.admin.rights.CallerAuthorization;
 import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
@@ -39,6 +40,7 @@ public final class ExchangeResource {
 
   private final PolicyStore store;
   private final CallerAuthorization authorization;
+  private final AuthorizedPolicies authorizedPolicies;
   private final InstantSource clock;
 
   private final PolicyWarnings warnings;
@@ -46,11 +48,13 @@ public final class ExchangeResource {
   ExchangeResource(
       PolicyStore store,
       CallerAuthorization authorization,
+      AuthorizedPolicies authorizedPolicies,
       PolicyWarnings warnings,
       InstantSource clock) {
     this.warnings = warnings;
     this.store = store;
     this.authorization = authorization;
+    this.authorizedPolicies = authorizedPolicies;
     this.clock = clock;
   }
 
@@ -59,8 +63,10 @@ public final class ExchangeResource {
   @Path("/exportJson")
   @ReadsParameters(query = {"serviceName", SearchParameters.POLICY_PARAMETERS})
   public PolicyFile exportFile(@Context HttpServletRequest request) {
-    String user = authorization.requireReadPermission(request);
-    List<RangerPolicy> policies = store.policies().search(SearchParameters.of(request).filter());
+    String user = CallerAuthorization.authenticatedUser(request);
+    List<RangerPolicy> policies =
+        authorizedPolicies.filterReadable(
+            request, () -> store.policies().search(SearchParameters.of(request).filter()));
     return new PolicyFile(
         Map.of("Exported by", user, "Export time", clock.instant().toString()), policies);
   }

@@ -4,6 +4,7 @@ import io.nyala.security.admin.rights.CallerAuthorization;
 import io.nyala.security.admin.rights.PolicyGrants;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -50,6 +51,13 @@ public final class GrantResource {
       @Context HttpServletRequest http) {
     grants.revoke(service, request, authorizeAndGetGrantor(service, request, "revoke", http));
     return SUCCESS_BODY;
+  }
+
+  /** Tells a coordinator as which user its requests with {@code doAs} run. */
+  @GET
+  @Path("/users/profile")
+  public Map<String, String> profile(@Context HttpServletRequest http) {
+    return Map.of("loginId", CallerAuthorization.authenticatedUser(http));
   }
 
   private String authorizeAndGetGrantor(

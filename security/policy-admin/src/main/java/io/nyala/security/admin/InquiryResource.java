@@ -1,12 +1,15 @@
 package io.nyala.security.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nyala.security.admin.rights.CallerAuthorization;
+import io.nyala.security.admin.rights.AuthorizedPolicies;
+import io.nyala.security.admin.rights.CallerScope;
+import io.nyala.security.admin.rights.InquiryRedaction;
 import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.admin.store.Revision;
 import io.nyala.security.audit.AuditArchive;
 import io.nyala.security.kerberos.GroupProvider;
+import io.nyala.security.ranger.AdministeredPolicies;
 import io.nyala.security.ranger.PolicySimulation;
 import io.nyala.security.ranger.PolicySimulation.Answer;
 import io.nyala.security.ranger.PolicySimulation.GranteeAccess;
@@ -40,13 +43,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REST interface for three analyses of policies that Ranger does not offer. Only administrators may
- * use this interface. The analyses answer these questions:
+ * REST interface for three analyses of policies that Ranger does not offer. Callers other than
+ * administrators get answers about their own objects only. The analyses answer these questions:
  *
  * <ul>
  *   <li>Which access decisions would be different under a draft (a set of unsaved policy changes)?
@@ -68,7 +72,7 @@ public final class InquiryResource {
   private static final int MAX_AUDITED_CHECKS = 100_000;
 
   private final PolicyStore store;
-  private final CallerAuthorization authorization;
+  private final AuthorizedPolicies authorizedPolicies;
   private final GroupProvider groupProvider;
   private final AuditArchive audit;
   private final PendingEvaluations pendingEvaluations;
@@ -76,14 +80,14 @@ public final class InquiryResource {
 
   InquiryResource(
       PolicyStore store,
-      CallerAuthorization authorization,
+      AuthorizedPolicies authorizedPolicies,
       GroupProvider groupProvider,
       AuditArchive audit,
       PendingEvaluations pendingEvaluations,
       InstantSource clock) {
     this.pendingEvaluations = pendingEvaluations;
     this.store = store;
-    this.authorization = authorization;
+    this.authorizedPolicies = authorizedPolicies;
     this.groupProvider = groupProvider;
     this.audit = audit;
     this.clock = clock;
@@ -139,6 +143,10 @@ public final class InquiryResource {
     static Outcome of(Question question, Answer current, Answer draft) {
       return new Outcome(question, current, draft, !current.isEquivalentTo(draft));
     }
+
+    Outcome map(UnaryOperator<Answer> change) {
+      return new Outcome(question, change.apply(current), change.apply(draft), changed);
+    }
   }
 
   /**
@@ -162,7 +170,8 @@ public final class InquiryResource {
   @POST
   @Path("/evaluate")
   public EvaluationResult evaluate(Evaluation evaluation, @Context HttpServletRequest request) {
-    String user = authorization.requireReadPermission(request);
+    CallerScope scope = authorizedPolicies.scopeOf(request);
+    InquiryRedaction redaction = new InquiryRedaction(scope);
     if (evaluation.service() == null) {
       throw PolicyAdminException.invalidRequest("service: the name of the service is missing");
     }
@@ -180,18 +189,12 @@ public final class InquiryResource {
       throw PolicyAdminException.invalidRequest(
           "questions: at most " + MAX_STATEMENTS + " statements can be evaluated in one request");
     }
+    requestedQuestions.stream()
+        .filter(each -> each.sql() == null && each.resource() != null)
+        .forEach(each -> redaction.requireCovered(evaluation.service(), each.resource()));
     PolicySet current = store.history().currentPolicies(evaluation.service());
-    TagMatch.orEmpty(evaluation.drafts()).stream()
-        .filter(policy -> policy != null && policy.getId() == null)
-        .forEach(store.zones()::deriveZone);
-    PolicySet draft =
-        store
-            .history()
-            .previewChanges(
-                evaluation.service(),
-                evaluation.drafts() == null ? List.of() : evaluation.drafts(),
-                evaluation.deleted() == null ? List.of() : evaluation.deleted(),
-                user);
+    PolicySet draft = previewChanges(evaluation, scope, redaction);
+    redaction.hideTextsOf(current);
     // createPolicyEvaluator() below modifies the policy sets. The coordinator that evaluates the
     // statements needs the unmodified sets, so they are copied first.
     List<PolicySet> policyCopies =
@@ -199,24 +202,66 @@ public final class InquiryResource {
     Set<Question> auditedQuestions = new LinkedHashSet<>();
     boolean complete =
         !includesAuditLog || addAuditedChecks(evaluation.auditDays(), auditedQuestions);
+    auditedQuestions.removeIf(each -> !scope.covers(evaluation.service(), each.resource()));
     List<Outcome> outcomes = new ArrayList<>();
     try (PolicySimulation currentInquiry = createPolicyEvaluator(current, clock.instant());
         PolicySimulation draftInquiry = createPolicyEvaluator(draft, clock.instant())) {
       Iterator<Outcome> statementOutcomes =
-          evaluateOnCoordinator(evaluation.service(), policyCopies, statements).iterator();
+          evaluateStatements(evaluation.service(), policyCopies, statements, scope, redaction)
+              .iterator();
       requestedQuestions.forEach(
           question ->
               outcomes.add(
                   question.sql() == null
-                      ? compareAnswers(question, currentInquiry, draftInquiry)
+                      ? compareAnswers(question, currentInquiry, draftInquiry, redaction)
                       : statementOutcomes.next()));
       auditedQuestions.stream()
-          .map(question -> compareAnswers(question, currentInquiry, draftInquiry))
+          .map(question -> compareAnswers(question, currentInquiry, draftInquiry, redaction))
           .filter(Outcome::changed)
           .forEach(outcomes::add);
     }
     return new EvaluationResult(
         outcomes, includesAuditLog ? new AuditSummary(auditedQuestions.size(), complete) : null);
+  }
+
+  private PolicySet previewChanges(
+      Evaluation evaluation, CallerScope scope, InquiryRedaction redaction) {
+    List<RangerPolicy> drafts = new ArrayList<>(TagMatch.orEmpty(evaluation.drafts()));
+    List<Long> deleted = new ArrayList<>(TagMatch.orEmpty(evaluation.deleted()));
+    if (drafts.contains(null) || deleted.contains(null)) {
+      throw PolicyAdminException.invalidRequest("drafts, deleted: the lists must not contain null");
+    }
+    drafts.stream().filter(policy -> policy.getId() == null).forEach(store.zones()::deriveZone);
+    redaction.requireChangeable(store.policies(), drafts, deleted);
+    drafts.forEach(scope::setAuthorOf);
+    return store.history().previewChanges(evaluation.service(), drafts, deleted, scope.user());
+  }
+
+  /**
+   * Evaluates statements for their users. Unless the caller is an administrator, each statement is
+   * also compiled for the caller, so that no error of another user reveals an object.
+   */
+  private List<Outcome> evaluateStatements(
+      String service,
+      List<PolicySet> policies,
+      List<Question> statements,
+      CallerScope scope,
+      InquiryRedaction redaction) {
+    if (scope.isAdministrator()) {
+      return evaluateOnCoordinator(service, policies, statements);
+    }
+    List<Question> all = new ArrayList<>(statements);
+    statements.forEach(
+        each ->
+            all.add(
+                new Question(scope.user(), null, null, null, null, each.sql(), each.database())));
+    List<Outcome> outcomes = evaluateOnCoordinator(service, policies, all);
+    List<Outcome> redacted = new ArrayList<>();
+    for (int i = 0; i < statements.size(); i++) {
+      redaction.requireOwnStatement(service, outcomes.get(statements.size() + i).current());
+      redacted.add(outcomes.get(i).map(answer -> redaction.redactStatement(service, answer)));
+    }
+    return redacted;
   }
 
   /**
@@ -297,8 +342,13 @@ public final class InquiryResource {
   }
 
   private Outcome compareAnswers(
-      Question question, PolicySimulation currentInquiry, PolicySimulation draftInquiry) {
-    return Outcome.of(question, answer(question, currentInquiry), answer(question, draftInquiry));
+      Question question,
+      PolicySimulation currentInquiry,
+      PolicySimulation draftInquiry,
+      InquiryRedaction redaction) {
+    Outcome outcome =
+        Outcome.of(question, answer(question, currentInquiry), answer(question, draftInquiry));
+    return outcome.map(answer -> redaction.redact(question.resource(), answer));
   }
 
   private Answer answer(Question question, PolicySimulation policies) {
@@ -356,7 +406,8 @@ public final class InquiryResource {
       @QueryParam("access") @DefaultValue("select") String access,
       @QueryParam("time") @Nullable String time,
       @Context HttpServletRequest request) {
-    authorization.requireReadPermission(request);
+    CallerScope scope = authorizedPolicies.scopeOf(request);
+    InquiryRedaction redaction = new InquiryRedaction(scope);
     Instant instant = parseTime(time);
     Map<String, String> resource = new HashMap<>();
     for (String kind : List.of("database", "table", "column", "url", "udf", "global")) {
@@ -365,13 +416,17 @@ public final class InquiryResource {
       }
     }
     SecurableObject object = parseSecurableObject(resource);
+    redaction.requireCovered(service, resource);
     PolicySet policies = store.history().policiesAt(service, instant);
-    Map<Long, RangerPolicy> byId = copyPoliciesById(policies);
+    redaction.hideTextsOf(policies);
+    Map<Long, RangerPolicy> byId = copyPoliciesById(policies, scope);
     try (PolicySimulation inquiry = createPolicyEvaluator(policies, instant)) {
       return inquiry
           .listGranteeAccess(parseAction(access), object, groupProvider::groupsOf)
           .stream()
-          .map(holder -> new PastAccess(holder, byId.get(holder.policyId())))
+          .map(
+              holder ->
+                  new PastAccess(redaction.redact(resource, holder), byId.get(holder.policyId())))
           .toList();
     }
   }
@@ -387,10 +442,10 @@ public final class InquiryResource {
     }
   }
 
-  private static Map<Long, RangerPolicy> copyPoliciesById(PolicySet policies) {
+  private static Map<Long, RangerPolicy> copyPoliciesById(PolicySet policies, CallerScope scope) {
     Map<Long, RangerPolicy> byId = new HashMap<>();
-    policies
-        .allPolicies()
+    policies.allPolicies().stream()
+        .filter(scope::mayRead)
         .forEach(policy -> byId.put(policy.getId(), PolicyJson.copy(policy, RangerPolicy.class)));
     return byId;
   }
@@ -418,8 +473,16 @@ public final class InquiryResource {
   @Path("/{id:\\d+}/revisions")
   public List<PolicyRevision> revisions(
       @PathParam("id") long id, @Context HttpServletRequest request) {
-    authorization.requireReadPermission(request);
-    return store.revisions("policy", id).stream().map(PolicyRevision::of).toList();
+    CallerScope scope = authorizedPolicies.scopeOf(request);
+    List<PolicyRevision> readable =
+        store.revisions("policy", id).stream()
+            .map(PolicyRevision::of)
+            .filter(revision -> scope.mayRead(revision.policy()))
+            .toList();
+    if (readable.isEmpty() && !scope.isAdministrator()) {
+      throw PolicyAdminException.forbidden("User " + scope.user() + " may not read policy " + id);
+    }
+    return readable;
   }
 
   /**
@@ -442,19 +505,25 @@ public final class InquiryResource {
       @PathParam("audit") String id,
       @QueryParam("service") @DefaultValue("") String service,
       @Context HttpServletRequest request) {
-    authorization.requireReadPermission(request);
-    Optional<JsonNode> entry = audit.findById(id);
+    CallerScope scope = authorizedPolicies.scopeOf(request);
+    InquiryRedaction redaction = new InquiryRedaction(scope);
+    Optional<JsonNode> entry = audit.findById(id).filter(redaction::maySee).map(redaction::redact);
     if (entry.isEmpty()) {
-      throw PolicyAdminException.notFound("Audit record " + id);
+      throw scope.isAdministrator()
+          ? PolicyAdminException.notFound("Audit record " + id)
+          : PolicyAdminException.forbidden(
+              "User " + scope.user() + " may not read the audit record " + id);
     }
+    redaction.requireCovered(service, InquiryRedaction.resourceOf(entry.get()));
     Instant time = Instant.parse(entry.get().path("time").asText());
     PolicySet policies = store.history().policiesAt(service, time);
-    Map<Long, RangerPolicy> byId = copyPoliciesById(policies);
+    redaction.hideTextsOf(policies);
+    Map<Long, RangerPolicy> byId = copyPoliciesById(policies, scope);
     List<Answer> answers = new ArrayList<>();
     List<RangerPolicy> relevantPolicies = new ArrayList<>();
     try (PolicySimulation inquiry = createPolicyEvaluator(policies, time)) {
       for (Question question : questionsOfAuditRecord(entry.get())) {
-        answers.add(answer(question, inquiry));
+        answers.add(redaction.redact(question.resource(), answer(question, inquiry)));
         Set<String> userGroups = groupProvider.groupsOf(question.user());
         for (long each :
             inquiry.findApplicablePolicyIds(
@@ -473,7 +542,10 @@ public final class InquiryResource {
    * if the record has no columns.
    */
   private static List<Question> questionsOfAuditRecord(JsonNode entry) {
-    Map<String, String> resource = resourceOfAuditRecord(entry);
+    if (entry.path("action").asText().equals(AdministeredPolicies.AUDIT_ACTION)) {
+      return List.of();
+    }
+    Map<String, String> resource = InquiryRedaction.resourceOf(entry);
     List<Question> questions = new ArrayList<>();
     for (JsonNode column : entry.path("columns")) {
       Map<String, String> columnResource = new HashMap<>(resource);
@@ -481,25 +553,6 @@ public final class InquiryResource {
       questions.add(questionOfAuditRecord(entry, columnResource));
     }
     return questions.isEmpty() ? List.of(questionOfAuditRecord(entry, resource)) : questions;
-  }
-
-  private static Map<String, String> resourceOfAuditRecord(JsonNode entry) {
-    String path = entry.path("resource").asText();
-    String type = entry.path("resourceType").asText();
-    if (type.equals("@url")) {
-      return Map.of("url", path);
-    } else if (type.equals("@global")) {
-      return Map.of("global", path);
-    } else if (type.equals("@hiveservice")) {
-      return Map.of("hiveservice", path);
-    }
-    Map<String, String> resource = new HashMap<>();
-    String[] pathParts = path.split("/", -1);
-    String[] kinds = {"database", type.equals("@udf") ? "udf" : "table", "column"};
-    for (int i = 0; i < Math.min(pathParts.length, kinds.length); i++) {
-      resource.put(kinds[i], pathParts[i]);
-    }
-    return resource;
   }
 
   private static Question questionOfAuditRecord(JsonNode entry, Map<String, String> resource) {

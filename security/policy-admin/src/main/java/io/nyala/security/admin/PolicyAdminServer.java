@@ -178,20 +178,23 @@ public final class PolicyAdminServer implements AutoCloseable {
             store, authorization, evaluations, new UserStore(store, groups, clock), clock);
     AuthorizedPolicies authorizedPolicies = new AuthorizedPolicies(store, authorization, groups);
     PolicyWarnings warnings = new PolicyWarnings(store, evaluations::findMissingObjects, clock);
-    resources.register(new DefinitionResource(store.serviceDefinitions(), authorization));
+    resources.register(
+        new DefinitionResource(store.serviceDefinitions(), authorization, authorizedPolicies));
     resources.register(new ServiceResource(store, authorization, authorizedPolicies, warnings));
     resources.register(new PolicyResource(store, authorizedPolicies, warnings));
-    resources.register(new RoleResource(store, authorization));
-    resources.register(new ZoneResource(store.zones(), store.services(), authorization));
+    resources.register(new RoleResource(store, authorization, authorizedPolicies));
+    resources.register(
+        new ZoneResource(store.zones(), store.services(), authorization, authorizedPolicies));
     resources.register(new ListingAndCleanupResource(store, authorization, downloads, clock));
     resources.register(downloads);
     resources.register(
-        new InquiryResource(store, authorization, groups, archive, evaluations, clock));
+        new InquiryResource(store, authorizedPolicies, groups, archive, evaluations, clock));
     resources.register(new EvaluationResource(evaluations, authorization));
-    resources.register(new AuditResource(archive, authorization, clock));
+    resources.register(new AuditResource(archive, authorizedPolicies, clock));
     resources.register(new LogResource(authorization));
     resources.register(new PageResource());
-    resources.register(new ExchangeResource(store, authorization, warnings, clock));
+    resources.register(
+        new ExchangeResource(store, authorization, authorizedPolicies, warnings, clock));
     resources.register(new OpenApiResource(resources));
     resources.register(new GrantResource(new PolicyGrants(store), authorization));
     ChangeIds changeIds = new ChangeIds();

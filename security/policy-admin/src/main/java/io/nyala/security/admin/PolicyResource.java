@@ -1,6 +1,7 @@
 package io.nyala.security.admin;
 
 import io.nyala.security.admin.rights.AuthorizedPolicies;
+import io.nyala.security.admin.rights.ImpersonationFilter;
 import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.admin.store.PolicyWarnings;
@@ -64,7 +65,7 @@ public final class PolicyResource {
 
   @POST
   public RangerPolicy create(RangerPolicy policy, @Context HttpServletRequest request) {
-    return warnings.addTo(authorizedPolicies.create(request, policy));
+    return withWarnings(request, authorizedPolicies.create(request, policy));
   }
 
   /** Creates a policy, or replaces the policy with the same service, security zone and name. */
@@ -79,7 +80,8 @@ public final class PolicyResource {
             : store
                 .policies()
                 .findByName(policy.getService(), policy.getZoneName(), policy.getName());
-    return warnings.addTo(
+    return withWarnings(
+        request,
         old.isPresent()
             ? authorizedPolicies.update(request, policy, old::get)
             : authorizedPolicies.create(request, policy));
@@ -95,7 +97,8 @@ public final class PolicyResource {
   @Path("/{id:\\d+}")
   public RangerPolicy update(
       @PathParam("id") long id, RangerPolicy policy, @Context HttpServletRequest request) {
-    return warnings.addTo(
+    return withWarnings(
+        request,
         authorizedPolicies.update(
             request,
             policy,
@@ -145,7 +148,8 @@ public final class PolicyResource {
   @Path("/guid/{guid}")
   public RangerPolicy updateByGuid(
       @PathParam("guid") String guid, RangerPolicy policy, @Context HttpServletRequest request) {
-    return warnings.addTo(
+    return withWarnings(
+        request,
         authorizedPolicies.update(request, policy, () -> store.policies().getByGuid(guid)));
   }
 
@@ -153,5 +157,10 @@ public final class PolicyResource {
   @Path("/guid/{guid}")
   public void deleteByGuid(@PathParam("guid") String guid, @Context HttpServletRequest request) {
     authorizedPolicies.delete(request, "policy/" + guid, () -> store.policies().getByGuid(guid));
+  }
+
+  /** Skips the check for a coordinator, which would wait for its own next poll. */
+  private RangerPolicy withWarnings(HttpServletRequest request, RangerPolicy saved) {
+    return ImpersonationFilter.isImpersonated(request) ? saved : warnings.addTo(saved);
   }
 }

@@ -1,5 +1,6 @@
 package io.nyala.security.admin;
 
+import io.nyala.security.admin.rights.AuthorizedPolicies;
 import io.nyala.security.admin.rights.CallerAuthorization;
 import io.nyala.security.admin.rights.RoleGrants;
 import io.nyala.security.admin.store.PolicyStore;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.apache.ranger.plugin.model.RangerRole;
 import org.apache.ranger.plugin.store.RolePredicateUtil;
 import org.apache.ranger.plugin.util.GrantRevokeRoleRequest;
@@ -37,11 +39,14 @@ import org.jspecify.annotations.Nullable;
 public final class RoleResource {
   private final PolicyStore store;
   private final CallerAuthorization authorization;
+  private final AuthorizedPolicies authorizedPolicies;
   private final RoleGrants grants;
 
-  RoleResource(PolicyStore store, CallerAuthorization authorization) {
+  RoleResource(
+      PolicyStore store, CallerAuthorization authorization, AuthorizedPolicies authorizedPolicies) {
     this.store = store;
     this.authorization = authorization;
+    this.authorizedPolicies = authorizedPolicies;
     this.grants = new RoleGrants(store);
   }
 
@@ -49,9 +54,8 @@ public final class RoleResource {
   @ReadsParameters(
       query = {"roleName,roleNamePartial,userName,groupName", SearchParameters.PAGE_PARAMETERS})
   public List<RangerRole> list(@Context HttpServletRequest request) {
-    authorization.requireReadPermission(request);
+    List<RangerRole> found = new ArrayList<>(authorizedPolicies.scopeOf(request).visibleRoles());
     SearchParameters search = SearchParameters.of(request);
-    List<RangerRole> found = new ArrayList<>(store.roles().listAll());
     new RolePredicateUtil().applyFilter(found, search.filter());
     return search.selectPage(found);
   }
@@ -216,13 +220,16 @@ public final class RoleResource {
       HttpServletRequest request,
       BiPredicate<String, String> isPermitted) {
     RoleGrants.requireComplete(change);
-    return authorization.requireGrantor(
-        request,
-        change.getGrantor(),
-        action,
-        "role/" + String.join(",", change.getTargetRoles()),
+    String resource = "role/" + String.join(",", change.getTargetRoles());
+    Predicate<String> isDelegate =
         grantor ->
-            change.getTargetRoles().stream().allMatch(role -> isPermitted.test(grantor, role)));
+            change.getTargetRoles().stream().allMatch(role -> isPermitted.test(grantor, role));
+    boolean isOwnRequest =
+        !authorization.isCoordinator(request)
+            && isDelegate.test(CallerAuthorization.authenticatedUser(request));
+    return isOwnRequest
+        ? authorization.requireEditPermission(request, action, resource, isDelegate)
+        : authorization.requireGrantor(request, change.getGrantor(), action, resource, isDelegate);
   }
 
   @DELETE

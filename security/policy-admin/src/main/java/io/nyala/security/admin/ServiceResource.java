@@ -17,7 +17,6 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerService;
@@ -56,9 +55,8 @@ public final class ServiceResource {
   @ReadsParameters(
       query = {"serviceName,serviceType,tagServiceName", SearchParameters.PAGE_PARAMETERS})
   public List<RangerService> list(@Context HttpServletRequest request) {
-    authorization.requireReadPermission(request);
+    List<RangerService> found = authorizedPolicies.scopeOf(request).visibleServices();
     SearchParameters search = SearchParameters.of(request);
-    List<RangerService> found = new ArrayList<>(store.services().listAll());
     new ServicePredicateUtil(null).applyFilter(found, search.filter());
     return search.selectPage(found);
   }

@@ -1,6 +1,8 @@
 package io.nyala.security.admin;
 
+import io.nyala.security.admin.rights.AuthorizedPolicies;
 import io.nyala.security.admin.rights.CallerAuthorization;
+import io.nyala.security.admin.rights.CallerScope;
 import io.nyala.security.admin.store.Services;
 import io.nyala.security.admin.store.Zones;
 import jakarta.servlet.http.HttpServletRequest;
@@ -31,19 +33,26 @@ public final class ZoneResource {
   private final Zones zones;
   private final Services services;
   private final CallerAuthorization authorization;
+  private final AuthorizedPolicies authorizedPolicies;
 
-  ZoneResource(Zones zones, Services services, CallerAuthorization authorization) {
+  ZoneResource(
+      Zones zones,
+      Services services,
+      CallerAuthorization authorization,
+      AuthorizedPolicies authorizedPolicies) {
     this.zones = zones;
     this.services = services;
     this.authorization = authorization;
+    this.authorizedPolicies = authorizedPolicies;
   }
 
   @GET
   @ReadsParameters(query = {"zoneName", SearchParameters.PAGE_PARAMETERS})
   public List<RangerSecurityZone> list(@Context HttpServletRequest request) {
-    authorization.requireReadPermission(request);
+    CallerScope scope = authorizedPolicies.scopeOf(request);
     SearchParameters search = SearchParameters.of(request);
     List<RangerSecurityZone> found = new ArrayList<>(zones.listAll());
+    found.removeIf(zone -> !scope.mayReadZone(zone));
     new SecurityZonePredicateUtil().applyFilter(found, search.filter());
     return search.selectPage(found);
   }

@@ -9,6 +9,7 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TableProtection;
 import io.nyala.spi.security.TagPolicies;
 import io.nyala.spi.security.UserIdentity;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -37,6 +38,11 @@ public interface AccessControlWrapper extends AccessControl {
   @Override
   default TagPolicies tagPolicies() {
     return delegate().tagPolicies();
+  }
+
+  @Override
+  default List<Long> policiesNaming(String database) {
+    return delegate().policiesNaming(database);
   }
 
   @Override

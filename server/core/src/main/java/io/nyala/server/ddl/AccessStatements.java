@@ -18,12 +18,14 @@ import io.nyala.planner.parser.AccessStatement.ShowRoleGrant;
 import io.nyala.planner.parser.AccessStatement.ShowRoles;
 import io.nyala.planner.parser.AccessStatement.Target;
 import io.nyala.planner.parser.Identifier;
+import io.nyala.security.ranger.AdministeredPolicies;
 import io.nyala.security.ranger.Grant;
 import io.nyala.security.ranger.Grantee;
 import io.nyala.security.ranger.PrivilegeStore;
 import io.nyala.security.ranger.RoleMembership;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
+import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultSchema;
@@ -42,6 +44,7 @@ import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
+import io.nyala.spi.security.SecurableObject.InDatabase;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.TagPolicies;
@@ -55,6 +58,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -100,7 +104,7 @@ public final class AccessStatements {
    * Builds a result schema. Each argument describes one column as "name", "name:boolean" or
    * "name:bigint". A column without a type is a string column.
    */
-  private static ResultSchema resultSchema(String... columns) {
+  static ResultSchema resultSchema(String... columns) {
     return new ResultSchema(
         List.of(columns).stream()
             .map(
@@ -130,6 +134,11 @@ public final class AccessStatements {
         .handlerRequires(ANY, DatabaseObject.class)
         .handlerRequires(ANY, TableObject.class)
         .handle(this::compileShowGrant);
+  }
+
+  /** Registers the statements about masks and row filters, and SHOW ACCESS. */
+  void addRestrictionsTo(StatementRegistry table, ExpressionChecks expressions) {
+    new RestrictionStatements(privilegeStore, this, expressions).addTo(table);
   }
 
   private void registerRoleStatements(Section section) {
@@ -262,7 +271,7 @@ public final class AccessStatements {
     };
   }
 
-  private static List<Grantee> grantees(List<Principal> principals) {
+  static List<Grantee> grantees(List<Principal> principals) {
     return principals.stream().map(AccessStatements::grantee).toList();
   }
 
@@ -289,7 +298,7 @@ public final class AccessStatements {
           "REVOKE GRANT OPTION FOR is not supported. Revoke the privilege itself, and then grant"
               + " the privilege again without WITH GRANT OPTION.");
     }
-    SecurableObject object = securableObject(context, grant.target());
+    SecurableObject object = securableObject(context, grant.target(), grant.isRevoke());
     Map<SecurableObject, Set<String>> changes = new LinkedHashMap<>();
     for (Privilege privilege : grant.privileges()) {
       String access = accessType(privilege.name());
@@ -300,7 +309,10 @@ public final class AccessStatements {
         changes.computeIfAbsent(columnObject(object, column), key -> new TreeSet<>()).add(access);
       }
     }
-    changes.keySet().forEach(securable -> requireNoHiddenData(context, securable));
+    changes
+        .keySet()
+        .forEach(
+            securable -> requireNoHiddenData(context, securable, "grant or revoke privileges"));
     String errorPrefix =
         grant.isRevoke() ? "Error revoking privileges: " : "Error granting privileges: ";
     return actionWithHiveErrors(
@@ -315,14 +327,14 @@ public final class AccessStatements {
   }
 
   /**
-   * Refuses a GRANT or REVOKE on an object if tag-based policies hide some of the object's data
-   * from the user. Tags are security classifications of tables and columns, such as PII.
+   * Refuses a change of the policies of an object if tag-based policies hide some of the object's
+   * data from the user. Tags are security classifications of tables and columns, such as PII.
    * Administrators are exempt.
    *
    * <p>This method checks the tags that are stored in table properties. The policy admin makes the
    * same check, but only for the tags in its own store.
    */
-  private void requireNoHiddenData(StatementContext context, SecurableObject securable) {
+  void requireNoHiddenData(StatementContext context, SecurableObject securable, String change) {
     TableObject object =
         securable instanceof ColumnObject column
             ? new TableObject(column.database(), column.table())
@@ -352,7 +364,9 @@ public final class AccessStatements {
           ErrorCode.ACCESS_DENIED,
           "User "
               + context.access().identity().user()
-              + " cannot grant or revoke privileges on "
+              + " cannot "
+              + change
+              + " on "
               + securable.path()
               + ": tag policies hide some of its data from this user");
     }
@@ -377,20 +391,66 @@ public final class AccessStatements {
         "Column privileges apply only to tables. Remove the list of columns");
   }
 
-  private static SecurableObject securableObject(StatementContext context, Target target) {
+  /**
+   * Returns the object of a statement, after checking that the user may see it.
+   *
+   * @param acceptsDropped whether the object may be missing, provided that a grant names it
+   */
+  private SecurableObject securableObject(
+      StatementContext context, Target target, boolean acceptsDropped) {
     if (target instanceof Target.OnUrl url) {
       return new UrlObject(
           REMOTE_URL_PREFIXES.stream().anyMatch(url.url()::startsWith)
               ? url.url()
               : context.locations().normalizeStoredLocation(url.url()));
     }
-    if (target instanceof Target.OnDatabase database) {
-      context.requireDatabase(database.database().name());
-      return new DatabaseObject(database.database().name());
+    SecurableObject object =
+        target instanceof Target.OnDatabase database
+            ? new DatabaseObject(database.database().name())
+            : StatementContext.tableObject(context.qualify(((Target.OnTable) target).table()));
+    // A new security zone gives nobody a privilege, not even its administrators.
+    if (context.accessControl().isVisible(context.access(), object)
+        || !administersInZone(context, object)) {
+      context.require(ANY, object);
     }
-    TableName name = context.qualify(((Target.OnTable) target).table());
-    context.authorizedTable(AccessAction.ANY, name);
-    return new TableObject(name.database(), name.table());
+    try {
+      requireExisting(context, object);
+    } catch (NyalaException e) {
+      boolean isMissing =
+          e.code() == ErrorCode.TABLE_NOT_FOUND || e.code() == ErrorCode.DATABASE_NOT_FOUND;
+      if (!isMissing
+          || !acceptsDropped
+          || privilegeStore.listGrants(Optional.of(object)).stream()
+              .noneMatch(grant -> names(grant, object))) {
+        throw e;
+      }
+    }
+    return object;
+  }
+
+  private boolean administersInZone(StatementContext context, SecurableObject object) {
+    AdministeredPolicies inspection = privilegeStore.inspection();
+    return !inspection.zoneOf(object).isEmpty()
+        && inspection.administers(identityOf(context), object);
+  }
+
+  private static boolean names(Grant grant, SecurableObject object) {
+    return List.of(grant.resource().database().split(",", -1))
+            .contains(((InDatabase) object).database())
+        && (!(object instanceof TableObject table)
+            || List.of(grant.resource().table().split(",", -1)).contains(table.table()));
+  }
+
+  /** Throws Hive's error for a missing database or table. */
+  static void requireExisting(StatementContext context, SecurableObject object) {
+    if (object instanceof TableObject table
+        && context.snapshot().table(table.tableName()).isEmpty()) {
+      throw HiveErrors.tableNotFound(table.tableName());
+    }
+    if (object instanceof DatabaseObject database
+        && !context.snapshot().databaseExists(database.database())) {
+      throw StatementContext.databaseNotFound(database.database());
+    }
   }
 
   private void listPrincipals(UserIdentity user, String role, TextRows rows) {
@@ -441,13 +501,18 @@ public final class AccessStatements {
         GRANTS_SCHEMA,
         rows -> {
           Optional<Grantee> requestedGrantee = show.principal().map(AccessStatements::grantee);
-          if (!requestedGrantee.map(grantee -> granteeIncludesUser(user, grantee)).orElse(false)) {
-            requireAdministrator(
-                user,
-                "Error showing privileges: ",
-                show.principal().orElse(new Principal(Principal.Kind.USER, "*")));
+          boolean asksForOwn =
+              requestedGrantee.filter(grantee -> granteeIncludesUser(user, grantee)).isPresent();
+          Optional<LongPredicate> readable =
+              asksForOwn ? Optional.empty() : privilegeStore.inspection().readableBy(user, object);
+          if (readable.isEmpty() && !asksForOwn && show.principal().isPresent()) {
+            requireAdministrator(user, "Error showing privileges: ", show.principal().get());
           }
           privilegeStore.listGrants(object).stream()
+              .filter(
+                  grant ->
+                      readable.filter(ids -> ids.test(grant.policyId())).isPresent()
+                          || granteeIncludesUser(user, grant.grantee()))
               .filter(
                   grant ->
                       requestedGrantee.isEmpty() || requestedGrantee.get().equals(grant.grantee()))
@@ -458,9 +523,8 @@ public final class AccessStatements {
         });
   }
 
-  private static SecurableObject securableObjectForShowGrant(
-      StatementContext context, Target target) {
-    SecurableObject object = securableObject(context, target);
+  private SecurableObject securableObjectForShowGrant(StatementContext context, Target target) {
+    SecurableObject object = securableObject(context, target, true);
     return target instanceof Target.OnTable table && table.columns().size() == 1
         ? columnObject(object, table.columns().get(0))
         : object;
@@ -469,7 +533,7 @@ public final class AccessStatements {
   private boolean granteeIncludesUser(UserIdentity user, Grantee grantee) {
     return switch (grantee.kind()) {
       case USER -> grantee.name().equals(user.user());
-      case GROUP -> user.groups().contains(grantee.name());
+      case GROUP -> grantee.name().equals("public") || user.groups().contains(grantee.name());
       case ROLE -> privilegeStore.rolesOf(user).contains(grantee.name());
     };
   }

@@ -162,6 +162,7 @@ public final class CatalogStatements {
     functionStatements.addTo(table, expressions);
     inspectionStatements.addTo(table);
     accessStatements.addTo(table);
+    accessStatements.addRestrictionsTo(table, expressions);
     sessionStatements.addTo(table);
   }
 }

@@ -23,6 +23,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
+import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -44,10 +45,12 @@ import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.ForeignDirectories;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Compiles CREATE, ALTER and DROP DATABASE. */
 public final class DatabaseStatements {
@@ -62,6 +65,8 @@ public final class DatabaseStatements {
    * them could match the policies of another connector.
    */
   public static final Pattern CONNECTOR_NAME = Pattern.compile("\\w{1,128}");
+
+  private static final int MAX_LISTED_POLICIES = 20;
 
   private final MetastoreCatalog metastore;
 
@@ -91,7 +96,10 @@ public final class DatabaseStatements {
         .requiresOnDatabase(CREATE, CreateDatabase::name)
         .handlerRequires(READ, UrlObject.class)
         .handlerRequires(WRITE, UrlObject.class)
-        .handle((context, create) -> compileCreate(context, create, ""));
+        .handleInScope(
+            (scope, create) ->
+                warnOfPolicies(
+                    scope, create.name().name(), true, compileCreate(scope.context(), create, "")));
     databases
         .alterDatabase()
         .requiresOnDatabase(ALTER, AlterDatabase::database)
@@ -128,7 +136,35 @@ public final class DatabaseStatements {
         .requiresOnDatabase(DROP, DropDatabase::name)
         .handlerRequires(DROP, TableObject.class)
         .handlerRequires(DROP, FunctionObject.class)
-        .handle((context, drop) -> compileDrop(table, context, drop));
+        .handleInScope(
+            (scope, drop) ->
+                warnOfPolicies(
+                    scope, drop.name().name(), false, compileDrop(table, scope.context(), drop)));
+  }
+
+  /** Policies match names, so they outlive a database and apply to a new one of that name. */
+  private static CompiledStatement warnOfPolicies(
+      StatementScope scope, String name, boolean creates, CompiledStatement statement) {
+    List<Long> ids = scope.context().accessControl().policiesNaming(name);
+    if (ids.isEmpty() || scope.context().snapshot().databaseExists(name) == creates) {
+      return statement;
+    }
+    String warning =
+        "Policies that name the database %s %s: %s%s. List them with SHOW GRANT, SHOW MASKS and SHOW ROW FILTERS ON DATABASE %s"
+            .formatted(
+                name,
+                creates ? "exist already, and apply to it" : "remain, and will apply to a new one",
+                ids.stream()
+                    .limit(MAX_LISTED_POLICIES)
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(", ")),
+                ids.size() > MAX_LISTED_POLICIES ? " and others" : "",
+                name);
+    return CatalogStatementFactory.cancellableAction(
+        cancellation -> {
+          long unused = statement.run(batch -> {}, cancellation);
+          scope.listener().warn(warning);
+        });
   }
 
   /**

@@ -1,14 +1,18 @@
 package io.nyala.server.query;
 
 import io.nyala.planner.Planner;
+import io.nyala.planner.analyzer.table.PolicyDraft;
+import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.Macro;
+import io.nyala.server.access.AuthorOnlySubqueries;
 import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import java.util.List;
+import java.util.Optional;
 
-/** Uses the planner to validate the expressions of constraints and macros. */
+/** Uses the planner to validate the expressions of constraints, macros and policies. */
 record PlannerExpressionChecks(Planner planner, PlannerContextFactory plannerContexts)
     implements ExpressionChecks {
   @Override
@@ -20,5 +24,24 @@ record PlannerExpressionChecks(Planner planner, PlannerContextFactory plannerCon
   @Override
   public void validateMacro(StatementContext context, Macro macro) {
     planner.validateMacro(macro, plannerContexts.createContext(context));
+  }
+
+  @Override
+  public void validatePolicy(StatementContext context, PolicyDraft draft, boolean hasEditorRights) {
+    PlannerContext session = plannerContexts.createContext(context);
+    PlannerContext author =
+        new PlannerContext(
+            draft.table().name().database(),
+            session.accessContext(),
+            session.constants(),
+            session.settings(),
+            session.catalog(),
+            new AuthorOnlySubqueries(session.accessControl()));
+    // The user's own privileges come first, so that no later error reveals a table or column.
+    planner.validatePolicy(draft, Optional.empty(), author);
+    planner.validatePolicy(draft, Optional.of(context.user()), author);
+    if (!hasEditorRights) {
+      planner.validatePolicy(draft, Optional.of(""), session);
+    }
   }
 }

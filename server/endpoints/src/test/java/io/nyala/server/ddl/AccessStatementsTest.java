@@ -263,7 +263,7 @@ final class AccessStatementsTest {
     assertFails("gus", "grant select on table sales.nothing to user gus", "Permission denied");
     assertFails("root", "grant select on table sales.nothing to user gus", "Table not found");
     assertFails("fay", "show grant user eve", "is not allowed check privileges of another user");
-    assertFails("fay", "show grant", "is not allowed check privileges");
+    assertThat(run("fay", "show grant")).isNotEmpty().allMatch(row -> row.contains("|fay|"));
   }
 
   @Test
@@ -298,7 +298,7 @@ final class AccessStatementsTest {
     run("hal", "grant role readers to user ian");
     assertThat(mayRead("ian", "card")).isTrue();
     assertThat(run("root", "show principals readers"))
-        .containsExactly("hal|USER|true|root|USER|0", "ian|USER|false|root|USER|0");
+        .containsExactly("hal|USER|true|root|USER|0", "ian|USER|false|hal|USER|0");
     assertThat(run("root", "show roles")).contains("readers");
     assertFails("ian", "grant role readers to user joe", "doesn't have necessary permission");
     assertFails("root", "drop role readers", "role readers is still used");

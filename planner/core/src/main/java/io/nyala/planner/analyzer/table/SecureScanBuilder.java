@@ -227,7 +227,7 @@ public final class SecureScanBuilder {
    * Returns the table's columns with their unmasked values, as the scope for the row filter and the
    * masks.
    */
-  private static List<Field> unmaskedFields(
+  static List<Field> unmaskedFields(
       TableSnapshot table, List<Column> scannable, List<Integer> positions, TableUse reads) {
     List<Field> fields = new ArrayList<>();
     IndexedList<Integer> row = new IndexedList<>();

@@ -127,6 +127,7 @@ public final class StatementParser {
       return fill.get();
     }
     return LandingReader.read(statement, body -> parseWithHiveGrammar(body, settings))
+        .or(() -> RestrictionReader.read(statement, settings))
         .or(() -> InspectionReader.readShowHdfs(statement))
         .or(() -> InspectionReader.readShowReplayBundle(statement))
         .or(() -> parseOutsideHiveGrammar(skipLeadingComments(statement), settings))

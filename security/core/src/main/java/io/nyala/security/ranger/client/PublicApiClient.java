@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerRole;
+import org.apache.ranger.plugin.model.RangerSecurityZone;
 
 /**
  * Reads and writes policies and roles through Ranger's public REST API v2, on behalf of one user.
@@ -31,6 +32,7 @@ public final class PublicApiClient {
   private final String user;
   private final String service;
   private final BooleanSupplier refreshPolicies;
+  private volatile boolean isVerified;
 
   /**
    * @param refreshPolicies downloads the policies, and returns whether that succeeded
@@ -72,18 +74,18 @@ public final class PublicApiClient {
   /** Creates a policy in the service. The policy admin derives a missing zone. */
   public void createPolicy(RangerPolicy policy) {
     policy.setService(service);
-    client.change("POST", API + "/policy", policy);
+    verifiedClient().change("POST", API + "/policy", policy);
   }
 
   /** Replaces the policy with the same id; see {@link PolicyAdminClient#isConflict}. */
   public void updatePolicy(RangerPolicy policy) {
-    client.change("PUT", API + "/policy/" + policy.getId(), policy);
+    verifiedClient().change("PUT", API + "/policy/" + policy.getId(), policy);
   }
 
   /** Deletes a policy that was read before; see {@link PolicyAdminClient#isConflict}. */
   public void deletePolicy(RangerPolicy policy) {
     String condition = policy.getVersion() == null ? "" : "?version=" + policy.getVersion();
-    client.change("DELETE", API + "/policy/" + policy.getId() + condition, null);
+    verifiedClient().change("DELETE", API + "/policy/" + policy.getId() + condition, null);
   }
 
   public List<RangerRole> listRoles() {
@@ -99,18 +101,19 @@ public final class PublicApiClient {
   /** Creates a role. The roles among its members must exist. */
   public void createRole(RangerRole role) {
     role.setCreatedByUser(user);
-    client.change(
-        "POST", API + "/roles" + CREATE_MEMBERS + "&serviceName=" + urlEncode(service), role);
+    verifiedClient()
+        .change(
+            "POST", API + "/roles" + CREATE_MEMBERS + "&serviceName=" + urlEncode(service), role);
   }
 
   /** Replaces the role with the same id; see {@link PolicyAdminClient#isConflict}. */
   public void updateRole(RangerRole role) {
-    client.change("PUT", API + "/roles/" + role.getId() + CREATE_MEMBERS, role);
+    verifiedClient().change("PUT", API + "/roles/" + role.getId() + CREATE_MEMBERS, role);
   }
 
   /** Deletes a role. Fails while a policy or another role names it. */
   public void deleteRole(RangerRole role) {
-    client.change("DELETE", API + "/roles/" + role.getId(), null);
+    verifiedClient().change("DELETE", API + "/roles/" + role.getId(), null);
   }
 
   /**
@@ -128,12 +131,46 @@ public final class PublicApiClient {
     }
   }
 
+  /** Returns the security zone if the user may read it. */
+  public Optional<RangerSecurityZone> findZone(String name) {
+    return list(API + "/zones?", RangerSecurityZone.class).stream()
+        .filter(zone -> zone.getName().equals(name))
+        .findFirst();
+  }
+
+  /**
+   * Checks once that the server acts as the user. A Ranger Admin without trusted proxies ignores
+   * {@code doAs}, and would lend every user the rights of the coordinator.
+   */
+  private PolicyAdminClient verifiedClient() {
+    if (!isVerified && !user.equals(loginName())) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "The server that stores policies does not let the coordinator act as "
+              + user
+              + ". Make the coordinator a trusted proxy of the Ranger Admin, or upgrade the policy admin");
+    }
+    isVerified = true;
+    return client;
+  }
+
+  private String loginName() {
+    try {
+      return client.call("GET", "/service/users/profile", null).path("loginId").asText();
+    } catch (NyalaException e) {
+      if (e.code() != ErrorCode.DDL_FAILED) {
+        throw e;
+      }
+      return "";
+    }
+  }
+
   private <T> List<T> list(String pathWithSeparator, Class<T> type) {
     List<T> found = new ArrayList<>();
     JsonNode page;
     do {
       String paging = "pageSize=" + PAGE_SIZE + "&startIndex=" + found.size();
-      page = client.call("GET", pathWithSeparator + paging, null);
+      page = verifiedClient().call("GET", pathWithSeparator + paging, null);
       page.forEach(each -> found.add(PolicyJson.mapper().convertValue(each, type)));
     } while (page.size() == PAGE_SIZE);
     return found;

@@ -109,7 +109,12 @@ public final class PolicyMacros {
    * user, for example if that user lacks an attribute.
    */
   public static boolean hasOnlySupportedMacros(@Nullable String text) {
-    return text == null || expand(text, SAMPLE_USER).isPresent();
+    return text == null || expandForSampleUser(text).isPresent();
+  }
+
+  /** Replaces the macros by sample values. Returns empty if a macro is not supported. */
+  public static Optional<String> expandForSampleUser(String text) {
+    return expand(text, SAMPLE_USER);
   }
 
   /**

@@ -60,6 +60,15 @@ public record PolicySet(
    * Returns all policies: the service's own, those of its security zones, and the tag-based ones.
    */
   public List<RangerPolicy> allPolicies() {
+    List<RangerPolicy> all = new ArrayList<>(resourcePolicies());
+    if (policies.getTagPolicies() != null && policies.getTagPolicies().getPolicies() != null) {
+      all.addAll(policies.getTagPolicies().getPolicies());
+    }
+    return all;
+  }
+
+  /** Returns the service's own policies and those of its security zones. */
+  public List<RangerPolicy> resourcePolicies() {
     List<RangerPolicy> all = new ArrayList<>();
     if (policies.getPolicies() != null) {
       all.addAll(policies.getPolicies());
@@ -70,9 +79,6 @@ public record PolicySet(
           all.addAll(zone.getPolicies());
         }
       }
-    }
-    if (policies.getTagPolicies() != null && policies.getTagPolicies().getPolicies() != null) {
-      all.addAll(policies.getTagPolicies().getPolicies());
     }
     return all;
   }
@@ -148,15 +154,21 @@ public record PolicySet(
    */
   public Map<Long, String> lastEditorsByPolicyId() {
     Map<Long, String> editors = new HashMap<>();
-    if (policies.getServiceConfig() != null
-        && policies.getServiceConfig().containsKey(EDITORS_ARE_USER_NAMES_KEY)) {
+    if (recordsEditors()) {
       for (RangerPolicy policy : allPolicies()) {
         if (policy.getUpdatedBy() != null) {
-          editors.put(policy.getId(), policy.getUpdatedBy());
+          editors.put(
+              policy.getId(), DelegatedAuthors.authorOf(policy).orElse(policy.getUpdatedBy()));
         }
       }
     }
     return editors;
+  }
+
+  /** Returns whether the server records editors by user name, as a Ranger Admin does not. */
+  public boolean recordsEditors() {
+    return policies.getServiceConfig() != null
+        && policies.getServiceConfig().containsKey(EDITORS_ARE_USER_NAMES_KEY);
   }
 
   /**

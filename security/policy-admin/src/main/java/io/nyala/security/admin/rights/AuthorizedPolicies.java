@@ -3,19 +3,14 @@ package io.nyala.security.admin.rights;
 import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.kerberos.GroupProvider;
-import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.security.ranger.policy.DelegatedAuthors;
 import jakarta.servlet.http.HttpServletRequest;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.ranger.plugin.model.RangerPolicy;
-import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *       tables of a database or all columns of a table, is allowed),
  *   <li>policies with Ranger's override priority or its flag "deny all other accesses",
  *   <li>row filters and masks for resources where another user has already written a row filter or
- *       mask,
+ *       mask, unless that user is a delegated administrator and the caller has the grant option for
+ *       ALL on the database,
  *   <li>changes to a policy that contains a denial, if another user has ever edited that policy.
  * </ul>
  *
@@ -44,12 +40,6 @@ import org.jspecify.annotations.Nullable;
  * see {@link ZonePermissions}.
  */
 public final class AuthorizedPolicies {
-  /**
-   * A delegated administrator may edit a policy only if the policy has at most this many resources.
-   * Each combination of database, table and column names counts as one resource. The limit is high
-   * enough for any policy that a person writes by hand.
-   */
-  private static final int MAX_RESOURCES_PER_DELEGATED_POLICY = 1_000;
 
   private final PolicyStore store;
   private final CallerAuthorization authorization;
@@ -69,17 +59,44 @@ public final class AuthorizedPolicies {
    */
   public List<RangerPolicy> filterReadable(
       HttpServletRequest request, Supplier<List<RangerPolicy>> policies) {
-    if (authorization.isAdministrator(request)) {
-      authorization.requireReadPermission(request);
-      return policies.get();
-    }
-    UserPolicyPermissions permissions = new UserPolicyPermissions(request);
+    CallerScope scope = scopeOf(request);
+    return policies.get().stream().filter(scope::mayRead).toList();
+  }
+
+  /**
+   * Audits a read, and returns the caller's objects.
+   *
+   * @throws PolicyAdminException 403 if the caller administers and audits nothing
+   */
+  public CallerScope scopeOf(HttpServletRequest request) {
+    CallerScope scope = unauditedScopeOf(request);
     authorization.requireReadPermission(
         request,
         user ->
             store.services().listAll().stream()
-                .anyMatch(each -> permissions.hasAnyPermission(each.getName())));
-    return policies.get().stream().filter(permissions::mayRead).toList();
+                .anyMatch(each -> scope.hasAnyPermission(each.getName())));
+    return scope;
+  }
+
+  private CallerScope unauditedScopeOf(HttpServletRequest request) {
+    boolean isAdministrator = authorization.isAdministrator(request);
+    return new CallerScope(
+        store,
+        CallerAuthorization.authenticatedUser(request),
+        isAdministrator ? Set.of() : ImpersonationFilter.groupsOfCaller(request, groupProvider),
+        isAdministrator);
+  }
+
+  /**
+   * Returns a test of whether the caller may replace or delete a policy. Writes no audit record.
+   */
+  public Predicate<RangerPolicy> changeableBy(HttpServletRequest request) {
+    return unauditedScopeOf(request)::mayReplace;
+  }
+
+  /** Returns a test of whether the caller may grant a role. Writes no audit record. */
+  public Predicate<String> grantableRoles(HttpServletRequest request) {
+    return unauditedScopeOf(request)::mayGrantRole;
   }
 
   /**
@@ -87,7 +104,7 @@ public final class AuthorizedPolicies {
    * administrator gets the same error for a forbidden policy as for a missing policy.
    */
   public RangerPolicy getIfReadable(HttpServletRequest request, Supplier<RangerPolicy> policy) {
-    RangerPolicy found = requirePermission(request, policy, UserPolicyPermissions::mayRead);
+    RangerPolicy found = requirePermission(request, policy, CallerScope::mayRead);
     authorization.requireReadPermission(request, user -> true);
     return found;
   }
@@ -99,13 +116,13 @@ public final class AuthorizedPolicies {
   private RangerPolicy requirePermission(
       HttpServletRequest request,
       Supplier<RangerPolicy> policy,
-      BiPredicate<UserPolicyPermissions, RangerPolicy> isPermitted) {
+      BiPredicate<CallerScope, RangerPolicy> isPermitted) {
     if (authorization.isAdministrator(request)) {
       return policy.get();
     }
     try {
       RangerPolicy found = policy.get();
-      if (isPermitted.test(new UserPolicyPermissions(request), found)) {
+      if (isPermitted.test(unauditedScopeOf(request), found)) {
         return found;
       }
     } catch (PolicyAdminException e) {
@@ -119,7 +136,9 @@ public final class AuthorizedPolicies {
 
   public RangerPolicy create(HttpServletRequest request, RangerPolicy policy) {
     store.zones().deriveZone(policy);
-    return store.policies().create(policy, requirePermission(request, "policy-create", policy));
+    String user = requirePermission(request, "policy-create", policy);
+    unauditedScopeOf(request).setAuthorOf(policy);
+    return store.policies().create(policy, user);
   }
 
   /**
@@ -133,7 +152,12 @@ public final class AuthorizedPolicies {
       policy.setZoneName(zoneOf(current));
     }
     String user = requirePermission(request, "policy-update", policy);
-    RangerPolicy old = requirePermission(request, current, UserPolicyPermissions::mayReplace);
+    RangerPolicy old = requirePermission(request, current, CallerScope::mayReplace);
+    if (DelegatedAuthors.onlyRemovesMembers(old, policy)) {
+      DelegatedAuthors.setAuthor(policy, DelegatedAuthors.authorOf(old));
+    } else {
+      unauditedScopeOf(request).setAuthorOf(policy);
+    }
     return store.policies().update(policy, old.getId(), user);
   }
 
@@ -164,13 +188,13 @@ public final class AuthorizedPolicies {
       delete(current.get(), version, user);
       return;
     }
-    RangerPolicy old = requirePermission(request, current, UserPolicyPermissions::mayReplace);
+    RangerPolicy old = requirePermission(request, current, CallerScope::mayReplace);
     String user =
         authorization.requireEditPermission(
             request,
             "policy-delete",
             auditResource,
-            name -> new UserPolicyPermissions(request).mayReplace(old));
+            name -> unauditedScopeOf(request).mayReplace(old));
     delete(old, version, user);
   }
 
@@ -189,166 +213,6 @@ public final class AuthorizedPolicies {
         request,
         action,
         "policy/" + policy.getService() + "/" + policy.getName(),
-        user -> new UserPolicyPermissions(request).mayWrite(policy));
-  }
-
-  /**
-   * Decides which policies a non-administrator may read or change. An instance serves one user and
-   * one request.
-   */
-  private final class UserPolicyPermissions {
-    private final String user;
-    private final Set<String> userGroups;
-    private final ZonePermissions zonePermissions;
-    private final Map<String, DelegatedAdministration> delegationsByZone = new HashMap<>();
-
-    UserPolicyPermissions(HttpServletRequest request) {
-      this.user = CallerAuthorization.authenticatedUser(request);
-      this.userGroups = ImpersonationFilter.groupsOfCaller(request, groupProvider);
-      Set<String> roles =
-          DelegatedAdministration.rolesOf(user, userGroups, store.roles().listAll());
-      this.zonePermissions = new ZonePermissions(store.zones().listAll(), user, userGroups, roles);
-    }
-
-    boolean hasAnyPermission(String service) {
-      return zonePermissions.administersOrAuditsAnyZone(service)
-          || DelegatedAdministration.of(store, service, policy -> true)
-              .mayGrantAnything(user, userGroups);
-    }
-
-    boolean mayRead(RangerPolicy policy) {
-      return zonePermissions.mayRead(policy) || mayEditByDelegation(policy);
-    }
-
-    /** Returns whether the user may overwrite or delete this existing policy. */
-    boolean mayReplace(RangerPolicy policy) {
-      return zonePermissions.mayReplace(policy)
-          || (mayEditByDelegation(policy)
-              && (!hasDenyRules(policy) || store.isOnlyAuthor(user, "policy", policy.getId())));
-    }
-
-    /** Returns whether the user may store a policy with this content. */
-    boolean mayWrite(RangerPolicy policy) {
-      return zonePermissions.mayWrite(policy) || mayEditByDelegation(policy);
-    }
-
-    private static boolean hasDenyRules(RangerPolicy policy) {
-      return !policy.getDenyPolicyItems().isEmpty() || !policy.getAllowExceptions().isEmpty();
-    }
-
-    /** Returns whether the user may edit the policy as a delegated administrator. */
-    private boolean mayEditByDelegation(RangerPolicy policy) {
-      boolean isOrdinaryPolicy =
-          policy.getService() != null
-              && (policy.getPolicyPriority() == null
-                  || policy.getPolicyPriority() == RangerPolicy.POLICY_PRIORITY_NORMAL)
-              && !Boolean.TRUE.equals(policy.getIsDenyAllElse())
-              && policy.getResources() != null
-              && !policy.getResources().isEmpty()
-              && (policy.getAdditionalResources() == null
-                  || policy.getAdditionalResources().isEmpty());
-      if (!isOrdinaryPolicy) {
-        return false;
-      }
-      Set<String> accesses = accessTypesOf(policy);
-      List<Map<String, String>> resources = expandResources(policy.getResources());
-      if (accesses.isEmpty() || resources.isEmpty()) {
-        return false;
-      }
-      DelegatedAdministration delegation = delegationForZoneOf(policy);
-      boolean maskCanReadWholeTable = ZonePermissions.hasMaskExpression(policy);
-      return resources.stream()
-          .allMatch(
-              each ->
-                  isSingleDatabaseTableOrColumn(each)
-                      && delegation.mayGrant(
-                          maskCanReadWholeTable ? withoutColumn(each) : each,
-                          accesses,
-                          user,
-                          userGroups)
-                      && !delegation.hasFilterOrMaskByOtherUser(each, policyTypeOf(policy), user));
-    }
-
-    private static int policyTypeOf(RangerPolicy policy) {
-      return policy.getPolicyType() == null
-          ? RangerPolicy.POLICY_TYPE_ACCESS
-          : policy.getPolicyType();
-    }
-
-    /**
-     * Returns the {@link DelegatedAdministration} for the policy's security zone. Only policies of
-     * the same zone can make a user a delegated administrator within that zone.
-     */
-    private DelegatedAdministration delegationForZoneOf(RangerPolicy policy) {
-      String zone = Objects.toString(policy.getZoneName(), "");
-      return delegationsByZone.computeIfAbsent(
-          policy.getService() + "/" + zone,
-          key ->
-              DelegatedAdministration.of(
-                  store,
-                  policy.getService(),
-                  each -> zone.equals(Objects.toString(each.getZoneName(), ""))));
-    }
-  }
-
-  /**
-   * Returns whether a resource names one whole database, one whole table or one column. The
-   * database must not be {@code *}. If the table is {@code *}, the column must be {@code *} too.
-   */
-  private static boolean isSingleDatabaseTableOrColumn(Map<String, String> names) {
-    boolean parentIsWildcard = false;
-    for (String kind : List.of("database", "table", "column")) {
-      String name = names.getOrDefault(kind, "*");
-      if (parentIsWildcard && !name.equals("*")) {
-        return false;
-      }
-      parentIsWildcard = name.equals("*");
-    }
-    return !names.getOrDefault("database", "*").equals("*");
-  }
-
-  private static Map<String, String> withoutColumn(Map<String, String> column) {
-    Map<String, String> table = new HashMap<>(column);
-    table.remove("column");
-    return table;
-  }
-
-  private static Set<String> accessTypesOf(RangerPolicy policy) {
-    return PolicyJson.allItemsOf(policy)
-        .flatMap(item -> item.getAccesses().stream())
-        .map(access -> String.valueOf(access.getType()))
-        .collect(Collectors.toSet());
-  }
-
-  /**
-   * Expands a policy's lists of names (such as databases, tables and columns) to all their
-   * combinations. Returns an empty list if a list is negated (Ranger's flag {@code isExcludes}) or
-   * if the policy has too many combinations.
-   */
-  private static List<Map<String, String>> expandResources(
-      Map<String, RangerPolicyResource> policyResources) {
-    List<Map<String, String>> combinations = List.of(Map.of());
-    for (Map.Entry<String, RangerPolicyResource> level : policyResources.entrySet()) {
-      RangerPolicyResource resource = level.getValue();
-      if (resource == null || Boolean.TRUE.equals(resource.getIsExcludes())) {
-        return List.of();
-      }
-      List<Map<String, String>> extendedCombinations = new ArrayList<>();
-      for (String name : resource.getValues()) {
-        if (name == null) {
-          return List.of();
-        }
-        for (Map<String, String> each : combinations) {
-          Map<String, String> combination = new HashMap<>(each);
-          combination.put(level.getKey(), name);
-          extendedCombinations.add(combination);
-        }
-      }
-      if (extendedCombinations.size() > MAX_RESOURCES_PER_DELEGATED_POLICY) {
-        return List.of();
-      }
-      combinations = extendedCombinations;
-    }
-    return combinations;
+        user -> unauditedScopeOf(request).mayWrite(policy));
   }
 }

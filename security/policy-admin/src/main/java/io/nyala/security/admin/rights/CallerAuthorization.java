@@ -25,7 +25,7 @@ public final class CallerAuthorization {
    * Resource type in the audit records of this class. The resource is a policy, role, service,
    * security zone or REST path.
    */
-  private static final String AUDIT_RESOURCE_TYPE = "@policyadmin";
+  static final String AUDIT_RESOURCE_TYPE = "@policyadmin";
 
   private static final String READ_ACTION = "read";
   private static final String REASON_ADMINISTRATOR = "administrator";
@@ -128,7 +128,7 @@ public final class CallerAuthorization {
    * @param isDelegate called for users who are not administrators; returns whether they may make
    *     the change
    */
-  String requireEditPermission(
+  public String requireEditPermission(
       HttpServletRequest request,
       String action,
       @Nullable String resource,

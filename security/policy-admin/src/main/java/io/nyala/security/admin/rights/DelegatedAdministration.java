@@ -1,6 +1,7 @@
 package io.nyala.security.admin.rights;
 
 import io.nyala.security.admin.store.PolicyStore;
+import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -12,6 +13,8 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.ranger.plugin.model.RangerPolicy;
@@ -58,6 +61,8 @@ final class DelegatedAdministration {
   private final List<RangerPolicy> tagPolicies;
   private final ServiceTags tags;
   private final List<RangerRole> roles;
+  private final Map<String, Grantor> grantors = new HashMap<>();
+  private final Map<String, List<RangerPolicy>> delegatingPolicies = new HashMap<>();
   private final IdentityHashMap<RangerPolicy, List<RangerDefaultPolicyResourceMatcher>>
       matchersByPolicy = new IdentityHashMap<>();
 
@@ -69,6 +74,7 @@ final class DelegatedAdministration {
       List<RangerRole> roles) {
     this.serviceDef = ServiceDefUtil.normalize(serviceDef);
     this.policies = policies;
+    policies.forEach(PolicyJson::fillAbsentLists);
     this.tagPolicies = tagPolicies;
     this.tags = tags;
     this.roles = roles;
@@ -135,11 +141,7 @@ final class DelegatedAdministration {
 
   /** Returns whether any policy makes the user a delegated administrator. */
   boolean mayGrantAnything(String user, Set<String> groups) {
-    Grantor grantor = new Grantor(user, groups, rolesOf(user, groups));
-    return policies.stream()
-        .flatMap(policy -> policy.getPolicyItems().stream())
-        .anyMatch(
-            item -> Boolean.TRUE.equals(item.getDelegateAdmin()) && grantor.isCoveredBy(item));
+    return !delegatingPoliciesOf(grantorOf(user, groups)).isEmpty();
   }
 
   /**
@@ -153,12 +155,27 @@ final class DelegatedAdministration {
    */
   boolean mayGrant(
       Map<String, String> resource, Set<String> accesses, String user, Set<String> groups) {
+    if (!hasGrantOption(resource, accesses, user, groups)) {
+      return false;
+    }
+    Grantor grantor = grantorOf(user, groups);
+    Map<String, Object> resourceNames = withoutStars(resource);
+    return policies.stream()
+            .filter(policy -> Boolean.TRUE.equals(policy.getIsEnabled()))
+            .filter(policy -> restrictsUser(policy, grantor, accesses))
+            .filter(policy -> !matchTypesOf(policy, resourceNames).isEmpty())
+            .allMatch(policy -> isControlledBy(policy, user, groups))
+        && !doTagPoliciesRestrictUser(resource, grantor, accesses);
+  }
+
+  /** Like {@link #mayGrant}, but ignores the denials, row filters and masks of the user. */
+  boolean hasGrantOption(
+      Map<String, String> resource, Set<String> accesses, String user, Set<String> groups) {
     if (resource.values().stream().anyMatch(DelegatedAdministration::isPatternOtherThanStar)) {
       return false;
     }
-    Grantor grantor = new Grantor(user, groups, rolesOf(user, groups));
-    Map<String, Object> resourceNames = new HashMap<>(resource);
-    resourceNames.values().removeIf("*"::equals);
+    Grantor grantor = grantorOf(user, groups);
+    Map<String, Object> resourceNames = withoutStars(resource);
     boolean isLeaf = resourceNames.containsKey("column") || resourceNames.containsKey("udf");
     // Wildcard policies do not apply to the system database, which contains the audit tables. Only
     // policies that name that database explicitly can give the right to grant access to the
@@ -167,43 +184,89 @@ final class DelegatedAdministration {
         SystemDatabasePolicies.isSystemObject(
             new DatabaseObject(String.valueOf(resource.get("database"))));
     Set<String> undelegatedAccesses = new HashSet<>(accesses);
-    for (RangerPolicy policy : policies) {
-      PolicyJson.fillAbsentLists(policy);
-      if (!Boolean.TRUE.equals(policy.getIsEnabled())) {
+    for (RangerPolicy policy : delegatingPoliciesOf(grantor)) {
+      if (!Boolean.TRUE.equals(policy.getIsEnabled())
+          || (isSystemDatabase && !SystemDatabasePolicies.listsSystemDatabase(policy))) {
         continue;
       }
       Set<MatchType> matches = matchTypesOf(policy, resourceNames);
-      if (!matches.isEmpty() && restrictsUser(policy, grantor, accesses)) {
-        return false;
-      }
-      if (isSystemDatabase && !SystemDatabasePolicies.listsSystemDatabase(policy)) {
-        continue;
-      }
       if (matches.contains(MatchType.SELF_AND_ALL_DESCENDANTS)
           || (isLeaf && matches.contains(MatchType.SELF))) {
         removeDelegatedAccesses(undelegatedAccesses, policy, grantor);
       }
     }
-    return undelegatedAccesses.isEmpty() && !doTagPoliciesRestrictUser(resource, grantor, accesses);
+    return undelegatedAccesses.isEmpty();
+  }
+
+  private Grantor grantorOf(String user, Set<String> groups) {
+    return grantors.computeIfAbsent(user, name -> new Grantor(user, groups, rolesOf(user, groups)));
+  }
+
+  private List<RangerPolicy> delegatingPoliciesOf(Grantor grantor) {
+    return delegatingPolicies.computeIfAbsent(
+        grantor.user(),
+        name ->
+            policies.stream()
+                .filter(
+                    policy ->
+                        policy.getPolicyItems().stream()
+                            .anyMatch(
+                                item ->
+                                    Boolean.TRUE.equals(item.getDelegateAdmin())
+                                        && grantor.isCoveredBy(item)))
+                .toList());
+  }
+
+  private static Map<String, Object> withoutStars(Map<String, String> resource) {
+    Map<String, Object> names = new HashMap<>(resource);
+    names.values().removeIf("*"::equals);
+    return names;
   }
 
   /**
-   * Returns whether a row filter or mask policy covers any part of the resource and was last edited
-   * by someone other than {@code user}. If several row filter policies or several mask policies
-   * match, Ranger applies only the first. A new policy by {@code user} could therefore disable the
-   * other user's filter or mask.
+   * Returns whether a row filter or mask is the user's to change, and so takes away no right to
+   * grant. A delegated administrator's policy is controlled by its author, and by the users who may
+   * grant ALL on its databases.
+   */
+  private boolean isControlledBy(RangerPolicy policy, String user, Set<String> groups) {
+    Optional<String> author = DelegatedAuthors.authorOf(policy);
+    RangerPolicyResource databases = policy.getResources().get("database");
+    if (author.isEmpty() || databases == null || hasOverridePriority(policy)) {
+      return false;
+    }
+    return author.get().equals(user)
+        || databases.getValues().stream()
+            .allMatch(
+                name -> hasGrantOption(Map.of("database", name), Set.of("all"), user, groups));
+  }
+
+  private static boolean hasOverridePriority(RangerPolicy policy) {
+    return Objects.requireNonNullElse(policy.getPolicyPriority(), 0)
+        > RangerPolicy.POLICY_PRIORITY_NORMAL;
+  }
+
+  /**
+   * Returns whether a row filter or mask policy covers any part of the resource and belongs to
+   * someone other than {@code user}. Policies with a higher priority do not count. If several row
+   * filter policies or several mask policies match, Ranger applies only the first. A new policy by
+   * {@code user} could therefore disable the other user's filter or mask.
    *
    * @param policyType type of the policies to look for: row filters or masks. The result is false
    *     for access policies.
    */
-  boolean hasFilterOrMaskByOtherUser(Map<String, String> resource, int policyType, String user) {
-    Map<String, Object> resourceNames = new HashMap<>(resource);
-    resourceNames.values().removeIf("*"::equals);
+  boolean hasFilterOrMaskByOtherUser(
+      Map<String, String> resource, int policyType, String user, Set<String> groups) {
+    Map<String, Object> resourceNames = withoutStars(resource);
     return policyType != RangerPolicy.POLICY_TYPE_ACCESS
         && policies.stream()
             .filter(policy -> policy.getPolicyType() == policyType)
-            .filter(policy -> !user.equals(policy.getUpdatedBy()))
-            .anyMatch(policy -> !matchTypesOf(policy, resourceNames).isEmpty());
+            .filter(policy -> !hasOverridePriority(policy))
+            .filter(policy -> !matchTypesOf(policy, resourceNames).isEmpty())
+            .anyMatch(
+                policy ->
+                    DelegatedAuthors.authorOf(policy).isPresent()
+                        ? !isControlledBy(policy, user, groups)
+                        : !user.equals(policy.getUpdatedBy()));
   }
 
   private boolean doTagPoliciesRestrictUser(

@@ -36,10 +36,15 @@ public final class ImpersonationFilter implements Filter {
     this.authorization = authorization;
   }
 
+  /** Returns whether a coordinator has sent the request on behalf of a user. */
+  public static boolean isImpersonated(HttpServletRequest request) {
+    return request.getAttribute(PROXY_ATTRIBUTE) != null;
+  }
+
   /** Returns the caller's groups. A coordinator sends the groups of its user, as for GRANT. */
   static Set<String> groupsOfCaller(HttpServletRequest request, GroupProvider provider) {
     String sent = request.getHeader(PolicyAdminClient.GROUPS_HEADER);
-    if (sent == null || request.getAttribute(PROXY_ATTRIBUTE) == null) {
+    if (sent == null || !isImpersonated(request)) {
       return provider.groupsOf(CallerAuthorization.authenticatedUser(request));
     }
     return Arrays.stream(sent.split(",", -1))

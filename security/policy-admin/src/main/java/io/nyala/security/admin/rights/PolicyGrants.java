@@ -109,6 +109,12 @@ public final class PolicyGrants {
   public boolean mayGrant(String service, GrantRevokeRequest request, String grantor) {
     Set<String> groups = request.getGrantorGroups() == null ? Set.of() : request.getGrantorGroups();
     String zone = findZone(service, request);
+    Set<String> roles = DelegatedAdministration.rolesOf(grantor, groups, store.roles().listAll());
+    if (!zone.isEmpty()
+        && new ZonePermissions(store.zones().listAll(), grantor, groups, roles)
+            .mayWrite(newPolicy(service, request))) {
+      return true;
+    }
     return DelegatedAdministration.of(
             store, service, policy -> zone.equals(Objects.toString(policy.getZoneName(), "")))
         .mayGrant(request.getResource(), request.getAccessTypes(), grantor, groups);

@@ -2,9 +2,12 @@ package io.nyala.security.admin.rights;
 
 import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
+import io.nyala.security.ranger.RoleMembership;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
@@ -53,8 +56,11 @@ public final class RoleGrants {
    */
   public boolean mayGrant(String user, String role) {
     return store.roles().listAll().stream()
-        .filter(each -> each.getName().equals(role))
-        .flatMap(each -> each.getUsers().stream())
+        .anyMatch(each -> each.getName().equals(role) && hasAdminOption(user, each));
+  }
+
+  static boolean hasAdminOption(String user, RangerRole role) {
+    return role.getUsers().stream()
         .anyMatch(member -> member.getIsAdmin() && user.equals(member.getName()));
   }
 
@@ -142,7 +148,11 @@ public final class RoleGrants {
     for (int attempt = 1; ; attempt++) {
       List<RangerRole> roles =
           request.getTargetRoles().stream().map(store.roles()::getByName).toList();
-      roles.forEach(change::apply);
+      for (RangerRole role : roles) {
+        Set<String> before = RoleMembership.grantorOptionsOf(role);
+        change.apply(role);
+        recordGrantor(role, before, grantor);
+      }
       try {
         store.roles().updateAll(roles, grantor);
         return;
@@ -152,6 +162,17 @@ public final class RoleGrants {
         }
       }
     }
+  }
+
+  /** Stores the grantor of each new member in the role's options, because members have no field. */
+  private static void recordGrantor(RangerRole role, Set<String> optionsBefore, String grantor) {
+    Set<String> optionsAfter = RoleMembership.grantorOptionsOf(role);
+    Map<String, Object> options = new HashMap<>(role.getOptions());
+    options.keySet().removeIf(key -> optionsBefore.contains(key) && !optionsAfter.contains(key));
+    optionsAfter.stream()
+        .filter(key -> !optionsBefore.contains(key))
+        .forEach(key -> options.put(key, grantor));
+    role.setOptions(options);
   }
 
   private static List<RoleMember> withMembersAdded(

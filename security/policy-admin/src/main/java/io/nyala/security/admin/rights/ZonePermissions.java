@@ -40,6 +40,12 @@ record ZonePermissions(
         .anyMatch(zone -> isAdministratorOf(zone) || isAuditorOf(zone));
   }
 
+  boolean mayReadZone(String name) {
+    return zones.stream()
+        .filter(zone -> zone.getName().equals(name))
+        .anyMatch(zone -> isAdministratorOf(zone) || isAuditorOf(zone));
+  }
+
   boolean mayRead(RangerPolicy policy) {
     return zones.stream()
         .filter(zone -> belongsToZone(policy, zone))

@@ -1,5 +1,6 @@
 package io.nyala.server.ddl.task;
 
+import io.nyala.planner.analyzer.table.PolicyDraft;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.Macro;
 import io.nyala.server.statement.StatementContext;
@@ -7,8 +8,8 @@ import io.nyala.spi.catalog.Column;
 import java.util.List;
 
 /**
- * Validates the expressions of constraints and macros before they are stored in the catalog or in a
- * session. The planner implements the checks.
+ * Validates the expressions of constraints, macros and policies before they are stored. The planner
+ * implements the checks.
  */
 public interface ExpressionChecks {
   /**
@@ -25,4 +26,11 @@ public interface ExpressionChecks {
    * @throws io.nyala.spi.error.NyalaException if the expression is invalid
    */
   void validateMacro(StatementContext context, Macro macro);
+
+  /**
+   * Checks that a row filter or mask compiles, and reads only what the statement's user may read.
+   *
+   * @param hasEditorRights whether the saved policy's subqueries will have the rights of this user
+   */
+  void validatePolicy(StatementContext context, PolicyDraft draft, boolean hasEditorRights);
 }

@@ -1,0 +1,203 @@
+package io.nyala.security.ranger;
+
+import io.nyala.security.audit.AuditLog;
+import io.nyala.security.audit.AuditRecord;
+import io.nyala.security.ranger.policy.PolicySet;
+import io.nyala.security.ranger.policy.SystemDatabasePolicies;
+import io.nyala.security.ranger.policy.TagMatch;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.security.AccessControl;
+import io.nyala.spi.security.PolicySubqueryRules;
+import io.nyala.spi.security.SecurableObject;
+import io.nyala.spi.security.SecurableObject.DatabaseObject;
+import io.nyala.spi.security.SecurableObject.InDatabase;
+import io.nyala.spi.security.UserIdentity;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
+import org.apache.ranger.plugin.policyengine.RangerPolicyEngine;
+import org.apache.ranger.plugin.policyresourcematcher.RangerPolicyResourceMatcher.MatchType;
+
+/**
+ * Shows the policies in force to the users who administer an object: administrators of policies,
+ * administrators of the object's security zone, and users with the grant option for SELECT. The
+ * policy admin still decides about each change. Thread-safe.
+ */
+public final class AdministeredPolicies {
+  /** The action in the audit records of {@link #requireAdministers}. */
+  public static final String AUDIT_ACTION = "_admin";
+
+  /** Replaces the SQL of a row filter or mask whose policy the user may not read. */
+  public static final String HIDDEN_TEXT = "(hidden)";
+
+  private final PrivilegeStore store;
+  private final AuditLog audit;
+  private final PolicySubqueryRules subqueryRules;
+  private final InstantSource clock = InstantSource.system();
+
+  AdministeredPolicies(PrivilegeStore store, AuditLog audit, PolicySubqueryRules subqueryRules) {
+    this.store = store;
+    this.audit = audit;
+    this.subqueryRules = subqueryRules;
+  }
+
+  /** Returns the policies in force. The caller must not change them. */
+  public PolicySet policies() {
+    return store.requirePolicyEngine().policySet();
+  }
+
+  /** Returns the security zone of an object, or an empty string. */
+  public String zoneOf(SecurableObject object) {
+    return store.requirePolicyEngine().zoneOf(object);
+  }
+
+  /** Like {@link #administers}, but audits the decision and throws ACCESS_DENIED. */
+  public void requireAdministers(AccessContext context, SecurableObject object) {
+    boolean isAllowed = administers(context.identity(), object);
+    String type = object instanceof DatabaseObject ? "@database" : "@table";
+    audit.record(
+        new AuditRecord(
+            clock.millis(),
+            AuditRecord.Requester.of(context),
+            new AuditRecord.Access(AUDIT_ACTION, object.path(), type, List.of()),
+            AuditRecord.Outcome.withoutPolicy(
+                isAllowed, isAllowed ? "administers the object" : "no grant option"),
+            AuditRecord.Restrictions.NONE,
+            context.statement(),
+            1));
+    if (!isAllowed) {
+      throw HiveErrors.accessDenied(
+          context.identity().user(),
+          HiveErrors.missingPrivilegeText("SELECT WITH GRANT OPTION", object.path()));
+    }
+  }
+
+  /** Returns whether a user administers a whole object. May block on the policy admin. */
+  public boolean administers(UserIdentity user, SecurableObject object) {
+    PolicyEngine engine = store.requirePolicyEngine();
+    String zone = engine.zoneOf(object);
+    Set<String> roles = engine.rolesOf(user);
+    boolean isSystemObject = SystemDatabasePolicies.isSystemObject(object);
+    boolean hasGrantOption =
+        engine.policySet().resourcePolicies().stream()
+            .filter(
+                policy ->
+                    policy.getPolicyItems().stream().anyMatch(item -> delegates(item, user, roles)))
+            .filter(policy -> zone.equals(Objects.toString(policy.getZoneName(), "")))
+            .filter(policy -> Boolean.TRUE.equals(policy.getIsEnabled()))
+            .filter(policy -> TagMatch.orEmpty(policy.getValiditySchedules()).isEmpty())
+            .filter(policy -> TagMatch.orEmpty(policy.getConditions()).isEmpty())
+            .filter(policy -> !isSystemObject || SystemDatabasePolicies.listsSystemDatabase(policy))
+            .map(policy -> GrantListing.matchType(engine.policySet().policies(), policy, object))
+            .anyMatch(MatchType.SELF_AND_ALL_DESCENDANTS::equals);
+    return hasGrantOption
+        || store.isAdministrator(user)
+        || (!zone.isEmpty() && !isSystemObject && administersZone(user, roles, zone));
+  }
+
+  private static boolean delegates(RangerPolicyItem item, UserIdentity user, Set<String> roles) {
+    return Boolean.TRUE.equals(item.getDelegateAdmin())
+        && TagMatch.orEmpty(item.getConditions()).isEmpty()
+        && item.getAccesses().stream().anyMatch(access -> access.getType().matches("select|all"))
+        && (item.getGroups().contains(RangerPolicyEngine.GROUP_PUBLIC)
+            || isListed(user, roles, List.of(item.getUsers(), item.getGroups(), item.getRoles())));
+  }
+
+  private boolean administersZone(UserIdentity user, Set<String> roles, String name) {
+    try {
+      return store
+          .actingAs(user)
+          .findZone(name)
+          .map(
+              zone ->
+                  List.of(zone.getAdminUsers(), zone.getAdminUserGroups(), zone.getAdminRoles()))
+          .filter(administrators -> isListed(user, roles, administrators))
+          .isPresent();
+    } catch (NyalaException e) {
+      rethrowIfUnavailable(e);
+      return false;
+    }
+  }
+
+  private static boolean isListed(
+      UserIdentity user, Set<String> roles, List<List<String>> usersGroupsAndRoles) {
+    return usersGroupsAndRoles.get(0).contains(user.user())
+        || usersGroupsAndRoles.get(1).stream().anyMatch(user.groups()::contains)
+        || usersGroupsAndRoles.get(2).stream().anyMatch(roles::contains);
+  }
+
+  private static void rethrowIfUnavailable(NyalaException e) {
+    if (e.code() == ErrorCode.POLICY_UNAVAILABLE) {
+      throw e;
+    }
+  }
+
+  /**
+   * Returns a test of whether a user may read the policy with an id. Blocks on the policy admin.
+   *
+   * @param object limits the search to its database
+   * @return empty if the user administers nothing
+   */
+  public Optional<LongPredicate> readableBy(UserIdentity user, Optional<SecurableObject> object) {
+    if (store.isAdministrator(user)) {
+      return Optional.of(id -> true);
+    }
+    Map<String, String> criteria =
+        object.orElse(null) instanceof InDatabase member
+            ? Map.of("resource:database", member.database())
+            : Map.of();
+    try {
+      Set<Long> ids =
+          store.actingAs(user).findPolicies(criteria).stream()
+              .map(RangerPolicy::getId)
+              .collect(Collectors.toSet());
+      return Optional.of(ids::contains);
+    } catch (NyalaException e) {
+      rethrowIfUnavailable(e);
+      return Optional.empty();
+    }
+  }
+
+  /** Returns whether the masks of a policy are all of Ranger's types, whose SQL is no secret. */
+  public boolean hasOnlyStandardMasks(long policyId) {
+    return policies().allPolicies().stream()
+        .filter(policy -> policy.getId() == policyId && policy.getRowFilterPolicyItems().isEmpty())
+        .anyMatch(
+            policy ->
+                policy.getDataMaskPolicyItems().stream()
+                    .noneMatch(
+                        item ->
+                            item.getDataMaskInfo() == null
+                                || item.getDataMaskInfo().getValueExpr() != null));
+  }
+
+  /** Returns whether subqueries of row filters and masks can have the rights of their editor. */
+  public boolean knowsEditors() {
+    return policies().recordsEditors();
+  }
+
+  /** Returns a user with the groups that the group provider reports. */
+  public UserIdentity identityOf(String user) {
+    return subqueryRules.editorIdentity(user).orElseThrow();
+  }
+
+  /**
+   * Returns an access control with the policies in force, whose decisions executors reject.
+   *
+   * @param records receives the records that a real access would write to the audit log
+   */
+  public AccessControl simulate(AuditLog records) {
+    return PolicySimulation.accessControl(
+        store.requirePolicyEngine(), clock.instant(), records, subqueryRules);
+  }
+}

@@ -1,0 +1,124 @@
+package io.nyala.server.ddl;
+
+import io.nyala.security.audit.AuditRecord;
+import io.nyala.security.ranger.AdministeredPolicies;
+import io.nyala.server.access.TaggedAccess;
+import io.nyala.server.ddl.task.TextRows;
+import io.nyala.server.statement.ResultSchema;
+import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.security.AccessControl;
+import io.nyala.spi.security.AccessRequest;
+import io.nyala.spi.security.SecurableObject;
+import io.nyala.spi.security.SecurableObject.ColumnObject;
+import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.spi.security.TablePolicy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+
+/** Produces the rows of SHOW ACCESS: the privileges, row filter and masks of a user on a table. */
+final class AccessReport {
+  static final ResultSchema SCHEMA =
+      AccessStatements.resultSchema("access", "column", "result", "policy_id:bigint");
+
+  private final AdministeredPolicies inspection;
+  private final TableObject table;
+  private final List<String> columns;
+  private final AccessContext subject;
+  private final AccessControl simulation;
+  private final LongPredicate isReadable;
+
+  /** The audit records of the simulation, which name the deciding policies. */
+  private final List<AuditRecord> records = new ArrayList<>();
+
+  AccessReport(
+      AdministeredPolicies inspection, StatementContext caller, TableSnapshot table, String user) {
+    this.inspection = inspection;
+    this.table = StatementContext.tableObject(table.name());
+    this.columns = table.allColumns().stream().map(Column::name).toList();
+    AccessContext context = new AccessContext(inspection.identityOf(user), "", "");
+    this.subject = table.owner().equals(user) ? context.asTableOwner() : context;
+    this.simulation = new TaggedAccess(inspection.simulate(records::add), caller.snapshot()::table);
+    this.isReadable =
+        inspection
+            .readableBy(caller.access().identity(), Optional.of(this.table))
+            .orElse(id -> false);
+  }
+
+  void addTo(TextRows rows) {
+    if (!addDecision(rows, AccessAction.SELECT, table, "*")) {
+      for (String column : columns) {
+        ColumnObject object = new ColumnObject(table.database(), table.table(), column);
+        addDecision(rows, AccessAction.SELECT, object, column);
+      }
+    }
+    TablePolicy policy = simulation.tablePolicy(subject, table.database(), table.table(), columns);
+    if (policy.rowFilter().isEmpty() && policy.masks().isEmpty()) {
+      addDecision(rows, AccessAction.UPDATE, table, "*");
+    } else {
+      rows.add("UPDATE", "*", "denied: a row filter or mask applies", null);
+    }
+    addDecision(rows, AccessAction.ALTER, table, "*");
+    addDecision(rows, AccessAction.DROP, table, "*");
+    policy
+        .rowFilter()
+        .ifPresent(
+            text ->
+                addText(
+                    rows,
+                    "ROW FILTER",
+                    "*",
+                    text,
+                    lastPolicyId(each -> !each.restrictions().rowFilterDigest().isEmpty())));
+    for (String column : columns) {
+      if (policy.masks().containsKey(column)) {
+        addText(
+            rows,
+            "MASK",
+            column,
+            policy.masks().get(column),
+            lastPolicyId(each -> each.restrictions().maskedColumns().contains(column)));
+      }
+    }
+  }
+
+  private boolean addDecision(
+      TextRows rows, AccessAction action, SecurableObject object, String column) {
+    boolean isAllowed = true;
+    try {
+      simulation.require(
+          subject, List.of(new AccessRequest(action, object, subject.isTableOwner())));
+    } catch (NyalaException e) {
+      if (e.code() != ErrorCode.ACCESS_DENIED) {
+        throw e;
+      }
+      isAllowed = false;
+    }
+    long id = lastPolicyId(each -> true);
+    rows.add(
+        action.name(), column, isAllowed ? "allowed" : "denied", id < 0 ? null : Long.toString(id));
+    return isAllowed;
+  }
+
+  private void addText(TextRows rows, String access, String column, String text, long policyId) {
+    boolean isShown = isReadable.test(policyId) || inspection.hasOnlyStandardMasks(policyId);
+    rows.add(
+        access, column, isShown ? text : AdministeredPolicies.HIDDEN_TEXT, Long.toString(policyId));
+  }
+
+  private long lastPolicyId(Predicate<AuditRecord> isWanted) {
+    return records.stream()
+        .filter(isWanted)
+        .reduce((first, second) -> second)
+        .map(each -> each.outcome().policyId())
+        .orElse(-1L);
+  }
+}
