@@ -42,7 +42,7 @@ const CATEGORY_NAMES = {
 
 const NUMERIC_COLUMNS = [
   'Statements',
-  'Memory × time',
+  'Memory',
   'Read',
   'Written',
   'NameNode calls',
@@ -68,6 +68,10 @@ function memoryOverTime(byteSeconds) {
     : `${number.format(Math.ceil((10 * byteSeconds) / 1024 ** 2) / 10)}\u00a0MB-seconds`;
 }
 
+/** @param {number} seconds */
+const cpuTime = seconds =>
+  seconds < 24 * SECONDS_PER_HOUR ? duration(seconds * 1000) : `${count(seconds / SECONDS_PER_HOUR)}\u00a0h`;
+
 /** @param {string} month such as `2026-03` */
 const monthName = month =>
   new Date(`${month}-01`).toLocaleString('en-US', {month: 'long', year: 'numeric', timeZone: 'UTC'});
@@ -80,17 +84,12 @@ const monthName = month =>
 function costTable(title, sums, nameOf = name => name) {
   const mostCpu = Math.max(...sums.map(sum => sum.cost.cpuNanos));
   const hasStorage = sums.some(sum => sum.storedBytes !== null);
-  const head = [
-    {title, class: 'name'},
-    'CPU time',
-    ...NUMERIC_COLUMNS,
-    ...(hasStorage ? [numeric('Stored (average)')] : []),
-  ];
+  const head = [{title, class: 'name'}, 'CPU time', ...NUMERIC_COLUMNS, ...(hasStorage ? [numeric('Stored')] : [])];
   return table(
     head,
     sums.map(({name, statements, cost, storedBytes}) => [
       nameOf(name),
-      meter(cost.cpuNanos, mostCpu, duration(cost.cpuNanos / 1e6)),
+      meter(cost.cpuNanos, mostCpu, cpuTime(cost.cpuNanos / 1e9)),
       count(statements),
       memoryOverTime(cost.memoryByteSeconds),
       bytes(cost.readBytes),
@@ -145,6 +144,8 @@ function sections(summary, filters, isAdministrator) {
         quiet('Overhead is what no user has caused directly, such as garbage collection and just-in-time compilation.'),
       ),
     quiet(scopeNote(summary, isAdministrator)),
+    summary.pools.some(sum => sum.storedBytes !== null) &&
+      quiet('Stored is the average of the largest size of each day.'),
   ];
 }
 
