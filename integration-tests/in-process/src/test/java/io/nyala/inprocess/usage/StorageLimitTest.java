@@ -369,7 +369,7 @@ final class StorageLimitTest {
   void onlyAdministratorsLearnTheUsage() {
     sql("create external table t (s string)", "insert into t " + ROWS);
     limit(OptionalLong.of(1 << 20), OptionalLong.of(1));
-    POLICIES.allow("ann", name).allow("ann", AccessAction.UPDATE, name + "/t");
+    POLICIES.allow("ann", AccessAction.ANY, name).allow("ann", AccessAction.UPDATE, name + "/t");
     LocalServer.Client writer = client("ann", storage);
     String insert = "insert into " + name + ".t values ('a')";
     String describe = "describe database extended " + name;
