@@ -12,6 +12,8 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.ranger.plugin.util.GrantRevokeRequest;
 
 /**
@@ -63,6 +65,9 @@ public final class GrantResource {
   private String authorizeAndGetGrantor(
       String service, GrantRevokeRequest request, String action, HttpServletRequest http) {
     PolicyGrants.requireComplete(request);
+    CallerAuthorization.noteChangedDatabases(
+        http,
+        Stream.of(Objects.toString(request.getResource().get("database"), "*").split(",", -1)));
     return authorization.requireGrantor(
         http,
         request.getGrantor(),

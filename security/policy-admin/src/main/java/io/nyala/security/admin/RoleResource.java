@@ -120,9 +120,19 @@ public final class RoleResource {
   @Path("/{id:\\d+}")
   public RangerRole update(
       @PathParam("id") long id, RangerRole role, @Context HttpServletRequest request) {
-    String user = authorization.requireAdministrator(request, "role-update", "role/" + id);
+    String user = authorization.requireAdministrator(request, "role-update", auditedName(id));
     ServiceResource.requireSameId(role.getId(), id);
     return store.roles().update(role, id, user);
+  }
+
+  /** Names a role for the audit, where the administrators of a tenant look for their roles. */
+  private String auditedName(long id) {
+    return "role/"
+        + store.roles().listAll().stream()
+            .filter(role -> role.getId() == id)
+            .map(RangerRole::getName)
+            .findFirst()
+            .orElse(Long.toString(id));
   }
 
   /** Users and groups that are added to a role or removed from it. */
@@ -189,7 +199,7 @@ public final class RoleResource {
       HttpServletRequest request,
       BiConsumer<GrantRevokeRoleRequest, String> operation,
       GrantRevokeRoleRequest change) {
-    String user = authorization.requireAdministrator(request, "role-update", "role/" + id);
+    String user = authorization.requireAdministrator(request, "role-update", auditedName(id));
     change.setTargetRoles(new HashSet<>(Set.of(store.roles().getById(id).getName())));
     RoleGrants.requireComplete(change);
     operation.accept(change, user);

@@ -4,12 +4,14 @@ import io.nyala.security.admin.store.PolicyAdminException;
 import io.nyala.security.admin.store.PolicyStore;
 import io.nyala.security.kerberos.GroupProvider;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
+import io.nyala.security.ranger.policy.PolicyJson;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.jspecify.annotations.Nullable;
 
@@ -183,6 +185,11 @@ public final class AuthorizedPolicies {
       String auditResource,
       Supplier<RangerPolicy> current,
       @Nullable Long version) {
+    try {
+      noteDatabases(request, current.get());
+    } catch (PolicyAdminException missing) {
+      // The checks below report a missing policy, to a caller who may learn that.
+    }
     if (authorization.isAdministrator(request)) {
       String user = authorization.requireAdministrator(request, "policy-delete", auditResource);
       delete(current.get(), version, user);
@@ -209,10 +216,25 @@ public final class AuthorizedPolicies {
    * written before the change is made.
    */
   public String requirePermission(HttpServletRequest request, String action, RangerPolicy policy) {
+    noteDatabases(request, policy);
     return authorization.requireEditPermission(
         request,
         action,
         "policy/" + policy.getService() + "/" + policy.getName(),
         user -> unauditedScopeOf(request).mayWrite(policy));
+  }
+
+  /** A resource without a list of included databases counts as all databases. */
+  private static void noteDatabases(HttpServletRequest request, RangerPolicy policy) {
+    CallerAuthorization.noteChangedDatabases(
+        request,
+        PolicyJson.allResourcesOf(policy).stream()
+            .map(resource -> resource == null ? null : resource.get("database"))
+            .flatMap(
+                names ->
+                    names == null || Boolean.TRUE.equals(names.getIsExcludes())
+                        ? Stream.of("*")
+                        : names.getValues().stream())
+            .map(String::valueOf));
   }
 }

@@ -9,9 +9,11 @@ import io.nyala.security.audit.RefusalRateLimiter;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,8 @@ public final class CallerAuthorization {
    * security zone or REST path.
    */
   static final String AUDIT_RESOURCE_TYPE = "@policyadmin";
+
+  private static final String DATABASES_ATTRIBUTE = "io.nyala.changedDatabases";
 
   private static final String READ_ACTION = "read";
   private static final String REASON_ADMINISTRATOR = "administrator";
@@ -292,10 +296,31 @@ public final class CallerAuthorization {
             request.getRemoteAddr(),
             "",
             ""),
-        new AuditRecord.Access(action, resource, AUDIT_RESOURCE_TYPE, List.of()),
+        new AuditRecord.Access(
+            action,
+            resource,
+            AUDIT_RESOURCE_TYPE,
+            List.of(),
+            request.getAttribute(DATABASES_ATTRIBUTE) instanceof String[] names
+                    && !action.equals(READ_ACTION)
+                ? List.of(names)
+                : List.of()),
         outcome,
         AuditRecord.Restrictions.NONE,
         "",
         count);
+  }
+
+  /**
+   * Names the databases whose policy a request is about to change. The audit records of the request
+   * then carry these names, by which the administrators of a tenant find them.
+   */
+  public static void noteChangedDatabases(HttpServletRequest request, Stream<String> databases) {
+    request.setAttribute(
+        DATABASES_ATTRIBUTE,
+        databases
+            .map(name -> name.strip().toLowerCase(Locale.ROOT))
+            .distinct()
+            .toArray(String[]::new));
   }
 }
