@@ -11,32 +11,41 @@ import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.LoginAudit;
+import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.history.QueryRecord;
 import io.nyala.server.operation.Operation;
 import io.nyala.server.operation.OperationLimits;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.ResultMemory;
 import io.nyala.server.query.QueryDriver;
+import io.nyala.server.schedule.LandingTables;
 import io.nyala.server.schedule.RunSessions;
 import io.nyala.server.schedule.ScheduleConfig;
 import io.nyala.server.schedule.ScheduleRunner;
 import io.nyala.server.schedule.ScheduleStatements;
+import io.nyala.server.schedule.ScheduleStatus;
 import io.nyala.server.schedule.ScheduleTables;
 import io.nyala.server.schedule.Schedules;
+import io.nyala.server.schedule.VisibleSchedules;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.testing.LocalScheduleEntries;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.Tenant;
+import io.nyala.spi.tenant.Tenants;
 import io.nyala.storage.metastore.TableLock;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.thrift.TException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -186,6 +195,60 @@ final class ScheduledQueriesTest {
         client,
         "select %s from information_schema.scheduled_queries where schedule_name = '%s'"
             .formatted(columns, name));
+  }
+
+  @Test
+  void aTenantsAdministratorsSeeItsSchedulesWithoutTheirTexts() {
+    Map<String, Set<String>> roles =
+        Map.of(
+            "sally", Set.of("sales_administrators", "sales_readers"),
+            "seller", Set.of("sales_readers"),
+            "henry", Set.of("hr_administrators", "hr_readers"),
+            "both", Set.of("sales_readers", "hr_readers"));
+    Tenants tenants = new Tenants(user -> roles.getOrDefault(user.user(), Set.of()));
+    tenants.replace(List.of(Tenant.of("sales", "default"), Tenant.of("hr", "other")));
+    VisibleSchedules visible =
+        new VisibleSchedules(
+            schedules(Duration.ofMinutes(10)),
+            new MonitoringAccess(policies, Set.of("listed"), audit::add, tenants),
+            user -> user,
+            (viewer, id) ->
+                Optional.of(QueryRecord.builder(id, "", 0).pool("hr").errorCode("CODE").build()));
+    Function<String, List<ScheduleStatus>> seenBy =
+        user ->
+            visible.listFor(identity(user)).stream()
+                .filter(each -> each.name().startsWith("of_"))
+                .toList();
+    for (String user : List.of("seller", "both", "outsider")) {
+      run(
+          client(user),
+          "create scheduled query of_"
+              + user
+              + " every hour as select assert_true('hush' = current_user())");
+    }
+    assertThat(seenBy.apply("henry")).isEmpty();
+    execute(client("seller"), "of_seller");
+    execute(client("both"), "of_both");
+
+    assertThat(seenBy.apply("sally")).extracting(ScheduleStatus::name).containsExactly("of_seller");
+    assertThat(seenBy.apply("henry")).extracting(ScheduleStatus::name).containsExactly("of_both");
+    assertThat(seenBy.apply("sally").toString())
+        .contains("FAILED", "CODE")
+        .doesNotContain("hush", "assertion");
+    assertThat(seenBy.apply("listed")).hasSize(3).asString().doesNotContain("hush", "assertion");
+    assertThat(seenBy.apply("seller")).hasSize(1).asString().contains("hush", "assertion");
+    assertThat(seenBy.apply("operator")).hasSize(3).asString().contains("hush", "assertion");
+    assertThat(seenBy.apply("outsider")).singleElement().matches(own -> own.nextRunMillis() > 0);
+    seenBy.apply("operator").forEach(each -> run(admin, "drop scheduled query " + each.name()));
+  }
+
+  @Test
+  void aLandingIsRecognizedByItsText() {
+    assertThat(
+            LandingTables.find(
+                "-- c\nLAND\nFROM `K`.t BATCH SIZE 9 AS INSERT INTO TABLE u SELECT", "d"))
+        .contains(new LandingTables("k.t", "d.u"));
+    assertThat(LandingTables.find("select 'land from t as insert into u'", "d")).isEmpty();
   }
 
   @Test

@@ -473,6 +473,7 @@ public final class Coordinator implements AutoCloseable {
     WebServices web =
         new WebServices(configuration, identities, policies.loginAudit(), monitoringAccess);
     web.addMainPages(cluster, storage, statements, operations, history);
+    web.addTenantAndJobPages(tenantStorage, scheduling, statements, operations, history);
     runPeriodically("nyala-sql-page", 2_000, 2_000, web.addSqlPage(sessions, operations, metadata));
     web.addConnectPage(ports.addresses(login, httpLogin, cluster.coordinatorNames()));
     new QueryProfileRoutes(history, Clock.systemUTC()).addTo(web.routes());

@@ -3,6 +3,8 @@ package io.nyala.server.launcher;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperConnection;
 import io.nyala.security.kerberos.IdentityResolver;
 import io.nyala.security.ranger.PolicyEnforcement;
+import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.history.QueryHistory;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.query.QueryDriver;
 import io.nyala.server.schedule.RunSessions;
@@ -11,6 +13,7 @@ import io.nyala.server.schedule.ScheduleRunner;
 import io.nyala.server.schedule.ScheduleStatements;
 import io.nyala.server.schedule.ScheduleTables;
 import io.nyala.server.schedule.Schedules;
+import io.nyala.server.schedule.VisibleSchedules;
 import io.nyala.server.schedule.fill.FillStatement;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.spi.config.SiteConfiguration;
@@ -69,5 +72,15 @@ final class SchedulingServices {
         schedules,
         new RunSessions(sessions, operations, identities::withCurrentGroups, policies.loginAudit()),
         coordinator);
+  }
+
+  /** Returns the list of scheduled queries for the web interface. */
+  VisibleSchedules visibleSchedules(
+      MonitoringAccess access, IdentityResolver identities, QueryHistory history) {
+    return new VisibleSchedules(
+        schedules,
+        access,
+        identities::withCurrentGroups,
+        (viewer, queryId) -> history.viewFor(viewer).find(queryId));
   }
 }

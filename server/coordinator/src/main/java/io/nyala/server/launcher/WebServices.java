@@ -25,14 +25,17 @@ import io.nyala.server.web.connect.ConnectRoutes;
 import io.nyala.server.web.connect.DriverJar;
 import io.nyala.server.web.route.AuditRoutes;
 import io.nyala.server.web.route.ClusterRoutes;
+import io.nyala.server.web.route.JobRoutes;
 import io.nyala.server.web.route.QueryListRoutes;
 import io.nyala.server.web.route.TableRoutes;
+import io.nyala.server.web.route.TenantPageRoutes;
 import io.nyala.server.web.route.WebStatements;
 import io.nyala.server.web.sql.SqlRoutes;
 import io.nyala.server.web.sql.SqlServices;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.process.SteadyClock;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.StorageUsage;
 import io.nyala.storage.CoordinatorStorage;
 import java.time.Clock;
 import java.time.Duration;
@@ -89,6 +92,23 @@ final class WebServices {
             configuration);
     sql.addTo(routes);
     return sql::closeAbandoned;
+  }
+
+  /** Adds the routes of the pages about tenants, and about schedules, landings and compactions. */
+  void addTenantAndJobPages(
+      StorageUsage usage,
+      SchedulingServices scheduling,
+      QueryDriver driver,
+      OperationService operations,
+      QueryHistory history) {
+    Clock clock = Clock.systemUTC();
+    new TenantPageRoutes(usage, access, clock).addTo(routes);
+    new JobRoutes(
+            scheduling.visibleSchedules(access, identities, history)::listFor,
+            history,
+            new WebStatements(operations, driver, clock),
+            clock)
+        .addTo(routes);
   }
 
   /** Adds the routes of the page that offers the JDBC driver and the settings of client tools. */

@@ -41,7 +41,7 @@ function limitLines(limits) {
   return lines.length > 0 ? lines : quiet('none');
 }
 
-function poolTable(pools) {
+export function poolTable(pools) {
   const largestWeight = Math.max(...pools.map(pool => pool.weight));
   return table([{title: 'Pool', class: 'name'}, 'Running', numeric('Queued'), 'Share', 'Limits'], pools.map(pool => [
     element('a', {href: `#queries${queryString({pool: pool.name})}`}, pool.name),

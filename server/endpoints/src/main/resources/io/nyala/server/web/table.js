@@ -73,7 +73,7 @@ function userList(usage, qualifiedName) {
   const period = usage.isPartial ? `The last ${count(usage.queryCount)} queries` : `The last ${usage.days} days`;
   return [
     usage.warning && element('p', {class: 'notice warn'}, usage.warning),
-    quiet(`${period}${usage.showsAllUsers ? '' : '; only your own queries'}. Statements that failed or were denied do not count.`),
+    quiet(`${period}${usage.showsAllUsers ? '' : usage.showsOtherUsers ? '; only the queries of you and your tenants' : '; only your own queries'}. Statements that failed or were denied do not count.`),
     table(['User', numeric('Reads'), numeric('Writes'), numeric('Last use')], rows, 'No query has used this table.'),
   ];
 }

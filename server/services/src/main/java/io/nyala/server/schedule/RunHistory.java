@@ -70,6 +70,20 @@ record RunHistory(ScheduleEntries entries, int maxRunsPerQuery) {
     return List.copyOf(runs.values());
   }
 
+  /** Returns the latest failed run and the latest successful run of a query, if it has them. */
+  List<RunRecord> latestEndedRuns(String name) {
+    List<RunRecord> runs = new ArrayList<>();
+    for (String kind : List.of(FAILED, FINISHED)) {
+      String directory = kind + "/" + name;
+      entries.childNames(directory).stream()
+          .map(Long::valueOf)
+          .max(Long::compare)
+          .flatMap(id -> read(directory + "/" + id))
+          .ifPresent(runs::add);
+    }
+    return runs;
+  }
+
   /** Removes the ended runs of a query. */
   void removeEndedRuns(String name) {
     for (String kind : List.of(FAILED, FINISHED)) {

@@ -53,7 +53,8 @@ public record TableRoutes(
    * The recent users of a table.
    *
    * @param isPartial whether only the newest {@code queryCount} queries were counted
-   * @param showsAllUsers false if only the requesting user's own queries were counted
+   * @param showsAllUsers whether the queries of all users were counted
+   * @param showsOtherUsers false if only the requesting user's own queries were counted
    */
   private record TableUsageAnswer(
       List<TableUser> users,
@@ -61,6 +62,7 @@ public record TableRoutes(
       int queryCount,
       boolean isPartial,
       boolean showsAllUsers,
+      boolean showsOtherUsers,
       Optional<String> warning) {}
 
   public void addTo(WebRoutes routes) {
@@ -156,6 +158,7 @@ public record TableRoutes(
         page.queries().size(),
         page.hasMore(),
         view.isAdministrator(),
+        view.showsOtherUsers(),
         page.warning());
   }
 
