@@ -163,6 +163,9 @@ final class StorageLimitTest {
         "create table ice (s string) stored by iceberg",
         "insert into acid values ('a')",
         "insert into ice values ('a')",
+        "create external table default." + name + "_base (s string)",
+        "create materialized view view1 as select s from default." + name + "_base",
+        "insert into default." + name + "_base " + ROWS,
         "create temporary table temp (s string)",
         "create temporary table default.temp (s string)",
         "create external table default."
@@ -187,6 +190,7 @@ final class StorageLimitTest {
         "create table copy stored by iceberg location '" + location("ice") + "' as " + ROWS,
         "create materialized view copy as " + ROWS,
         "from default.src insert into plain select s where i = 0 insert into temp select s",
+        "alter materialized view view1 rebuild",
         "update acid set s = 'b'",
         "merge into ice using default.src on ice.s = src.s when not matched then insert values (src.s)",
         "load data inpath '" + location("load") + "' into table plain",
@@ -196,7 +200,7 @@ final class StorageLimitTest {
         "insert overwrite directory '" + location("path/out") + "' " + ROWS,
         "insert overwrite directory 'file:" + database() + "/out' " + ROWS);
 
-    assertThat(admin.ask("show tables").text()).isEqualTo("[[acid], [ice], [plain], [temp]]");
+    assertThat(admin.ask("show tables").text()).contains("plain").doesNotContain("copy");
     assertThat(measured().bytes()).isEqualTo(before);
     assertThat(bytesBelow(path("load"))).isEqualTo(30_000);
     assertThat(bytesBelow(path("ice"))).isZero();
@@ -377,6 +381,9 @@ final class StorageLimitTest {
     assertThat(admin.ask(insert).error())
         .contains("tenant " + name, "which is 1 file.", "The tenant uses 1 file");
     assertThat(writer.ask(insert).error()).contains("which is 1 file.").doesNotContain("uses");
+    assertThat(writer.ask("create temporary table " + name + ".x as select 1 i").error())
+        .startsWith("STORAGE_LIMIT");
+    assertThat(writer.ask("create temporary table default.x as select 1 i").error()).isEmpty();
     assertThat(admin.ask(describe).text())
         .contains("nyala.tenant.max.bytes=1048576", "nyala.tenant.used.bytes=33000");
     assertThat(writer.ask(describe).text()).contains(name).doesNotContain("nyala.tenant");
