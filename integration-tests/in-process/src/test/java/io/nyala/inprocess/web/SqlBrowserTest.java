@@ -121,6 +121,8 @@ final class SqlBrowserTest {
       browser.resize(width, 950);
       browser.value("new Promise(r => requestAnimationFrame(() => requestAnimationFrame(r)))");
       if (!PICTURE_DIRECTORY.isEmpty()) {
+        browser.value("new Promise(r => setTimeout(r, 300))"); // the editor measures its lines late
+
         browser.picture(Path.of(PICTURE_DIRECTORY, name + "-" + width + ".png"));
       }
       assertThat(browser.value("document.documentElement.scrollWidth").asInt())

@@ -34,12 +34,12 @@ export const problems = ({state, warnings, error}) => [
   ...(error ? [notice(state === 'failed' ? 'bad' : 'warn', withoutPrefix(error))] : []),
 ];
 
-/** @type {(answer: StatementAnswer) => string} */
-function rowCountText({result, status}) {
+/** @type {(answer: StatementAnswer, isWrite: boolean) => string} */
+function rowCountText({result, status}, isWrite) {
   if (result) {
     return `${result.isComplete ? '' : 'first '}${countOf(result.rows.length, 'row')}`;
   }
-  return status.state === 'finished' && status.modifiedRows >= 0
+  return status.state === 'finished' && status.modifiedRows >= (isWrite ? 0 : 1)
     ? `${countOf(status.modifiedRows, 'row')} affected`
     : '';
 }
@@ -112,9 +112,11 @@ function resultParts(session, id, result, isKept) {
 export class Outcome {
   #heading = element('span', {class: 'status'});
   #body = element('div');
+  #isWrite;
 
   /** @param {string} sql */
   constructor(sql) {
+    this.#isWrite = /^(?:insert|update|delete|merge|with|from)\b/i.test(sql);
     const summary = element('summary', {}, this.#heading, element('code', {}, sql.slice(0, 200)));
     /** @type {HTMLDetailsElement} */
     this.node = element('details', {class: 'outcome', open: true}, summary, this.#body);
@@ -133,7 +135,7 @@ export class Outcome {
    */
   showEnd(session, id, answer) {
     const {status, result, isKept} = answer;
-    const facts = [rowCountText(answer), duration(status.elapsedMillis)].filter(Boolean).join(' · ');
+    const facts = [rowCountText(answer, this.#isWrite), duration(status.elapsedMillis)].filter(Boolean).join(' · ');
     this.#heading.replaceChildren(
       stateBadge(status.state),
       element('span', {}, facts),

@@ -18,9 +18,10 @@ const MAX_RESULTS = 10;
 const KEYS =
   'Ctrl-Enter runs the selection or the statement at the cursor. Tab takes a completion; Ctrl-Space asks for one.';
 
-/** What the user should know if a request about a statement has failed, by HTTP status. */
-const CONSEQUENCES = new Map([
-  [0, 'The statement may have run. The page Queries shows its outcome.'],
+const UNKNOWN_OUTCOME = 'The page Queries shows whether the statement has taken effect.';
+
+/** What happens next if a request about a statement has failed, by HTTP status. */
+const NEXT_STEPS = new Map([
   [401, 'Reload the page to log in again. Your text stays.'],
   [410, 'The next statement opens a new session.'],
 ]);
@@ -47,6 +48,8 @@ class Workbench {
   #isBusy = false;
   #isCancelled = false;
   #runningId = '';
+  /** @type {HTMLElement | undefined} */
+  #startingControl;
 
   /** @param {string[]} functions */
   constructor(functions) {
@@ -117,7 +120,7 @@ class Workbench {
 
   /** @param {boolean} isBusy */
   #setBusy(isBusy) {
-    const hadFocus = [...this.#idleControls, this.#cancelButton].includes(document.activeElement);
+    const focused = [...this.#idleControls, this.#cancelButton].find(control => control === document.activeElement);
     this.#isBusy = isBusy;
     this.#isCancelled = false;
     this.#cancelButton.disabled = !isBusy;
@@ -125,9 +128,12 @@ class Workbench {
     for (const control of this.#idleControls) {
       control.disabled = isBusy;
     }
-    // A disabled control loses the focus. Only the focus of the editor would open the keyboard of a phone.
-    if (hadFocus) {
-      (isBusy ? this.#cancelButton : this.#idleControls[0]).focus();
+    // A disabled control loses the focus, so the focus moves to Cancel and back.
+    if (isBusy) {
+      this.#startingControl = focused;
+    }
+    if (focused) {
+      (isBusy ? this.#cancelButton : (this.#startingControl ?? this.editor)).focus();
     }
   }
 
@@ -197,7 +203,8 @@ class Workbench {
       return answer.status.state === 'finished';
     } catch (caught) {
       const {message, status = -1} = /** @type {ApiError} */ (caught);
-      outcome.showFailure(`${message} ${CONSEQUENCES.get(status) ?? ''}`);
+      const mayHaveRun = this.#runningId || request.sql === undefined || [0, 500, 502, 504].includes(status);
+      outcome.showFailure([message, mayHaveRun && UNKNOWN_OUTCOME, NEXT_STEPS.get(status)].filter(Boolean).join(' '));
       return false;
     } finally {
       this.#runningId = '';

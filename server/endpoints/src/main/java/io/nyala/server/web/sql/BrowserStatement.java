@@ -54,7 +54,13 @@ final class BrowserStatement implements BrowserWork {
     lastAskedAt = services.clock().instant();
     OperationState state = operation.state();
     Optional<NyalaException> failure =
-        operation.failure().map(error -> wasAbandoned ? BrowserWork.abandonedError() : error);
+        operation
+            .failure()
+            .map(
+                error ->
+                    wasAbandoned && error.code() == ErrorCode.CANCELED
+                        ? BrowserWork.abandonedError()
+                        : error);
     // Only a read may be stopped early. Any other statement runs to its end.
     boolean stopsEarly =
         state == OperationState.ROWS_READY
@@ -113,9 +119,12 @@ final class BrowserStatement implements BrowserWork {
 
   @Override
   public void closeIfAbandoned(Instant now) {
-    boolean isRunning = isRunning();
-    if (!isReleased && now.isAfter(lastAskedAt.plus(isRunning ? MAX_SILENCE : RESULT_LIFETIME))) {
-      wasAbandoned = isRunning;
+    if (isRunning() && now.isAfter(lastAskedAt.plus(MAX_SILENCE))) {
+      wasAbandoned = true;
+      // A write that has begun to commit ignores this, and keeps its true outcome.
+      cancel();
+    }
+    if (!isRunning() && (wasAbandoned || now.isAfter(lastAskedAt.plus(RESULT_LIFETIME)))) {
       close();
     }
   }
