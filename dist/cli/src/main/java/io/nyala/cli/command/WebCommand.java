@@ -2,31 +2,14 @@ package io.nyala.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nyala.cli.JdkKerberos;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManagerFactory;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
@@ -47,119 +30,30 @@ final class WebCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Spec private CommandSpec spec;
-  @Mixin private SandboxDirectoryOption dataDirectoryOption;
-
-  @Option(
-      names = "--principal",
-      paramLabel = "<user>",
-      defaultValue = SandboxPlugin.DEFAULT_USER,
-      description =
-          "Sandbox user to log in as: admin, alice, audrey, etl or an added user (default: ${DEFAULT-VALUE}).")
-  private String principal;
-
-  @Option(
-      names = "--url",
-      paramLabel = "<url>",
-      description = "Use this coordinator instead of the sandbox, with your ticket from kinit.")
-  private @Nullable URI url;
-
-  @Option(
-      names = "--ca-file",
-      paramLabel = "<file>",
-      description = "PEM file with the certificates to trust (default: those that Java trusts).")
-  private @Nullable Path caFile;
+  @Mixin private CoordinatorRestOptions coordinator;
 
   @Override
   public Integer call() throws Exception {
-    URI coordinator = url;
-    String authorization;
-    if (coordinator == null) {
-      RunningSandbox sandbox = dataDirectoryOption.requireRunning();
-      coordinator = sandbox.httpAddress();
-      authorization = sandbox.spnegoHeader(principal);
-    } else {
-      checkOptionsGivenWithUrl(coordinator);
-      authorization = JdkKerberos.spnegoHeaderFromTicketCache(coordinator.getHost());
-    }
-    JsonNode link = requestLink(coordinator, authorization);
-    spec.commandLine()
-        .getErr()
-        .printf(
-            "Open this link to log in as %s. It works once, within %d minutes. Do not share it.%n",
-            link.path("user").asText(), link.path("expiresInSeconds").asLong() / 60);
-    spec.commandLine().getOut().println(coordinator.resolve(link.path("path").asText()));
-    return 0;
-  }
-
-  private void checkOptionsGivenWithUrl(URI coordinator) {
-    ParseResult parsed = spec.commandLine().getParseResult();
-    if (parsed.hasMatchedOption("--principal") || parsed.hasMatchedOption("--data-dir")) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--principal and --data-dir apply only to the sandbox. With --url, log in with kinit");
-    }
-    if (coordinator.getHost() == null
-        || !String.valueOf(coordinator.getScheme()).matches("https?")) {
-      throw new ParameterException(
-          spec.commandLine(), "--url must have the form https://host:port, but is " + coordinator);
-    }
-  }
-
-  private JsonNode requestLink(URI coordinator, String authorization)
-      throws IOException, InterruptedException, GeneralSecurityException {
-    HttpRequest request =
-        HttpRequest.newBuilder(coordinator.resolve("/api/v1/login-links"))
-            .timeout(TIMEOUT)
-            .header("Authorization", authorization)
-            .header("X-XSRF-HEADER", "nyala")
-            .POST(HttpRequest.BodyPublishers.noBody())
-            .build();
-    HttpClient client = HttpClient.newBuilder().sslContext(tlsContext()).build();
-    HttpResponse<String> response;
-    try {
-      response = client.send(request, HttpResponse.BodyHandlers.ofString());
-    } catch (SSLException e) {
-      throw new IOException(
-          "The TLS connection to "
-              + coordinator
-              + " failed ("
-              + e.getMessage()
-              + "). Use a host name that is in the coordinator's certificate. If Java does not"
-              + " trust that certificate, add --ca-file",
-          e);
-    } catch (IOException e) {
-      throw new IOException(
-          "Cannot connect to " + coordinator + " (" + e + "). Check that the coordinator runs", e);
-    }
+    HttpResponse<String> response =
+        coordinator.send("POST", "/api/v1/login-links", new byte[0], TIMEOUT);
+    URI address = response.uri();
     if (response.statusCode() != 200) {
       throw new IOException(
-          coordinator
+          address.getScheme()
+              + "://"
+              + address.getAuthority()
               + " did not return a login link. It answered with status "
               + response.statusCode()
               + ": "
               + response.body().lines().findFirst().orElse(""));
     }
-    return new ObjectMapper().readTree(response.body());
-  }
-
-  private SSLContext tlsContext() throws IOException, GeneralSecurityException {
-    if (caFile == null) {
-      return SSLContext.getDefault();
-    }
-    KeyStore trusted = KeyStore.getInstance("PKCS12");
-    trusted.load(null, null);
-    try (InputStream in = Files.newInputStream(caFile)) {
-      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        trusted.setCertificateEntry("ca" + trusted.size(), one);
-      }
-    } catch (IOException | GeneralSecurityException e) {
-      throw new IOException("Cannot read PEM certificates from " + caFile + ": " + e, e);
-    }
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(trusted);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, trust.getTrustManagers(), null);
-    return context;
+    JsonNode link = new ObjectMapper().readTree(response.body());
+    spec.commandLine()
+        .getErr()
+        .printf(
+            "Open this link to log in as %s. It works once, within %d minutes. Do not share it.%n",
+            link.path("user").asText(), link.path("expiresInSeconds").asLong() / 60);
+    spec.commandLine().getOut().println(address.resolve(link.path("path").asText()));
+    return 0;
   }
 }

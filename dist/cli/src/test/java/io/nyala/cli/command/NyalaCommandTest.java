@@ -20,7 +20,7 @@ final class NyalaCommandTest {
           .setErr(new PrintWriter(err, true));
 
   @ParameterizedTest
-  @ValueSource(strings = {"add", "drain", "web", "beeline", "hdfs", "prepare", "version"})
+  @ValueSource(strings = {"add", "drain", "web", "tenant", "beeline", "hdfs", "prepare", "version"})
   void everyCommandHasHelp(String name) {
     assertThat(command.execute((name + " --help").split(" "))).isZero();
     assertThat(out.toString()).startsWith("Usage: nyala " + name);

@@ -9,6 +9,7 @@ import io.nyala.security.ranger.DecisionSigningKey;
 import io.nyala.security.ranger.PolicyEnforcement;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.spi.config.SiteConfiguration;
+import io.nyala.spi.security.AccessControl;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -80,6 +81,25 @@ public final class PolicyServices implements AutoCloseable {
   }
 
   /** Asks the policy admin. */
+  /** Returns access control whose decisions the executors of a {@link LocalServer} accept. */
+  public static AccessControl withTestSignatures(AccessControl policies) {
+    return PolicyBindingTest.withTestSignatures(policies);
+  }
+
+  /** Creates a security zone that consists of one database. */
+  public void createZone(String name, String database) throws Exception {
+    String zone =
+        """
+        {"name": "%s", "adminUsers": ["hue"], "auditUsers": ["hue"],
+         "services": {"nyala_hive": {"resources": [{"database": ["%s"]}]}}}
+        """
+            .formatted(name, database);
+    try (KerberosLogin hue = login("hue")) {
+      HttpResponse<String> response = send(hue, "POST", "/service/public/v2/api/zones", zone);
+      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    }
+  }
+
   HttpResponse<String> send(KerberosLogin login, String method, String path, String body)
       throws Exception {
     return HttpClient.newHttpClient()

@@ -275,6 +275,14 @@ public final class Coordinator implements AutoCloseable {
     Tenants tenants = new Tenants(accessControl);
     tenants.watch(all -> LOG.info("tenants in force: {}", all.size()));
     storage.followTenants(tenants);
+    TenantDeclarationServices declarations =
+        closeOnShutdown(
+            new TenantDeclarationServices(
+                configuration,
+                execution.zooKeeper(),
+                tenants,
+                sharedStore.instanceId(),
+                startupTimeout));
     execution.runner().sendTenantFileSystems(storage.hdfs().fileSystems()::tenantFileSystems);
     new RemoteTableAccess(storage.commits().formats(), storage.files().locations())
         .installRemoteTableSource(
@@ -479,6 +487,18 @@ public final class Coordinator implements AutoCloseable {
     new QueryProfileRoutes(history, Clock.systemUTC()).addTo(web.routes());
     pools.addRoutesAndTable(web.routes(), storage.catalog().metastore(), monitoringAccess);
     ledger.addRoutesTo(web.routes(), monitoringAccess);
+    declarations.serve(
+        web.routes(),
+        monitoringAccess,
+        tenantStorage,
+        new TenantDeclarationServices.Collaborators(
+            storage,
+            operations,
+            pools.pools(),
+            execution.membership(),
+            scheduling.schedules(),
+            identities,
+            policies.privilegeStore()));
     web.serveOn(
         openStatusPort(
             login,

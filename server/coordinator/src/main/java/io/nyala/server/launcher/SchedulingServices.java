@@ -53,6 +53,10 @@ final class SchedulingServices {
     ScheduleTables.addTo(storage.systemTables(), schedules);
   }
 
+  Schedules schedules() {
+    return schedules;
+  }
+
   void addStatementsTo(QueryDriver driver) {
     ScheduleStatements.addTo(driver.statements(), schedules, policies.audit());
     FillStatement.addTo(driver, storage.catalog(), storage.hdfs(), clock);

@@ -106,6 +106,7 @@ public final class LocalMetastore implements AutoCloseable {
   private final LocalLocks locks = new LocalLocks();
   private final LocalTransactions transactions = new LocalTransactions(locks);
   private final Map<String, Runnable> actionsBeforeCalls = new ConcurrentHashMap<>();
+  private final String warehouse;
   private final TServerSocket socket;
   private final TThreadPoolServer server;
   private final List<SQLPrimaryKey> primaryKeys = new ArrayList<>();
@@ -115,6 +116,7 @@ public final class LocalMetastore implements AutoCloseable {
    * @param warehouse location of the databases' directories
    */
   public LocalMetastore(String warehouse, List<String> databases) throws TException {
+    this.warehouse = warehouse;
     for (String name : databases) {
       this.databases.put(name, new Database(name, "", warehouse + "/" + name + ".db", Map.of()));
     }
@@ -375,6 +377,9 @@ public final class LocalMetastore implements AutoCloseable {
       }
       case "create_database" -> {
         Database created = (Database) arguments[0];
+        if (!created.isSetLocationUri()) {
+          created.setLocationUri(warehouse + "/" + created.getName() + ".db");
+        }
         databases.put(created.getName(), created);
       }
       case "drop_database" -> {

@@ -9,6 +9,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -185,10 +186,18 @@ public final class WebHandler extends Handler.Abstract {
             HttpStatus.PAYLOAD_TOO_LARGE_413,
             "The request body has more than " + MAX_BODY_BYTES + " bytes.");
       }
-      return new String(body, UTF_8);
+      return decode(body);
     } catch (IOException e) {
       throw WebException.badRequest("The request body is incomplete. Send the request again.");
     }
+  }
+
+  /** Decodes UTF-8, or UTF-16 after a byte order mark, with which Windows' tools save files. */
+  private static String decode(byte[] body) {
+    int start = body.length < 2 ? 0 : (body[0] & 0xff) << 8 | (body[1] & 0xff);
+    String text =
+        new String(body, start == 0xfeff || start == 0xfffe ? StandardCharsets.UTF_16 : UTF_8);
+    return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
   private static WebException asWebException(RuntimeException failure) {

@@ -65,6 +65,10 @@ public final class WebRoutes {
     logoutActions.forEach(action -> action.accept(user));
   }
 
+  public void addDelete(String pattern, RouteAction action) {
+    add("DELETE", pattern, action);
+  }
+
   private void add(String method, String pattern, RouteAction action) {
     if (!pattern.startsWith("/api/")) {
       throw new IllegalArgumentException(

@@ -58,6 +58,25 @@ public final class PublicApiClient {
     return findPolicies(Map.of());
   }
 
+  /** Returns the policies of all services, including those on tags. Roles apply to all of them. */
+  public List<RangerPolicy> listPoliciesOfAllServices() {
+    List<RangerPolicy> policies = list(API + "/policy?", RangerPolicy.class);
+    policies.forEach(PolicyJson::fillAbsentLists);
+    return policies;
+  }
+
+  public List<RangerSecurityZone> listZones() {
+    return list(API + "/zones?", RangerSecurityZone.class);
+  }
+
+  /**
+   * Replaces a policy for an administrator who does not vouch for its expressions. The subqueries
+   * of its row filters and masks keep running with the rights of their author.
+   */
+  public void updatePolicyKeepingEditor(RangerPolicy policy) {
+    verifiedClient().change("PUT", API + "/policy/" + policy.getId() + "?keepAuthor=true", policy);
+  }
+
   /**
    * Searches the service's policies that the user may read.
    *

@@ -48,7 +48,7 @@ public enum LimitUnit {
   }
 
   /** Returns the amount in a text; empty if the text is malformed or the amount is too large. */
-  OptionalLong parse(String text) {
+  public OptionalLong parse(String text) {
     Matcher parts = AMOUNT_PATTERN.matcher(text);
     if (!parts.matches()) {
       return OptionalLong.empty();

@@ -1,0 +1,60 @@
+package io.nyala.it.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nyala.it.TestClient;
+import io.nyala.it.TestSandbox;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Applies and removes a tenant with the real command line. */
+@ExtendWith(TestSandbox.class)
+final class TenantCommandTest {
+  private static String run(int expectedExitCode, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(List.of(TestSandbox.launcher().toString(), "tenant"));
+    command.addAll(List.of(arguments));
+    command.addAll(
+        List.of(
+            "--principal", "admin", "--data-dir", TestSandbox.get().layout().root().toString()));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isEqualTo(expectedExitCode);
+    return output;
+  }
+
+  @Test
+  void appliesAFileThatWindowsHasSavedAndRemovesTheTenant(@TempDir Path directory)
+      throws Exception {
+    String text =
+        """
+        {"name": "crew", "databases": ["crew"], "storage": "500GB",
+         "administrators": {"users": ["alice"]}}
+        """;
+    Path file =
+        Files.writeString(
+            directory.resolve("crew.json"),
+            "\uFEFF" + text.replace("\n", "\r\n"),
+            StandardCharsets.UTF_16LE);
+
+    assertThat(run(0, "apply", file.toString())).contains("create database crew");
+    try (TestClient alice = TestClient.of("alice")) {
+      try {
+        alice.execute("create table crew.t as select 1 x");
+        assertThat(alice.number("select max_bytes from sys.tenants where name = 'crew'"))
+            .isEqualTo(500L << 30);
+      } finally {
+        assertThat(run(0, "remove", "crew", "--drop-data")).contains("drop database crew");
+      }
+      assertThatThrownBy(() -> alice.execute("use crew")).hasMessageContaining("Permission denied");
+    }
+    assertThat(run(1, "show", "crew")).contains("There is no tenant");
+  }
+}

@@ -1,0 +1,13 @@
+package io.nyala.server.provisioning;
+
+/** Tells a platform administrator that no tenant has a name. */
+public final class TenantNotFoundException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  TenantNotFoundException(String name) {
+    super(
+        "There is no tenant \""
+            + DeclarationReader.shorten(name)
+            + "\". nyala tenant list shows the tenants.");
+  }
+}
