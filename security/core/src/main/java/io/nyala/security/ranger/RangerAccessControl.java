@@ -64,6 +64,7 @@ public final class RangerAccessControl implements AccessControl {
   private static final Logger log = LoggerFactory.getLogger(RangerAccessControl.class);
 
   private static final String NO_POLICY_MATCHES = "no policy matches";
+  private static final String POLICY_DENIES = "policy denies";
 
   private final ActivePolicies policies;
   private final DecisionSigner signer;
@@ -116,7 +117,11 @@ public final class RangerAccessControl implements AccessControl {
   @Override
   public boolean isDeniedByPolicy(AccessContext context, AccessRequest request) {
     Verdict verdict = decide(context.identity(), request);
-    return !verdict.allowed() && !verdict.reason().equals(NO_POLICY_MATCHES);
+    // Ranger reports the lack of a grant as a denial without a policy.
+    boolean lacksGrant =
+        verdict.policyId() == -1
+            && Set.of(NO_POLICY_MATCHES, POLICY_DENIES).contains(verdict.reason());
+    return !verdict.allowed() && !lacksGrant;
   }
 
   @Override
@@ -361,7 +366,7 @@ public final class RangerAccessControl implements AccessControl {
           decision.allowed(),
           decision.policyId(),
           policySet,
-          decision.allowed() ? "policy allows" : "policy denies");
+          decision.allowed() ? "policy allows" : POLICY_DENIES);
     } catch (RuntimeException | LinkageError e) {
       log.error("Policies cannot be evaluated for {}; access denied", request.object().path(), e);
       return Verdict.denied(request, policySet, "policies cannot be evaluated");
