@@ -1,6 +1,7 @@
 package io.nyala.server.web.route;
 
 import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.provisioning.TenantListing;
 import io.nyala.server.web.WebException;
 import io.nyala.server.web.WebRequest;
 import io.nyala.server.web.WebRoutes;
@@ -44,7 +45,7 @@ public record TenantPageRoutes(StorageUsage usage, MonitoringAccess access, Inst
   }
 
   private List<TenantRow> list(WebRequest request) {
-    access.requireUnrestricted(request.identity(), "tenants", List.of());
+    access.requireUnrestricted(request.identity(), TenantListing.TABLE_NAME, TenantListing.COLUMNS);
     Tenants tenants = access.tenants();
     Map<String, TenantRole> roles = new HashMap<>();
     for (TenantRole role : TenantRole.values()) {
