@@ -179,11 +179,11 @@ final class SqlBrowserTest {
 
     String marked = EDITOR + ".querySelector('.error').innerText";
     assertThat(run("-- first\n  SELECT id,\n     regoin FROM sales.orders;\nSELECT 4", true))
-        .contains("failed", "Line 3, column 6:", "1 later statement did not run");
+        .contains("failed", "line 3 (column 6) Invalid", "1 later statement did not run");
     assertThat(browser.value(marked).asText()).isEqualTo("regoin");
     assertFitsWindows("sql-error");
-    run("SELECT 1; SELECT 2 FROM t WHERE x = ) AND y", false);
-    assertThat(browser.value(marked).asText()).isIn(")", "=", "x");
+    assertThat(run("SELECT 1; SELECT a, FROM t", false)).contains("comma at line 1 (column 19)");
+    assertThat(browser.value(marked).asText()).isEqualTo(",");
   }
 
   private static void assertCompletes(String text, String typed, String option) throws Exception {
@@ -230,6 +230,12 @@ final class SqlBrowserTest {
     assertThat(browser.value("JSON.stringify(sessionStorage)").asText()).doesNotContain("bob");
     assertThat(server.services.sessions().openSessions())
         .noneMatch(session -> session.identity().user().equals("bob"));
+  }
+
+  @Test
+  void warningStaysVisibleInAScript() throws Exception {
+    assertThat(run("SET hive.avro.proleptic.gregorian=true; SELECT 1", true))
+        .contains("has no effect");
   }
 
   @Test

@@ -128,7 +128,7 @@ export class SqlEditor {
   /** @param {number} offset */
   describePosition(offset) {
     const line = this.#view.state.doc.lineAt(offset);
-    return `Line ${line.number}, column ${offset - line.from + 1}`;
+    return `line ${line.number} (column ${offset - line.from + 1})`;
   }
 
   /**

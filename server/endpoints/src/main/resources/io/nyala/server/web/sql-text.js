@@ -7,7 +7,7 @@
 const TOKEN = /--.*|\/\*[\s\S]*?(?:\*\/|$)|'(?:[^'\\]+|\\[\s\S])*'?|"(?:[^"\\]+|\\[\s\S])*"?|`[^`]*`?|\w+|\S/g;
 
 /** How the server names a position within a statement: `line 2:7`, with a column from 0. */
-export const ERROR_POSITION = /\b[Ll]ine (\d+):(\d+)/;
+export const ERROR_POSITIONS = /\b[Ll]ine \d+:\d+/g;
 
 /** @type {(token: string) => boolean} */
 const isComment = token => token.startsWith('--') || token.startsWith('/*');
@@ -66,7 +66,7 @@ export function statementAt(script, position) {
  * @type {(statement: Statement, message: string) => {from: number, to: number}}
  */
 export function errorRange(statement, message) {
-  const position = message.match(ERROR_POSITION);
+  const position = message.match(ERROR_POSITIONS)?.[0].match(/(\d+):(\d+)/);
   const lines = statement.text.split('\n');
   // The server counts positions after it has replaced the variables.
   if (!position || /\$\{/.test(statement.text) || !(Number(position[1]) - 1 in lines)) {

@@ -8,7 +8,7 @@ import {sqlCompletion} from './sql-completion.js';
 import {SqlEditor} from './sql-editor.js';
 import {notice, Outcome} from './sql-outcome.js';
 import {newId, SqlSession} from './sql-session.js';
-import {ERROR_POSITION, errorRange, quoteName} from './sql-text.js';
+import {ERROR_POSITIONS, errorRange, quoteName} from './sql-text.js';
 import {recall, remember, untilUserChanges} from './tab-storage.js';
 
 /** @import {ApiError} from './sql-session.js' */
@@ -173,6 +173,7 @@ class Workbench {
     if (laterCount > 0) {
       this.#outcomes.append(notice('warn', `${countOf(laterCount, 'later statement')} did not run.`));
     }
+    outcomes.at(-1)?.node.firstElementChild?.scrollIntoView({block: 'nearest'});
     this.#remember('sql.running', null);
     this.#setBusy(false);
     this.#showSession();
@@ -212,14 +213,14 @@ class Workbench {
   }
 
   /**
-   * Marks the place of an error. Returns the message with the position in the editor instead of that in the statement.
+   * Marks the place of an error. Returns the message with positions in the editor instead of those in the statement.
    * @param {Statement} statement
    * @param {string} message
    */
   #markError(statement, message) {
     const range = errorRange(statement, message);
     return this.editor.mark(statement, 'error', range) && range !== statement
-      ? message.replace(ERROR_POSITION, `${this.editor.describePosition(range.from)}:`)
+      ? message.replace(ERROR_POSITIONS, position => this.editor.describePosition(errorRange(statement, position).from))
       : message;
   }
 
