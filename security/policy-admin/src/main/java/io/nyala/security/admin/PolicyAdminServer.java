@@ -2,6 +2,7 @@ package io.nyala.security.admin;
 
 import io.nyala.security.PolicyAdminKeys;
 import io.nyala.security.SecurityKeys;
+import io.nyala.security.admin.page.PageResource;
 import io.nyala.security.admin.rights.AuthorizedPolicies;
 import io.nyala.security.admin.rights.CallerAuthorization;
 import io.nyala.security.admin.rights.ImpersonationFilter;

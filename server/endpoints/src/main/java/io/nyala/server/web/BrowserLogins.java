@@ -2,6 +2,7 @@ package io.nyala.server.web;
 
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.HttpScheme;
+import io.nyala.security.authentication.LoginCodes;
 import io.nyala.security.authentication.RefusalHint;
 import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.identity.AuthenticatedName;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.security.authentication.HttpScheme;
+import io.nyala.security.authentication.LoginCodes;
 import io.nyala.security.identity.AuthenticatedName;
 import io.nyala.security.identity.AuthenticatedName.Authority;
 import java.net.http.HttpResponse;

@@ -1,4 +1,4 @@
-package io.nyala.security.admin;
+package io.nyala.security.admin.page;
 
 import io.nyala.security.admin.rights.CallerAuthorization;
 import jakarta.servlet.http.HttpServletRequest;
@@ -43,7 +43,7 @@ public final class PageResource {
   }
 
   private static Response serveFile(String name) throws IOException {
-    try (InputStream in = PageResource.class.getResourceAsStream("page/" + name)) {
+    try (InputStream in = PageResource.class.getResourceAsStream(name)) {
       if (in == null) {
         return Response.status(Response.Status.NOT_FOUND).build();
       }

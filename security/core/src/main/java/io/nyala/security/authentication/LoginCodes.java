@@ -1,4 +1,4 @@
-package io.nyala.server.web;
+package io.nyala.security.authentication;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.security.identity.AuthenticatedName;
@@ -17,11 +17,11 @@ import java.util.Optional;
  * code. The user's browser then exchanges the code for a cookie. Each code works once, for a short
  * time, and only on the coordinator that issued it. Thread-safe.
  */
-final class LoginCodes {
-  static final Duration LIFETIME = Duration.ofMinutes(5);
+public final class LoginCodes {
+  public static final Duration LIFETIME = Duration.ofMinutes(5);
 
   /** A user's oldest unused code becomes invalid when the user requests more codes than this. */
-  static final int MAX_CODES_PER_USER = 5;
+  public static final int MAX_CODES_PER_USER = 5;
 
   private record IssuedCode(AuthenticatedName owner, Instant expiresAt) {}
 
@@ -32,12 +32,12 @@ final class LoginCodes {
   @GuardedBy("this")
   private final Map<String, IssuedCode> codes = new LinkedHashMap<>();
 
-  LoginCodes(InstantSource clock) {
+  public LoginCodes(InstantSource clock) {
     this.clock = clock;
   }
 
   /** Returns a new code with which a browser can log in as {@code owner}. */
-  synchronized String issue(AuthenticatedName owner) {
+  public synchronized String issue(AuthenticatedName owner) {
     Instant now = clock.instant();
     codes.values().removeIf(issued -> !now.isBefore(issued.expiresAt()));
     List<String> codesOfOwner =
@@ -56,7 +56,7 @@ final class LoginCodes {
   }
 
   /** Invalidates a code and returns its owner; empty if the code is unknown, used or expired. */
-  synchronized Optional<AuthenticatedName> redeem(String code) {
+  public synchronized Optional<AuthenticatedName> redeem(String code) {
     return Optional.ofNullable(codes.remove(code))
         .filter(issued -> clock.instant().isBefore(issued.expiresAt()))
         .map(IssuedCode::owner);
