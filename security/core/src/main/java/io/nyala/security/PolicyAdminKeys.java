@@ -43,7 +43,8 @@ public final class PolicyAdminKeys {
           "",
           "Kerberos principals (with realm) of the coordinators, separated by commas, such as"
               + " nyala/c1.example.com@EXAMPLE.COM. They may change privileges and roles on"
-              + " behalf of their users (GRANT, REVOKE, CREATE ROLE). The policy admin trusts the"
+              + " behalf of their users (GRANT, REVOKE, CREATE ROLE), and log them in to the"
+              + " policy page. The policy admin trusts the"
               + " user names that they send, so never list an executor.");
 
   public static final ConfigKey<String> JDBC_URL =
@@ -92,6 +93,16 @@ public final class PolicyAdminKeys {
               + " policy admin logs in as nyala.kerberos.principal to read such a URI, and copies"
               + " its own audit files to the first URI in the list.");
 
+  public static final ConfigKey<Long> LOGIN_LIFETIME =
+      ConfigKey.longInteger(
+          "nyala.policy.admin.login.lifetime",
+          8 * 3_600_000L,
+          0,
+          7 * 24 * 3_600_000L,
+          "ms",
+          "How long a browser stays logged in to the policy page after a login by link or"
+              + " password. 0 disables login links, including those of the web interface.");
+
   /** Returns all keys. */
   public static List<ConfigKey<?>> all() {
     return List.of(
@@ -104,6 +115,7 @@ public final class PolicyAdminKeys {
         JDBC_PASSWORD_FILE,
         TLS_KEY_STORE,
         TLS_KEY_STORE_PASSWORD_FILE,
-        AUDIT_DIRECTORIES);
+        AUDIT_DIRECTORIES,
+        LOGIN_LIFETIME);
   }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
@@ -24,6 +25,7 @@ import picocli.CommandLine.Spec;
       "Prints a link that logs your browser in to the web interface. The browser needs no Kerberos"
           + " setup. Examples:",
       "  nyala web --principal admin",
+      "  nyala web --principal admin --policies",
       "  nyala web --url https://c1.example.com:21051"
     })
 final class WebCommand implements Callable<Integer> {
@@ -31,6 +33,9 @@ final class WebCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
   @Mixin private CoordinatorRestOptions coordinator;
+
+  @Option(names = "--policies", description = "Make the link lead to the policy page.")
+  private boolean opensPolicyPage;
 
   @Override
   public Integer call() throws Exception {
@@ -53,7 +58,10 @@ final class WebCommand implements Callable<Integer> {
         .printf(
             "Open this link to log in as %s. It works once, within %d minutes. Do not share it.%n",
             link.path("user").asText(), link.path("expiresInSeconds").asLong() / 60);
-    spec.commandLine().getOut().println(address.resolve(link.path("path").asText()));
+    spec.commandLine()
+        .getOut()
+        .println(
+            address.resolve(link.path("path").asText() + (opensPolicyPage ? "/policies" : "")));
     return 0;
   }
 }

@@ -239,4 +239,37 @@ final class WebInterfaceTest {
       assertThat(browser.complaints()).isEmpty();
     }
   }
+
+  @Test
+  void thePolicyPageOpensAsTheSameUserAndCompletesOnlyVisibleNames() throws Exception {
+    String answer = send("alice", "POST", "/api/ui/policy-link").body();
+    String[] link = new ObjectMapper().readTree(answer).get("url").asText().split("/#login/", -1);
+    HttpRequest logIn =
+        HttpRequest.newBuilder(URI.create(link[0] + "/nyala/v1/login"))
+            .headers("X-XSRF-HEADER", "1", "X-Nyala-Login-Code", link[1])
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build();
+    String cookie =
+        CLIENT
+            .send(logIn, HttpResponse.BodyHandlers.ofString())
+            .headers()
+            .firstValue("Set-Cookie")
+            .orElseThrow()
+            .split(";", -1)[0];
+    Map<String, String> names = new HashMap<>();
+    for (String table : List.of("", "flights", "airports")) {
+      URI uri =
+          URI.create(link[0] + "/nyala/v1/names?service=nyala_hive&database=travel&table=" + table);
+      names.put(
+          table,
+          CLIENT
+              .send(
+                  HttpRequest.newBuilder(uri).header("Cookie", cookie).build(),
+                  HttpResponse.BodyHandlers.ofString())
+              .body());
+    }
+    assertThat(names.get("")).contains("flights").doesNotContain("airports");
+    assertThat(names.get("flights")).contains("month").doesNotContain("\"origin\"");
+    assertThat(names.get("airports")).isEqualTo("{\"names\":[],\"complete\":true}");
+  }
 }

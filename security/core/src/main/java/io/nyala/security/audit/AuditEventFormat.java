@@ -152,6 +152,9 @@ record AuditEventFormat(String service, String host, StatementRecording statemen
     entry.put("policyVersion", event.path("policy_version").asLong());
     entry.put("roleVersion", event.path("roleVersion").asLong());
     entry.put("reason", event.path("reason").asText());
+    if (event.has("reqData")) {
+      entry.put("statement", event.path("reqData").asText());
+    }
     for (String member : List.of("rowFilterSha256", "maskedColumns")) {
       if (event.has(member)) {
         entry.set(member, event.get(member));

@@ -36,6 +36,10 @@ public final class LoginAudit {
    * @throws io.nyala.spi.error.NyalaException POLICY_UNAVAILABLE if the login cannot be recorded
    */
   public void recordAcceptedLogin(UserIdentity identity, String sessionId) {
+    recordAccepted(identity, sessionId, "session opened");
+  }
+
+  private void recordAccepted(UserIdentity identity, String sessionId, String reason) {
     audit.record(
         createRecord(
             identity.user(),
@@ -44,8 +48,17 @@ public final class LoginAudit {
             identity.clientAddress(),
             sessionId,
             true,
-            "session opened",
+            reason,
             1));
+  }
+
+  /**
+   * Records that a login link is issued for a user.
+   *
+   * @throws io.nyala.spi.error.NyalaException POLICY_UNAVAILABLE if the link cannot be recorded
+   */
+  public void recordLoginLink(UserIdentity identity) {
+    recordAccepted(identity, "", "login link issued");
   }
 
   /** Records a refused login. */

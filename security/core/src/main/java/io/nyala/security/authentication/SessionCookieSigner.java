@@ -62,7 +62,8 @@ public final class SessionCookieSigner {
     return issue(principal, Instant.MAX);
   }
 
-  private String issue(String principal, Instant credentialsExpiry) {
+  /** Like {@link #issue(String)}, for a cookie that expires with the given credentials. */
+  public String issue(String principal, Instant credentialsExpiry) {
     Instant end = clock.instant().plus(lifetime);
     String content =
         (credentialsExpiry.isBefore(end) ? credentialsExpiry : end).toEpochMilli()
@@ -105,6 +106,14 @@ public final class SessionCookieSigner {
 
   private boolean isExpired(String content) {
     return clock.millis() >= Long.parseLong(content.substring(0, content.indexOf(':')));
+  }
+
+  /** Returns how long a cookie stays valid. The cookie must have been verified. */
+  public Duration remainingLifetime(String cookie) {
+    String content =
+        new String(decode(cookie.substring(0, cookie.indexOf('.'))), StandardCharsets.UTF_8);
+    return Duration.ofMillis(
+        Long.parseLong(content.substring(0, content.indexOf(':'))) - clock.millis());
   }
 
   private byte[] computeMac(String content) {

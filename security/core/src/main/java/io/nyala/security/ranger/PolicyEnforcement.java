@@ -7,6 +7,7 @@ import io.nyala.security.kerberos.GroupProvider;
 import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.ranger.client.PolicyAdminClient;
 import io.nyala.security.ranger.client.PolicyCacheFile;
+import io.nyala.security.ranger.client.PolicyPageLinks;
 import io.nyala.security.ranger.client.PolicySource;
 import io.nyala.security.ranger.client.PolicyTls;
 import io.nyala.security.ranger.client.RestPolicySource;
@@ -14,12 +15,14 @@ import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.process.SteadyClock;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.PolicySubqueryRules;
+import io.nyala.spi.security.UserIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,7 @@ public final class PolicyEnforcement implements AutoCloseable {
   private final LoginAudit loginAudit;
   private final AccessControl accessControl;
   private final PrivilegeStore privilegeStore;
+  private final PolicyPageLinks policyPage;
 
   /**
    * Tells the policy admin (the server that stores policies) whether SQL statements would be
@@ -47,6 +51,7 @@ public final class PolicyEnforcement implements AutoCloseable {
       FileAuditLog audit,
       AccessControl accessControl,
       PrivilegeStore privilegeStore,
+      PolicyPageLinks policyPage,
       StatementEvaluationWorker statementEvaluationWorker) {
     this.statementEvaluationWorker = statementEvaluationWorker;
     this.refresher = refresher;
@@ -54,6 +59,7 @@ public final class PolicyEnforcement implements AutoCloseable {
     this.loginAudit = new LoginAudit(audit, InstantSource.system());
     this.accessControl = accessControl;
     this.privilegeStore = privilegeStore;
+    this.policyPage = policyPage;
   }
 
   /**
@@ -112,6 +118,7 @@ public final class PolicyEnforcement implements AutoCloseable {
             configuration.get(SecurityKeys.POLICY_SERVICE),
             audit,
             subqueryRules),
+        new PolicyPageLinks(admin, configuration.get(SecurityKeys.POLICY_ADMIN_URL)),
         evaluations);
   }
 
@@ -177,6 +184,20 @@ public final class PolicyEnforcement implements AutoCloseable {
    */
   public void serveObjectLookups(Predicate<List<String>> mayExist) {
     statementEvaluationWorker.setObjectLookup(mayExist);
+  }
+
+  /**
+   * Lets the policy page complete names.
+   *
+   * @param listNames returns the databases, or the tables or columns of a parent, that a user may
+   *     see
+   */
+  public void serveNameSearches(BiFunction<UserIdentity, List<String>, List<String>> listNames) {
+    statementEvaluationWorker.setNameLookup(listNames);
+  }
+
+  public PolicyPageLinks policyPage() {
+    return policyPage;
   }
 
   /** Returns the audit log of logins. */

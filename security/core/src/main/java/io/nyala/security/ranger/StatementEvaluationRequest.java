@@ -1,5 +1,6 @@
 package io.nyala.security.ranger;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.nyala.security.ranger.policy.PolicySet;
 import java.util.List;
 import java.util.Set;
@@ -14,12 +15,30 @@ import java.util.Set;
  * @param policies the policy sets to test; each statement is evaluated under each set
  * @param objects objects to look up, each as the name of a database, optionally followed by a table
  *     and a column. Their answers come last, and are {@code allowed} if the object may exist
+ * @param searches names to list. Their answers follow those of the objects
  */
 public record StatementEvaluationRequest(
-    String id, List<PolicySet> policies, List<Question> questions, List<List<String>> objects) {
-  /** Accepts the requests of older policy admins, which have no objects. */
+    String id,
+    List<PolicySet> policies,
+    List<Question> questions,
+    List<List<String>> objects,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NameSearch> searches) {
+  /** Accepts the requests of older policy admins, which have no objects or searches. */
   public StatementEvaluationRequest {
     objects = objects == null ? List.of() : objects;
+    searches = searches == null ? List.of() : searches;
+  }
+
+  /**
+   * A search among the databases, tables or columns that a user may see.
+   *
+   * @param parent empty, or the name of a database, optionally followed by a table
+   * @param text what the names must contain
+   */
+  public record NameSearch(
+      String user, Set<String> groups, String clientAddress, List<String> parent, String text) {
+    /** An answer has at most this many names. */
+    public static final int MAX_NAMES = 1_000;
   }
 
   /**
@@ -37,9 +56,22 @@ public record StatementEvaluationRequest(
    * @param statement the statement's text, rewritten to show the row filters and masks of the
    *     tables that it reads. The filters and masks of tables inside views appear only in {@code
    *     decisions}.
+   * @param names the result of a {@link NameSearch}
    */
   public record Answer(
-      boolean allowed, String reason, String statement, List<Decision> decisions) {}
+      boolean allowed,
+      String reason,
+      String statement,
+      List<Decision> decisions,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> names) {
+    public Answer {
+      names = names == null ? List.of() : names;
+    }
+
+    public Answer(boolean allowed, String reason, String statement, List<Decision> decisions) {
+      this(allowed, reason, statement, decisions, List.of());
+    }
+  }
 
   /**
    * One access decision that was made while the statement was compiled.

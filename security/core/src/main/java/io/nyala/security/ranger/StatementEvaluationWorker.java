@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.ranger.StatementEvaluationRequest.Answer;
 import io.nyala.security.ranger.StatementEvaluationRequest.Decision;
+import io.nyala.security.ranger.StatementEvaluationRequest.NameSearch;
 import io.nyala.security.ranger.StatementEvaluationRequest.Question;
 import io.nyala.security.ranger.client.PolicyAdminClient;
 import io.nyala.security.ranger.policy.PolicyJson;
@@ -22,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +48,8 @@ final class StatementEvaluationWorker implements AutoCloseable {
       Executors.newSingleThreadExecutor(DaemonThreads.namedFactory("policy-trials"));
   private volatile @Nullable StatementCompiler compiler;
   private volatile Predicate<List<String>> mayObjectExist = path -> true;
+  private volatile BiFunction<UserIdentity, List<String>, List<String>> listVisibleNames =
+      (user, parent) -> List.of();
 
   /**
    * @param service name of the Ranger service whose policies are evaluated
@@ -72,6 +76,11 @@ final class StatementEvaluationWorker implements AutoCloseable {
   /** Sets the lookup of {@link StatementEvaluationRequest#objects}. */
   void setObjectLookup(Predicate<List<String>> mayExist) {
     mayObjectExist = mayExist;
+  }
+
+  /** Sets the source of names for {@link StatementEvaluationRequest#searches}. */
+  void setNameLookup(BiFunction<UserIdentity, List<String>, List<String>> listNames) {
+    listVisibleNames = listNames;
   }
 
   /**
@@ -130,7 +139,25 @@ final class StatementEvaluationWorker implements AutoCloseable {
       }
     }
     request.objects().forEach(path -> answers.add(lookUp(path)));
+    request
+        .searches()
+        .forEach(search -> answers.add(new Answer(true, "", "", List.of(), findNames(search))));
     return answers;
+  }
+
+  /** A forbidden parent has no names, like a missing one. */
+  private List<String> findNames(NameSearch search) {
+    UserIdentity user =
+        new UserIdentity(search.user(), search.user(), search.groups(), search.clientAddress());
+    try {
+      return listVisibleNames.apply(user, search.parent()).stream()
+          .filter(name -> name.contains(search.text()))
+          .limit(NameSearch.MAX_NAMES)
+          .toList();
+    } catch (NyalaException e) {
+      log.debug("Cannot list the names in {}: {}", search.parent(), e.getMessage());
+      return List.of();
+    }
   }
 
   private Answer lookUp(List<String> path) {

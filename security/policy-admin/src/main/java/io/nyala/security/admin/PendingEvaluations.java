@@ -33,6 +33,9 @@ final class PendingEvaluations {
   /** How long saving a policy waits for a coordinator to look up names. */
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
 
+  /** How long the completion of a name waits for a coordinator. */
+  private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
+
   /** After a lookup without an answer, no lookup is tried for this time. */
   private static final Duration LOOKUP_PAUSE = Duration.ofSeconds(30);
 
@@ -80,7 +83,7 @@ final class PendingEvaluations {
     return submitAndWait(
         service,
         new StatementEvaluationRequest(
-            UUID.randomUUID().toString(), List.copyOf(policies), questions, List.of()),
+            UUID.randomUUID().toString(), List.copyOf(policies), questions, List.of(), List.of()),
         answerTimeout);
   }
 
@@ -100,7 +103,7 @@ final class PendingEvaluations {
           submitAndWait(
               service,
               new StatementEvaluationRequest(
-                  UUID.randomUUID().toString(), List.of(), List.of(), paths),
+                  UUID.randomUUID().toString(), List.of(), List.of(), paths, List.of()),
               LOOKUP_TIMEOUT);
       return Optional.of(
           IntStream.range(0, paths.size())
@@ -111,6 +114,22 @@ final class PendingEvaluations {
       nextLookupNanosByService.put(service, System.nanoTime() + LOOKUP_PAUSE.toNanos());
       return Optional.empty();
     }
+  }
+
+  /**
+   * Asks a coordinator for the names that match a search.
+   *
+   * @throws PolicyAdminException 503 if no coordinator answers soon
+   */
+  List<String> findNames(String service, StatementEvaluationRequest.NameSearch search) {
+    if (!nextLookupNanosByService.containsKey(service)) {
+      throw PolicyAdminException.unavailable(
+          "Names cannot be listed, because no coordinator of the service is running");
+    }
+    StatementEvaluationRequest request =
+        new StatementEvaluationRequest(
+            UUID.randomUUID().toString(), List.of(), List.of(), List.of(), List.of(search));
+    return submitAndWait(service, request, SEARCH_TIMEOUT).get(0).names();
   }
 
   private List<StatementEvaluationRequest.Answer> submitAndWait(
@@ -184,7 +203,8 @@ final class PendingEvaluations {
     }
     if (answers.size()
         != pending.request.policies().size() * pending.request.questions().size()
-            + pending.request.objects().size()) {
+            + pending.request.objects().size()
+            + pending.request.searches().size()) {
       throw PolicyAdminException.invalidRequest(
           "The number of answers is wrong. Send one answer for each combination of a statement"
               + " and a policy set");

@@ -2,10 +2,14 @@ package io.nyala.security.admin;
 
 import io.nyala.security.PolicyAdminKeys;
 import io.nyala.security.SecurityKeys;
+import io.nyala.security.admin.page.LoginLinkResource;
+import io.nyala.security.admin.page.NameResource;
+import io.nyala.security.admin.page.OwnRightsResource;
 import io.nyala.security.admin.page.PageResource;
 import io.nyala.security.admin.rights.AuthorizedPolicies;
 import io.nyala.security.admin.rights.CallerAuthorization;
 import io.nyala.security.admin.rights.ImpersonationFilter;
+import io.nyala.security.admin.rights.PageLogins;
 import io.nyala.security.admin.rights.PolicyGrants;
 import io.nyala.security.admin.rights.SpnegoFilter;
 import io.nyala.security.admin.store.PolicyStore;
@@ -133,6 +137,12 @@ public final class PolicyAdminServer implements AutoCloseable {
     CallerAuthorization authorization =
         new CallerAuthorization(
             administrators, downloaders, coordinators, audit.auditLog(), InstantSource.system());
+    LoginAudit loginAudit = new LoginAudit(audit.auditLog(), InstantSource.system());
+    PageLogins pageLogins =
+        new PageLogins(
+            Duration.ofMillis(configuration.get(PolicyAdminKeys.LOGIN_LIFETIME)),
+            loginAudit,
+            InstantSource.system());
     SpnegoFilter filter =
         new SpnegoFilter(
             new SpnegoAcceptor(kerberosLogin),
@@ -141,7 +151,8 @@ public final class PolicyAdminServer implements AutoCloseable {
             new SessionCookieSigner(Duration.ofMinutes(10), InstantSource.system()),
             passwords,
             AdminConnector.usesTls(configuration),
-            new LoginAudit(audit.auditLog(), InstantSource.system()));
+            loginAudit,
+            pageLogins);
     SizeLimitHandler sizeLimitHandler = new SizeLimitHandler(MAX_BODY_BYTES, -1);
     sizeLimitHandler.setHandler(
         createApplication(
@@ -193,7 +204,10 @@ public final class PolicyAdminServer implements AutoCloseable {
     resources.register(new EvaluationResource(evaluations, authorization));
     resources.register(new AuditResource(archive, authorizedPolicies, clock));
     resources.register(new LogResource(authorization));
-    resources.register(new PageResource());
+    resources.register(new PageResource(authorization));
+    resources.register(new LoginLinkResource(filter.pageLogins(), authorization));
+    resources.register(new OwnRightsResource(store, authorizedPolicies));
+    resources.register(new NameResource(evaluations::findNames, groups));
     resources.register(
         new ExchangeResource(store, authorization, authorizedPolicies, warnings, clock));
     resources.register(new OpenApiResource(resources));

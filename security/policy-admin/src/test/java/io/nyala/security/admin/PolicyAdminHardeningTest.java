@@ -273,17 +273,22 @@ class PolicyAdminHardeningTest {
     assertInvalid(open, "passwords must not be sent without TLS");
   }
 
-  /** The names that stand in the first address are what people type when the browser asks. */
   @Test
   void aBrowserWithoutKerberosLogsInByPassword() throws Exception {
     assumeTrue(Browser.program().isPresent(), "Chromium is not installed");
     String host = "localhost:" + server.port() + "/";
     try (Browser browser = new Browser(directory.resolve("profile"), Map.of())) {
-      browser.open("https://admin:of-admin@" + host + "nyala/v1/me");
-      browser.await("document.body?.innerText.includes('\"user\":\"admin\"')");
       browser.open("https://" + host);
+      browser.await("document.body?.dataset.page === 'login'");
+      browser.type("admin");
+      browser.press("Tab");
+      browser.type("of-");
+      browser.press("Enter");
+      browser.await("document.body.innerText.includes('password is wrong')");
+      browser.type("admin");
+      browser.press("Enter");
       browser.await("document.body?.dataset.page === 'policies'");
-      browser.await("document.getElementById('user').textContent === 'admin'");
+      browser.await("document.getElementById('user').textContent === 'admin (administrator)'");
       assertThat(browser.text()).contains("New policy");
     }
   }

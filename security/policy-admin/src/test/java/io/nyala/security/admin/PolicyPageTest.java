@@ -120,7 +120,7 @@ class PolicyPageTest {
   void anAdministratorMakesTriesAndFindsPolicies() throws Exception {
     try (Browser browser = browser("admin")) {
       awaitPage(browser, "policies");
-      browser.await("document.getElementById('user').textContent === 'admin'");
+      browser.await("document.getElementById('user').textContent === 'admin (administrator)'");
       press(browser, "button.main");
       awaitPage(browser, "policy");
       browser.value(
@@ -163,11 +163,13 @@ class PolicyPageTest {
       press(browser, "nav a[href='#audit']");
       awaitPage(browser, "audit");
       browser.await("document.body.innerText.includes('policy-create')");
-      assertThat(browser.text()).as("what the page reads itself").doesNotContain("admin\tread /");
+      assertThat(browser.text())
+          .as("what the page reads itself")
+          .doesNotContain("admin\t127.0.0.1\tread /");
       browser.tabTo("[name=reads]");
       browser.press(" ");
       press(browser, "form button.main");
-      browser.await("document.body.innerText.includes('admin\\tread /')");
+      browser.await("document.body.innerText.includes('admin\\t127.0.0.1\\tread /')");
       browser.picture(PICTURES.resolve("audit.png"));
       assertThat(browser.complaints()).isEmpty();
     }
@@ -339,14 +341,14 @@ class PolicyPageTest {
               browser
                   .value("getComputedStyle(document.querySelector('td'), '::before').content")
                   .asText())
-          .contains("Name");
+          .contains("Id");
     }
   }
 
   @Test
   void whoIsNoAdministratorIsToldSo() throws Exception {
     try (Browser browser = browser("alice")) {
-      browser.await("document.getElementById('message')?.textContent");
+      awaitPage(browser, "error");
       assertThat(browser.text()).contains("User alice may not read policies");
     }
   }

@@ -478,8 +478,7 @@ public final class Coordinator implements AutoCloseable {
                 ledger.costs(),
                 CompactionFileJobs.DEFAULT_PATIENCE));
     SystemCatalog.addTo(storage.catalog(), policies, sessions, audit);
-    WebServices web =
-        new WebServices(configuration, identities, policies.loginAudit(), monitoringAccess);
+    WebServices web = new WebServices(configuration, identities, policies, monitoringAccess);
     web.addMainPages(cluster, storage, statements, operations, history);
     web.addTenantAndJobPages(tenantStorage, scheduling, statements, operations, history);
     runPeriodically("nyala-sql-page", 2_000, 2_000, web.addSqlPage(sessions, operations, metadata));

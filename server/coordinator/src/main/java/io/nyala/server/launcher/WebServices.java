@@ -1,11 +1,11 @@
 package io.nyala.server.launcher;
 
-import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.BasicScheme;
 import io.nyala.security.authentication.HttpScheme;
 import io.nyala.security.authentication.LdapDirectory;
 import io.nyala.security.authentication.LdapKeys;
 import io.nyala.security.kerberos.IdentityResolver;
+import io.nyala.security.ranger.PolicyEnforcement;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.ddl.inspect.VisibleTables;
 import io.nyala.server.history.QueryHistory;
@@ -29,6 +29,7 @@ import io.nyala.server.web.route.JobRoutes;
 import io.nyala.server.web.route.QueryListRoutes;
 import io.nyala.server.web.route.TableRoutes;
 import io.nyala.server.web.route.TenantPageRoutes;
+import io.nyala.server.web.route.VisibleNames;
 import io.nyala.server.web.route.WebStatements;
 import io.nyala.server.web.sql.SqlRoutes;
 import io.nyala.server.web.sql.SqlServices;
@@ -45,18 +46,18 @@ import java.util.Optional;
 final class WebServices {
   private final SiteConfiguration configuration;
   private final IdentityResolver identities;
-  private final LoginAudit loginAudit;
+  private final PolicyEnforcement policies;
   private final MonitoringAccess access;
   private final WebRoutes routes = new WebRoutes();
 
   WebServices(
       SiteConfiguration configuration,
       IdentityResolver identities,
-      LoginAudit loginAudit,
+      PolicyEnforcement policies,
       MonitoringAccess access) {
     this.configuration = configuration;
     this.identities = identities;
-    this.loginAudit = loginAudit;
+    this.policies = policies;
     this.access = access;
   }
 
@@ -78,6 +79,8 @@ final class WebServices {
         .addTo(routes);
     new AuditRoutes(access, statements, clock).addTo(routes);
     new QueryListRoutes(history, statements, clock).addTo(routes);
+    policies.serveNameSearches(
+        new VisibleNames(driver, new VisibleTables(storage.catalog()), clock)::list);
     new TableRoutes(driver, new VisibleTables(storage.catalog()), statements, history, clock)
         .addTo(routes);
   }
@@ -88,7 +91,12 @@ final class WebServices {
     SqlRoutes sql =
         new SqlRoutes(
             new SqlServices(
-                sessions, operations, metadata, identities, loginAudit, Clock.systemUTC()),
+                sessions,
+                operations,
+                metadata,
+                identities,
+                policies.loginAudit(),
+                Clock.systemUTC()),
             configuration);
     sql.addTo(routes);
     return sql::closeAbandoned;
@@ -133,7 +141,11 @@ final class WebServices {
     BrowserLogins logins =
         new BrowserLogins(
             new LoginServices(
-                server.authentication(), ldapPasswordScheme(server), identities, loginAudit),
+                server.authentication(),
+                ldapPasswordScheme(server),
+                identities,
+                policies.loginAudit(),
+                Optional.of(policies.policyPage())),
             Duration.ofMillis(configuration.get(HttpKeys.LOGIN_LIFETIME)),
             Clock.systemUTC());
     server.serveWebInterface(new WebHandler(routes, logins, access::isAdministrator));

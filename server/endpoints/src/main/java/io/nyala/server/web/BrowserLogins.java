@@ -7,6 +7,8 @@ import io.nyala.security.authentication.RefusalHint;
 import io.nyala.security.authentication.SessionCookieSigner;
 import io.nyala.security.identity.AuthenticatedName;
 import io.nyala.security.kerberos.IdentityResolver;
+import io.nyala.security.ranger.client.PolicyPageLinks;
+import io.nyala.security.ranger.client.PolicyPageLinks.WebLogin;
 import io.nyala.server.http.HttpKeys;
 import io.nyala.server.http.RequestAuthentication;
 import io.nyala.spi.error.NyalaException;
@@ -46,17 +48,19 @@ public final class BrowserLogins {
    *
    * @param kerberos authenticates the requests that have no cookie from a password or link login
    * @param passwords checks passwords; empty if passwords are not accepted
+   * @param policyPage extends logins to the policy page; empty if there is no policy admin
    */
   public record LoginServices(
       RequestAuthentication kerberos,
       Optional<HttpScheme> passwords,
       IdentityResolver identities,
-      LoginAudit audit) {}
+      LoginAudit audit,
+      Optional<PolicyPageLinks> policyPage) {}
 
   private final LoginServices loginServices;
   private final Duration loginLifetime;
   private final SessionCookieSigner cookieSigner;
-  private final LoginCodes loginLinkCodes;
+  private final LoginCodes<AuthenticatedName> loginLinkCodes;
 
   /**
    * Creates the authenticator for one HTTP port.
@@ -67,7 +71,7 @@ public final class BrowserLogins {
     this.loginServices = loginServices;
     this.loginLifetime = loginLifetime;
     this.cookieSigner = new SessionCookieSigner(loginLifetime, clock);
-    this.loginLinkCodes = new LoginCodes(clock);
+    this.loginLinkCodes = new LoginCodes<>(clock);
   }
 
   /** Returns the ways to log in besides Kerberos, for the login page. */
@@ -93,6 +97,11 @@ public final class BrowserLogins {
    * cookie, or if the request has an Authorization header.
    */
   Optional<AuthenticatedName> userFromCookie(Request request) {
+    return validCookie(request)
+        .flatMap(cookie -> cookieSigner.verify(cookie, Request.getRemoteAddr(request)));
+  }
+
+  private Optional<String> validCookie(Request request) {
     if (request.getHeaders().contains(HttpHeader.AUTHORIZATION)) {
       return Optional.empty();
     }
@@ -100,7 +109,8 @@ public final class BrowserLogins {
     String address = Request.getRemoteAddr(request);
     return Request.getCookies(request).stream()
         .filter(cookie -> cookie.getName().equals(name))
-        .flatMap(cookie -> cookieSigner.verify(cookie.getValue(), address).stream())
+        .map(HttpCookie::getValue)
+        .filter(cookie -> cookieSigner.verify(cookie, address).isPresent())
         .findFirst();
   }
 
@@ -136,10 +146,11 @@ public final class BrowserLogins {
     AuthenticatedName name = authenticateByKerberos(request, response);
     UserIdentity identity = identify(name, request);
     requireCookieLoginEnabled();
+    loginServices.audit().recordLoginLink(identity);
     // The code is in the fragment of the URL, which browsers never send to a server or a proxy.
     return Map.of(
         "user", identity.user(),
-        "path", "/#login/" + loginLinkCodes.issue(name),
+        "path", "/#login/" + loginLinkCodes.issue(name.encode(), name),
         "expiresInSeconds", LoginCodes.LIFETIME.toSeconds());
   }
 
@@ -187,8 +198,30 @@ public final class BrowserLogins {
     }
   }
 
-  /** Invalidates the cookie of a password or link login, and tells the browser to delete it. */
+  /**
+   * Returns the URL that opens the policy page as the user of a request. That login ends with the
+   * request's cookie, so a stolen cookie gains no time.
+   */
+  Map<String, Object> createPolicyLink(Request request, Response response) {
+    Optional<Duration> cookieLifetime = validCookie(request).map(cookieSigner::remainingLifetime);
+    UserIdentity identity = authenticate(request, response);
+    PolicyPageLinks page =
+        loginServices.policyPage().orElseThrow(() -> WebException.notFound("Not found"));
+    if (loginLifetime.isZero()) {
+      return Map.of("url", page.pageUrl());
+    }
+    String origin = request.getHttpURI().getScheme() + "://" + request.getHttpURI().getAuthority();
+    long millis = cookieLifetime.orElse(loginLifetime).toMillis();
+    return Map.of(
+        "url",
+        page.createLink(new WebLogin(identity.user(), identity.principal(), origin, millis)));
+  }
+
+  /** Invalidates and deletes the cookie of a request, and logs the user out of the policy page. */
   Map<String, Object> logOut(Request request, Response response) {
+    userFromCookie(request)
+        .map(loginServices.identities()::userOf)
+        .ifPresent(user -> loginServices.policyPage().ifPresent(page -> page.endLogins(user)));
     Request.getCookies(request).stream()
         .filter(cookie -> cookie.getName().equals(cookieName(request)))
         .forEach(cookie -> cookieSigner.revoke(cookie.getValue()));

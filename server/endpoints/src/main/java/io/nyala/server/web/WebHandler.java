@@ -46,7 +46,9 @@ public final class WebHandler extends Handler.Abstract {
   private static final String LOGIN_PATH = "/api/ui/login";
   private static final String LOGOUT_PATH = "/api/ui/logout";
   private static final String LOGIN_LINKS_PATH = "/api/v1/login-links";
-  private static final Set<String> LOGIN_PATHS = Set.of(LOGIN_PATH, LOGOUT_PATH, LOGIN_LINKS_PATH);
+  private static final String POLICY_LINK_PATH = "/api/ui/policy-link";
+  private static final Set<String> LOGIN_PATHS =
+      Set.of(LOGIN_PATH, LOGOUT_PATH, LOGIN_LINKS_PATH, POLICY_LINK_PATH);
 
   /**
    * The request header that holds the code of a login link. The code is not sent in the body,
@@ -107,6 +109,7 @@ public final class WebHandler extends Handler.Abstract {
       return switch (path) {
         case LOGIN_PATH -> logins.logIn(request, response, code);
         case LOGOUT_PATH -> logOut(request, response);
+        case POLICY_LINK_PATH -> logins.createPolicyLink(request, response);
         default -> logins.createLink(request, response);
       };
     }

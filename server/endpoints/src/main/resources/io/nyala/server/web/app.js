@@ -20,6 +20,7 @@ const PAGES = new Map([
   ['tenant', {module: './tenant.js', menu: 'tenants'}],
   ['costs', {module: './costs.js', menu: 'costs'}],
   ['audit', {module: './audit.js', menu: 'tenants'}],
+  ['policies', {module: './policies.js', menu: 'policies'}],
   ['connect', {module: './connect.js', menu: 'connect'}],
 ]);
 
@@ -101,8 +102,8 @@ function setTitle(text) {
 }
 
 /** Logs in with the code of a login link, and removes the code from the address bar and the browser's history. */
-async function followLoginLink(code) {
-  history.replaceState(null, '', `#${sessionStorage.getItem('pageBeforeLogin') ?? 'overview'}`);
+async function followLoginLink(code, page) {
+  history.replaceState(null, '', `#${page ?? sessionStorage.getItem('pageBeforeLogin') ?? 'overview'}`);
   sessionStorage.removeItem('pageBeforeLogin');
   me = null;
   await withErrorMessage(() => logInWithCode(code))();
@@ -145,7 +146,7 @@ async function show() {
   delete document.body.dataset.page;
   showMessage('');
   if (parseFragment().name === 'login') {
-    await followLoginLink(parseFragment().parts[0] ?? '');
+    await followLoginLink(parseFragment().parts[0] ?? '', parseFragment().parts[1]);
   }
   const target = parseFragment();
   for (const menuLink of document.querySelectorAll('header nav a')) {

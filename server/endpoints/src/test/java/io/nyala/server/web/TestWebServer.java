@@ -9,6 +9,7 @@ import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.SpnegoAcceptor;
 import io.nyala.security.kerberos.SpnegoToken;
+import io.nyala.security.ranger.client.PolicyPageLinks;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.http.QueryReadCheck;
 import io.nyala.server.http.StatusServer;
@@ -64,6 +65,7 @@ public final class TestWebServer implements AutoCloseable {
         Optional.empty(),
         Duration.ofHours(8),
         Clock.systemUTC(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -83,7 +85,20 @@ public final class TestWebServer implements AutoCloseable {
         Optional.empty(),
         Duration.ofHours(8),
         Clock.systemUTC(),
-        Optional.of(new StatusSource(operations, check)));
+        Optional.of(new StatusSource(operations, check)),
+        Optional.empty());
+  }
+
+  /** Starts a server that links to a policy page. */
+  TestWebServer(PolicyPageLinks policyPage, Duration loginLifetime) throws IOException {
+    this(
+        ACCESS,
+        routes -> {},
+        Optional.empty(),
+        loginLifetime,
+        Clock.systemUTC(),
+        Optional.empty(),
+        Optional.of(policyPage));
   }
 
   TestWebServer(
@@ -92,7 +107,7 @@ public final class TestWebServer implements AutoCloseable {
       Duration loginLifetime,
       InstantSource clock)
       throws IOException {
-    this(ACCESS, addRoutes, passwords, loginLifetime, clock, Optional.empty());
+    this(ACCESS, addRoutes, passwords, loginLifetime, clock, Optional.empty(), Optional.empty());
   }
 
   private TestWebServer(
@@ -101,7 +116,8 @@ public final class TestWebServer implements AutoCloseable {
       Optional<HttpScheme> passwords,
       Duration loginLifetime,
       InstantSource clock,
-      Optional<StatusSource> status)
+      Optional<StatusSource> status,
+      Optional<PolicyPageLinks> policyPage)
       throws IOException {
     LoginAudit audit = new LoginAudit(loginRecords::add, Clock.systemUTC());
     server =
@@ -120,7 +136,8 @@ public final class TestWebServer implements AutoCloseable {
     WebRoutes routes = new WebRoutes();
     addRoutes.accept(routes);
     LoginServices services =
-        new LoginServices(server.authentication(), passwords, TestEndpoint.identities(), audit);
+        new LoginServices(
+            server.authentication(), passwords, TestEndpoint.identities(), audit, policyPage);
     server.serveWebInterface(
         new WebHandler(
             routes, new BrowserLogins(services, loginLifetime, clock), access::isAdministrator));

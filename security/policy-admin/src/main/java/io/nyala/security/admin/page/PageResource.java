@@ -1,6 +1,7 @@
 package io.nyala.security.admin.page;
 
 import io.nyala.security.admin.rights.CallerAuthorization;
+import io.nyala.security.admin.rights.SpnegoFilter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -14,8 +15,8 @@ import java.io.InputStream;
 import java.util.Map;
 
 /**
- * Serves the web page for policy administrators. Every authenticated user may load the page's
- * static files. The page shows only what the REST interface returns to that user.
+ * Serves the web page for policy administrators. Anybody may load the page's static files. The page
+ * shows only what the REST interface returns to the logged-in user.
  */
 @Path("/")
 public final class PageResource {
@@ -30,6 +31,12 @@ public final class PageResource {
 
   private static final Map<String, String> MEDIA_TYPES =
       Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
+
+  private final CallerAuthorization authorization;
+
+  public PageResource(CallerAuthorization authorization) {
+    this.authorization = authorization;
+  }
 
   @GET
   public Response serveIndexPage() throws IOException {
@@ -54,13 +61,23 @@ public final class PageResource {
     }
   }
 
-  /** The authenticated user. */
-  record Login(String user) {}
+  /**
+   * The authenticated user.
+   *
+   * @param webInterface the address of the web interface from which the user came; may be empty
+   */
+  record CurrentUser(
+      String user, boolean isAdministrator, boolean canLogOut, String webInterface) {}
 
   @GET
   @Path("nyala/v1/me")
   @Produces(MediaType.APPLICATION_JSON)
-  public Login currentUser(@Context HttpServletRequest request) {
-    return new Login(CallerAuthorization.authenticatedUser(request));
+  public CurrentUser currentUser(@Context HttpServletRequest request) {
+    SpnegoFilter.Login login = SpnegoFilter.loginOf(request);
+    return new CurrentUser(
+        CallerAuthorization.authenticatedUser(request),
+        authorization.isAdministrator(request),
+        login.credential() == SpnegoFilter.Credential.PAGE_COOKIE,
+        login.owner().webInterface());
   }
 }

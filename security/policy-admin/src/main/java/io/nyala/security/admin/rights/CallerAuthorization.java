@@ -75,7 +75,7 @@ public final class CallerAuthorization {
         && entry.path("allowed").asBoolean();
   }
 
-  boolean isAdministrator(HttpServletRequest request) {
+  public boolean isAdministrator(HttpServletRequest request) {
     return administrators.contains(authenticatedUser(request));
   }
 

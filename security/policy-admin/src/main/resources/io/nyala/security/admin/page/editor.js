@@ -1,22 +1,42 @@
-// The editor for one policy. Fields that the form does not show (conditions, schedules, labels) are preserved.
+// @ts-check
+// The editor for one policy. Fields that the form does not show (conditions, labels, priority) are preserved.
 
+import {
+  button,
+  checkbox,
+  element,
+  fill,
+  goTo,
+  input,
+  joinList,
+  labelled,
+  link,
+  quiet,
+  select,
+  splitList,
+  withErrorMessage,
+} from './dom.js';
 import {draft} from './inquiry.js';
-import {TYPES} from './policies.js';
-import {callApi, element, input, labelled, queueMessage, select, SERVICE, splitList, withErrorMessage} from './rest.js';
+import {itemFields, listFields, periodFields} from './items.js';
+import {catalogNames, completing} from './names.js';
+import {ApiError, callApi, SERVICE} from './rest.js';
+import {linesOf, notesOf, savedMessage, TYPES} from './wording.js';
 
-/** The lists of items in a policy with their headings, indexed by policy type: access, mask, row filter. */
+/** @import {Definition, ItemKind, Policy, Resource, Service, Visit, Zone} from './types.js' */
+
+/** @type {[ItemKind, string][][]} The lists of items with their headings, indexed by the type of the policy. */
 const KINDS = [
-  {
-    'policyItems': 'Allow',
-    'allowExceptions': 'Exceptions to allow',
-    'denyPolicyItems': 'Deny',
-    'denyExceptions': 'Exceptions to deny',
-  },
-  {'dataMaskPolicyItems': 'Masks'},
-  {'rowFilterPolicyItems': 'Row filters'},
+  [
+    ['policyItems', 'Allow'],
+    ['allowExceptions', 'Exceptions to allow'],
+    ['denyPolicyItems', 'Deny'],
+    ['denyExceptions', 'Exceptions to deny'],
+  ],
+  [['dataMaskPolicyItems', 'Masks']],
+  [['rowFilterPolicyItems', 'Row filters']],
 ];
 
-/** Display names of the resource hierarchies, keyed by the lowest level of each hierarchy. */
+/** @type {Record<string, string>} Display names of the resource hierarchies, keyed by their lowest level. */
 const TITLES = {
   column: 'Columns of tables',
   udf: 'Functions',
@@ -26,210 +46,252 @@ const TITLES = {
   tag: 'Tags',
 };
 
-const join = list => (list ?? []).join(', ');
+const CATALOG_LEVELS = ['database', 'table', 'column'];
 
-function newPolicy(type) {
-  return {name: '', policyType: type, isEnabled: true, isAuditEnabled: true, resources: {}};
-}
-
-/** Returns the resource hierarchies that a policy type supports, such as ['database', 'table', 'column']. */
-function hierarchies(type, {resources, dataMaskDef, rowFilterDef}) {
-  if (type !== 0) {
-    return [((type === 1 ? dataMaskDef : rowFilterDef)?.resources ?? []).map(({name}) => name)];
+/** @type {(policy: Policy, definition: Definition) => string[][]} Returns hierarchies such as ['database', 'udf']. */
+function hierarchies({policyType}, {resources, dataMaskDef, rowFilterDef}) {
+  if (policyType) {
+    return [((policyType === 1 ? dataMaskDef : rowFilterDef)?.resources ?? []).map(({name}) => name)];
   }
+  /** @type {(name: string) => string[]} */
   const pathTo = name => {
-    const {parent} = resources.find(resource => resource.name === name);
+    const parent = resources.find(resource => resource.name === name)?.parent;
     return parent ? [...pathTo(parent), name] : [name];
   };
   return resources.filter(({name}) => !resources.some(({parent}) => parent === name)).map(({name}) => pathTo(name));
 }
 
-function resourceFields(policy, definition) {
+/**
+ * @param {Policy} policy
+ * @param {Definition} definition
+ * @param {boolean} isDelegate whether the user may write only policies on single databases and their content
+ */
+function resourceFields(policy, definition, isDelegate) {
   const usedLevels = Object.keys(policy.resources);
-  const all = hierarchies(policy.policyType, definition);
-  const currentHierarchy = all.find(names => usedLevels.every(name => names.includes(name))) ?? usedLevels;
-  const choices = all.includes(currentHierarchy) ? all : [currentHierarchy, ...all];
-  const kind = select('kind', choices.map((names, i) => [i, TITLES[names.at(-1)] ?? names.join(', ')]), choices.indexOf(currentHierarchy));
-  const fields = element('div', {class: 'fields'});
+  const all = hierarchies(policy, definition).filter(names => !isDelegate || names[0] === 'database');
+  const current = all.find(names => usedLevels.every(name => names.includes(name))) ?? usedLevels;
+  const choices = all.includes(current) ? all : [current, ...all];
+  const kind = select(
+    'kind',
+    choices.map((names, i) => [i, TITLES[names[names.length - 1]] ?? joinList(names)]),
+    choices.indexOf(current),
+  );
+  const container = element('div', {class: 'fields'});
+  /** @type {{node: HTMLElement, field: HTMLInputElement, read: () => [string, Resource]}[]} */
+  let levels = [];
+  /** @type {(name: string, i: number, names: string[]) => typeof levels[0]} */
+  const levelFields = (name, i, names) => {
+    const isBegun = usedLevels.length > 0 && names === current;
+    const old = policy.resources[name] ?? {values: isBegun || i === 0 || policy.policyType ? [] : ['*']};
+    const level = definition.resources.find(resource => resource.name === name);
+    const field = input(`resource-${name}`, joinList(old.values), {required: i === 0 || !!policy.policyType});
+    if (CATALOG_LEVELS[i] === name) {
+      const parent = () => levels.slice(0, i).map(above => splitList(above.field.value)[0] ?? '');
+      completing(field, typed => catalogNames(policy.service, parent(), typed));
+    }
+    const excludes = checkbox(`excludes-${name}`, old.isExcludes);
+    const mayExclude = old.isExcludes || (level?.excludesSupported && !isDelegate && !policy.policyType);
+    return {
+      node: element(
+        'div',
+        {},
+        labelled(name[0].toUpperCase() + name.slice(1), field),
+        mayExclude && labelled('all except these', excludes),
+      ),
+      field,
+      read: () => [
+        name,
+        {
+          isRecursive: !!level?.recursiveSupported,
+          ...old,
+          values: splitList(field.value),
+          isExcludes: excludes.checked,
+        },
+      ],
+    };
+  };
   const show = () => {
-    const names = choices[kind.value];
-    const begun = usedLevels.length > 0 && names === currentHierarchy;
-    fields.replaceChildren(...names.map((name, i) => {
-      const of = policy.resources[name] ?? {values: begun || i === 0 || policy.policyType !== 0 ? [] : ['*']};
-      const levelDefinition = definition.resources.find(resource => resource.name === name);
-      return element('div', {'data-recursive': String(!!levelDefinition?.recursiveSupported)},
-          labelled(`${name[0].toUpperCase()}${name.slice(1)}`,
-              input(`resource-${name}`, join(of.values), {required: i === 0 || policy.policyType !== 0})),
-          levelDefinition?.excludesSupported || of.isExcludes
-            ? labelled('all except these', element('input', {type: 'checkbox', name: `excludes-${name}`, checked: !!of.isExcludes}))
-            : null);
-    }));
+    levels = choices[Number(kind.value)].map(levelFields);
+    fill(
+      container,
+      levels.map(({node}) => node),
+    );
   };
   kind.addEventListener('change', show);
   show();
-  return element('fieldset', {}, element('legend', {}, 'Resources'),
-      policy.policyType === 0 ? labelled('Type', kind) : null, fields,
-      element('p', {class: 'quiet'}, 'Separate several names with commas; * stands for any characters.',
-          policy.policyType === 0 ? ' Without a table the policy applies to the database itself, not to its tables.' : ''));
-}
-
-function readResources(form, old) {
-  const resources = {};
-  for (const field of form.querySelectorAll('[name^=resource-]')) {
-    const name = field.name.slice('resource-'.length);
-    const values = splitList(field.value);
-    if (values.length > 0) {
-      resources[name] = {
-        isRecursive: field.closest('[data-recursive]').dataset.recursive === 'true',
-        ...old[name],
-        values,
-        isExcludes: !!form.elements[`excludes-${name}`]?.checked,
-      };
-    }
-  }
-  return resources;
-}
-
-/** Creates the form fields of one policy item. The returned element's `read()` returns the edited item. */
-function itemFields(item, kind, definition) {
-  const users = input('users', join(item.users));
-  const groups = input('groups', join(item.groups));
-  const roles = input('roles', join(item.roles));
-  const parts = [labelled('Users', users), labelled('Groups', groups), labelled('Roles', roles)];
-  const masks = definition.dataMaskDef?.maskTypes ?? [];
-  const mask = select('mask', masks.map(type => [type.name, type.label]), item.dataMaskInfo?.dataMaskType ?? masks[0]?.name);
-  const expression = input('expression', item.dataMaskInfo?.valueExpr ?? item.rowFilterInfo?.filterExpr ?? '');
-  const accesses = definition.accessTypes.map(type => labelled(type.name, element('input', {
-    type: 'checkbox',
-    value: type.name,
-    checked: (item.accesses ?? []).some(access => access.type === type.name),
-  })));
-  const delegateAdmin = element('input', {type: 'checkbox', checked: !!item.delegateAdmin});
-  const isAccess = !kind.startsWith('dataMask') && !kind.startsWith('rowFilter');
-  const {accessTypes: fixedAccessTypes = []} = (kind.startsWith('dataMask') ? definition.dataMaskDef : definition.rowFilterDef) ?? {};
-  if (kind.startsWith('dataMask')) {
-    parts.push(labelled('Mask', mask), labelled('Custom expression; {col} stands for the column', expression));
-  } else if (!isAccess) {
-    parts.push(labelled('Show only rows where', expression, 'wide'));
-  }
-  const itemElement = element('div', {class: 'item'}, element('div', {class: 'fields'}, parts),
-      isAccess ? element('div', {role: 'group', 'aria-label': 'Rights'}, accesses) : null,
-      kind === 'policyItems' ? labelled('may grant these rights to others', delegateAdmin) : null,
-      element('button', {type: 'button', class: 'plain', onclick: () => itemElement.remove()}, 'Remove'));
-  itemElement.read = () => {
-    const read = {...item, users: splitList(users.value), groups: splitList(groups.value), roles: splitList(roles.value)};
-    read.accesses = isAccess
-      ? accesses.map(label => label.firstChild).filter(box => box.checked).map(box => ({type: box.value, isAllowed: true}))
-      : item.accesses ?? fixedAccessTypes.map(({name}) => ({type: name, isAllowed: true}));
-    read.delegateAdmin = kind === 'policyItems' && delegateAdmin.checked;
-    if (kind.startsWith('dataMask')) {
-      read.dataMaskInfo = {...item.dataMaskInfo, dataMaskType: mask.value, valueExpr: expression.value || null};
-    } else if (!isAccess) {
-      read.rowFilterInfo = {filterExpr: expression.value};
-    }
-    return read;
+  return {
+    node: element(
+      'fieldset',
+      {},
+      element('legend', {}, 'Resources'),
+      !policy.policyType && labelled('Type', kind),
+      container,
+      quiet(
+        'Separate several names with commas; ',
+        isDelegate ? '* stands for all tables or columns.' : '* stands for any characters.',
+        !policy.policyType && ' Without a table the policy applies to the database itself, not to its tables.',
+      ),
+    ),
+    read: () => Object.fromEntries(levels.map(level => level.read()).filter(([, {values}]) => values.length > 0)),
   };
-  return itemElement;
 }
 
-function itemsFieldset(policy, kind, title, definition) {
-  const items = (policy[kind] ?? []).map(item => itemFields(item, kind, definition));
-  const add = element('button', {type: 'button', onclick: () => {
-    const added = itemFields({}, kind, definition);
-    add.before(added);
-    added.querySelector('input').focus();
-  }}, `Add to “${title}”`);
-  return element('fieldset', {name: kind}, element('legend', {}, title), items, add);
-}
-
-/** Returns a copy of the policy with the current values of the form. */
-function read(form, policy) {
-  const changed = {
+/** @type {(policy: Policy, definition: Definition, isDelegate: boolean, zones: Zone[]) => HTMLElement} */
+function editorForm(policy, definition, isDelegate, zones) {
+  const name = input('name', policy.name, {required: true, autofocus: true});
+  const description = input('description', policy.description);
+  const zone = select(
+    'zone',
+    [['', 'The zone of the resources, if any'], ...zones.map(each => [each.name])],
+    policy.zoneName,
+  );
+  const enabled = checkbox('enabled', policy.isEnabled);
+  const resources = resourceFields(policy, definition, isDelegate);
+  const kinds = KINDS[policy.policyType ?? 0];
+  const items = kinds.map(([kind, title]) =>
+    listFields(kind, title, policy[kind] ?? [], item => itemFields(kind, definition, item)),
+  );
+  const periods = listFields('periods', 'Validity periods', policy.validitySchedules ?? [], periodFields);
+  /** @type {() => Policy} */
+  const read = () => ({
     ...policy,
-    name: form.elements.name.value.trim(),
-    description: form.elements.description.value,
-    isEnabled: form.elements.enabled.checked,
-    resources: readResources(form, policy.resources),
-  };
-  for (const kind of Object.keys(KINDS[policy.policyType])) {
-    changed[kind] = [...form.elements[kind].querySelectorAll('.item')].map(item => item.read());
-  }
-  return changed;
-}
-
-/** Returns the message after a policy was saved, and whether it has warnings. */
-function savedMessage({name, zoneName, isEnabled, options}) {
-  const saved = `Saved ${name}${zoneName ? ` in the security zone ${zoneName}` : ''}`;
-  const warnings = options?.['nyala.warnings'];
-  if (warnings) {
-    return [[`${saved}, with warnings:`, ...warnings.map(text => `${text}.`)].join('\n'), true];
-  }
-  return [`${saved}. ${isEnabled ? 'It is in force within seconds.' : 'It is disabled.'}`, false];
-}
-
-function editorForm(policy, definition) {
-  const save = withErrorMessage(async () => {
-    const changed = read(form, policy);
-    const saved = policy.id
-      ? await callApi('PUT', `${SERVICE}/policy/${policy.id}`, changed)
-      : await callApi('POST', `${SERVICE}/policy`, changed);
-    draft.policy = null;
-    location.hash = '#policies';
-    queueMessage(...savedMessage(saved));
+    name: name.value.trim(),
+    description: description.value,
+    zoneName: policy.id ? policy.zoneName : zone.value || undefined,
+    isEnabled: enabled.checked,
+    resources: resources.read(),
+    ...Object.fromEntries(kinds.map(([kind], i) => [kind, items[i].read()])),
+    validitySchedules: periods.read(),
   });
-  const remove = withErrorMessage(async () => {
+  const save = withErrorMessage(async () => {
+    const saved = await callApi(
+      policy.id ? 'PUT' : 'POST',
+      `${SERVICE}/policy${policy.id ? `/${policy.id}` : ''}`,
+      read(),
+    );
+    draft.policy = null;
+    const {text, bad} = savedMessage(saved);
+    goTo('policies', text, bad);
+  });
+  const test = () => {
+    draft.policy = read();
+    goTo('try');
+  };
+  const remove = async () => {
     if (confirm(`Delete the policy ${policy.name}?`)) {
       await callApi('DELETE', `${SERVICE}/policy/${policy.id}`);
-      location.hash = '#policies';
-      queueMessage(`Deleted ${policy.name}.`);
+      goTo('policies', `Deleted ${policy.name}. Its id was ${policy.id}.`);
     }
-  });
-  const form = element('form', {onsubmit: save},
-      element('div', {class: 'fields'},
-          labelled('Name', input('name', policy.name, {required: true, autofocus: true})),
-          labelled('Description', input('description', policy.description ?? ''))),
-      labelled('enabled', element('input', {type: 'checkbox', name: 'enabled', checked: policy.isEnabled})),
-      resourceFields(policy, definition),
-      Object.entries(KINDS[policy.policyType]).map(([kind, title]) => itemsFieldset(policy, kind, title, definition)),
-      element('div', {class: 'bar'},
-          element('button', {class: 'main'}, 'Save'),
-          element('button', {type: 'button', onclick: () => {
-            draft.policy = read(form, policy);
-            location.hash = '#try';
-          }}, 'Test before saving'),
-          policy.id ? element('button', {type: 'button', class: 'plain', onclick: remove}, 'Delete') : null));
-  return form;
+  };
+  const unshown = notesOf({...policy, validitySchedules: []});
+  return element(
+    'form',
+    {onsubmit: save},
+    element(
+      'div',
+      {class: 'fields'},
+      labelled('Name', name),
+      labelled('Description', description),
+      !policy.id && zones.length > 0 && labelled('Security zone', zone),
+    ),
+    labelled('enabled', enabled),
+    unshown.length > 0 && quiet(`These settings stay unchanged: ${unshown.join('. ')}.`),
+    resources.node,
+    items.map(({node}) => node),
+    periods.node,
+    element(
+      'div',
+      {class: 'bar'},
+      element('button', {class: 'main'}, 'Save'),
+      button('Test before saving', test),
+      policy.id && button('Delete', remove, 'plain'),
+    ),
+  );
 }
 
 /** Returns the unsaved draft of a policy if there is one, so that editing continues after a test. */
-const draftOf = id => String(draft.policy?.id ?? 'new') === id ? draft.policy : null;
+const draftOf = (/** @type {string} */ id) => (String(draft.policy?.id ?? 'new') === id ? draft.policy : null);
 
-export async function showEditor(id) {
-  const definitions = await callApi('GET', `${SERVICE}/servicedef`);
-  const definitionOf = type => definitions.find(({name}) => name === type);
-  if (id !== 'new') {
-    const policy = draftOf(id) ?? await callApi('GET', `${SERVICE}/policy/${encodeURIComponent(id)}`);
-    policy.policyType ??= 0;
-    return [
-      element('h1', {}, policy.name),
-      element('p', {class: 'quiet'}, `${TYPES[policy.policyType][1]}${policy.zoneName ? ` in the security zone ${policy.zoneName}` : ''}, version ${policy.version}, last changed by ${policy.updatedBy ?? policy.createdBy}`),
-      editorForm(policy, definitionOf(policy.serviceType)),
-    ];
+/** @type {(id: string, formOf: (policy: Policy) => HTMLElement) => Promise<any[]>} */
+async function existingPolicy(id, formOf) {
+  /** @type {Policy} */
+  let policy;
+  try {
+    policy = draftOf(id) ?? (await callApi('GET', `${SERVICE}/policy/${encodeURIComponent(id)}`));
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404) {
+      return [
+        element('h1', {}, 'Not found'),
+        element('p', {}, `${error.message}. A deleted policy keeps its `, link('versions', `versions/${id}`), '.'),
+      ];
+    }
+    throw error;
   }
-  const services = await callApi('GET', `${SERVICE}/service`);
+  const {mayChange} = await callApi('GET', `/nyala/v1/rights/policies/${policy.id}`);
+  return [
+    element('h1', {}, policy.name),
+    quiet(
+      `${TYPES[policy.policyType ?? 0]} policy ${policy.id}`,
+      policy.zoneName && ` in the security zone ${policy.zoneName}`,
+      `, version ${policy.version}, last changed by ${policy.updatedBy ?? policy.createdBy}. `,
+      link('Versions', `versions/${policy.id}`),
+    ),
+    mayChange
+      ? formOf(policy)
+      : [
+          element(
+            'ul',
+            {},
+            linesOf(policy).map(line => element('li', {}, line)),
+          ),
+          quiet('You may read this policy, but not change it.'),
+        ],
+  ];
+}
+
+export async function showEditor(/** @type {Visit} */ {id, me}) {
+  /** @type {[Definition[], Service[], Zone[]]} */
+  const [definitions, services, zones] = await Promise.all([
+    callApi('GET', `${SERVICE}/servicedef`),
+    callApi('GET', `${SERVICE}/service`),
+    callApi('GET', `${SERVICE}/zones`).catch(() => []),
+  ]);
+  const formOf = (/** @type {Policy} */ policy) => {
+    const serviceType = policy.serviceType ?? services.find(({name}) => name === policy.service)?.type;
+    const definition = /** @type {Definition} */ (definitions.find(({name}) => name === serviceType));
+    return editorForm(policy, definition, !me.isAdministrator && zones.length === 0, zones);
+  };
+  if (id !== 'new') {
+    return existingPolicy(id, formOf);
+  }
   const begun = draftOf(id);
-  const service = select('service', services.map(({name}) => [name, name]), begun?.service ?? services.find(each => each.type === 'hive')?.name);
-  const type = select('type', TYPES, begun?.policyType ?? 0);
-  const formContainer = element('div');
-  const show = policy => formContainer.replaceChildren(
-      editorForm(policy, definitionOf(services.find(({name}) => name === policy.service).type)));
-  const showNew = () => show({...newPolicy(Number(type.value)), service: service.value});
-  type.addEventListener('change', showNew);
-  service.addEventListener('change', showNew);
-  begun ? show(begun) : showNew();
+  const offered = services.filter(each => me.isAdministrator || each.type === 'hive');
+  const service = select(
+    'service',
+    offered.map(({name}) => [name]),
+    begun?.service ?? offered.find(each => each.type === 'hive')?.name,
+  );
+  const type = select(
+    'type',
+    TYPES.map((text, i) => [i, text]),
+    begun?.policyType ?? 0,
+  );
+  /** @type {() => Policy} */
+  const newPolicy = () => ({
+    name: '',
+    service: service.value,
+    policyType: Number(type.value),
+    isEnabled: true,
+    isAuditEnabled: true,
+    resources: {},
+  });
+  const container = element('div', {}, formOf(begun ?? newPolicy()));
+  for (const control of [type, service]) {
+    control.addEventListener('change', () => fill(container, formOf(newPolicy())));
+  }
   return [
     element('h1', {}, 'New policy'),
-    element('div', {class: 'bar'}, labelled('Type', type), labelled('Service', service)),
-    formContainer,
+    element('div', {class: 'bar'}, labelled('Type', type), offered.length > 1 && labelled('Service', service)),
+    container,
   ];
 }
