@@ -333,12 +333,17 @@ final class ChangeTakeoverTest {
   }
 
   @Test
-  void aGrantOnSeveralColumnsAndAMaskAreCompletedAfterATakeover() throws Exception {
+  void aGrantOnSeveralColumnsIsCompletedAfterItsFirstRequest() throws Exception {
     run("create table $t (a int, b int)");
     String grant = "grant select (a, b) on $t to user bob";
     assertThat(answer(beginAndFreeze(grant, ObservedStatement.BEFORE_SECOND_GATE)))
         .isEqualTo("0 rows");
     assertThat(run("show grant user bob on table $t")).contains(", a, ", ", b, ");
+  }
+
+  @Test
+  void aMaskSurvivesATakeover() throws Exception {
+    run("create table $t (a string)");
     String mask = "create mask on $t (a) to user bob using mask";
     assertThat(answer(beginAndFreeze(mask, ObservedStatement.AFTER_GATE))).isEqualTo("0 rows");
     assertThat(run("show masks on $t")).containsOnlyOnce("bob");
