@@ -1,5 +1,6 @@
 package io.nyala.inprocess.failover;
 
+import static io.nyala.inprocess.failover.ObservedStatement.BEFORE_SECOND_GATE;
 import static io.nyala.server.takeover.MovingClient.assertSuccess;
 import static io.nyala.server.takeover.MovingClient.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -336,8 +337,7 @@ final class ChangeTakeoverTest {
   void aGrantOnSeveralColumnsIsCompletedAfterItsFirstRequest() throws Exception {
     run("create table $t (a int, b int)");
     String grant = "grant select (a, b) on $t to user bob";
-    assertThat(answer(beginAndFreeze(grant, ObservedStatement.BEFORE_SECOND_GATE)))
-        .isEqualTo("0 rows");
+    assertThat(answer(beginAndFreeze(grant, BEFORE_SECOND_GATE))).isEqualTo("0 rows");
     assertThat(run("show grant user bob on table $t")).contains(", a, ", ", b, ");
   }
 
@@ -354,8 +354,7 @@ final class ChangeTakeoverTest {
   void aGrantThatMayHaveTakenEffectIsNotReportedAsFailed(boolean isCancelled) throws Exception {
     run("create table $t (a int, b int)");
     TOperationHandle grant =
-        beginAndFreeze(
-            "grant select (a, b) on $t to user bob", ObservedStatement.BEFORE_SECOND_GATE);
+        beginAndFreeze("grant select (a, b) on $t to user bob", BEFORE_SECOND_GATE);
     if (isCancelled) {
       assertSuccess(client.thrift.CancelOperation(new TCancelOperationReq(grant)).getStatus());
     } else {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.UserIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,8 +17,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ranger.plugin.model.RangerPolicy;
 import org.ietf.jgss.GSSException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +104,15 @@ class PolicyAdminClientTest {
     assertThatThrownBy(() -> client.change("POST", "/grant", null))
         .isInstanceOf(NyalaException.class);
     assertThat(attempts).hasValue(3);
+  }
+
+  @Test
+  void nothingIsWrittenIfTheServerDoesNotConfirmTheActingUser() {
+    UserIdentity user = new UserIdentity("etl", "etl", Set.of(), "127.0.0.1");
+    PublicApiClient api = new PublicApiClient(client(1, LONG_WAIT), user, "hive", () -> true);
+    assertThatThrownBy(() -> api.createPolicy(new RangerPolicy()))
+        .hasMessageContaining("trusted proxy");
+    assertThat(receivedTokens).hasSize(1);
   }
 
   @Test
