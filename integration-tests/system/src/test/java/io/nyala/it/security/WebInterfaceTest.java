@@ -15,10 +15,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -242,6 +244,20 @@ final class WebInterfaceTest {
 
   @Test
   void thePolicyPageOpensAsTheSameUserAndCompletesOnlyVisibleNames() throws Exception {
+    List<String> command = new ArrayList<>(TestSandbox.launcherCommand());
+    command.addAll(
+        List.of(
+            "web",
+            "--policies",
+            "--principal",
+            "alice",
+            "--data-dir",
+            TestSandbox.get().layout().root().toString()));
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    assertThat(new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+        .containsPattern("/#login/[\\w-]+/policies\n");
+
     String answer = send("alice", "POST", "/api/ui/policy-link").body();
     String[] link = new ObjectMapper().readTree(answer).get("url").asText().split("/#login/", -1);
     HttpRequest logIn =
