@@ -28,6 +28,9 @@ public record TablePolicy(
   /** Key of the row filter in {@link #editors}. No column has this name. */
   public static final String ROW_FILTER_KEY = "";
 
+  /** Stands in {@link #editors} for a mask of the server itself, which suits any column type. */
+  public static final String SERVER_EDITOR = "(server)";
+
   public TablePolicy {
     masks = Map.copyOf(masks);
     editors = Map.copyOf(editors);

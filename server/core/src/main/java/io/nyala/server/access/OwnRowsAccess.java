@@ -212,10 +212,14 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
   /** Makes columns NULL in the rows that do not fulfil a condition. */
   private static TablePolicy withMasks(TablePolicy policy, Set<String> columns, String condition) {
     Map<String, String> masks = new HashMap<>(policy.masks());
+    Map<String, String> editors = new HashMap<>(policy.editors());
     for (String column : columns) {
+      if (!masks.containsKey(column)) {
+        editors.put(column, TablePolicy.SERVER_EDITOR);
+      }
       String value = masks.getOrDefault(column, "`" + column + "`");
       masks.put(column, "CASE WHEN " + condition + " THEN (" + value + "\n) END");
     }
-    return new TablePolicy(policy.rowFilter(), masks, policy.policyVersion(), policy.editors());
+    return new TablePolicy(policy.rowFilter(), masks, policy.policyVersion(), editors);
   }
 }

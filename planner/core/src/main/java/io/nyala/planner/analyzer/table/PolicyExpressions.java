@@ -100,7 +100,9 @@ final class PolicyExpressions {
             Scope scope = new Scope(rows, fields, null);
             ExpressionAnalyzer analyzer = new ExpressionAnalyzer(inner, scope);
             // Masks are written for scalar values. A masked ARRAY, MAP or STRUCT becomes NULL.
-            RexNode value = analyzer.analyze(parse(type.isNested() ? "NULL" : text));
+            boolean suitsType =
+                !type.isNested() || policy.editorName(column).equals(TablePolicy.SERVER_EDITOR);
+            RexNode value = analyzer.analyze(parse(suitsType ? text : "NULL"));
             if (!scope.correlationVariables().isEmpty()) {
               throw SemanticErrors.withoutLocation(
                   ErrorCode.NOT_SUPPORTED, "A column mask cannot contain a correlated subquery");

@@ -48,7 +48,7 @@ public record JobRoutes(
         "/api/ui/compactions",
         request ->
             statements.run(
-                request.identity(), "SHOW COMPACTIONS ORDER BY compactionid DESC LIMIT 200"));
+                request.identity(), "SHOW COMPACTIONS ORDER BY `compactionid` DESC LIMIT 200"));
     // POST, because another site must not be able to cause calls to Kafka.
     routes.addPost(
         "/api/ui/landings/lag",
