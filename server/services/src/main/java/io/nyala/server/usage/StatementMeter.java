@@ -171,7 +171,7 @@ final class StatementMeter implements StorageLimits.Meter {
     private boolean fits(UsageRecord record, FileTotals growth) {
       if (record.measurements != seenMeasurements) {
         seenMeasurements = record.measurements;
-        counted = unstagedSoFar;
+        counted = unstagedSoFar.min(record.usage);
       }
       if (growth.atLeastZero().equals(FileTotals.ZERO)) {
         return true;

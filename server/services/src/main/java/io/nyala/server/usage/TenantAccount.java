@@ -189,16 +189,20 @@ final class TenantAccount {
             .formatted(
                 tenant.name(),
                 format(limit, isBytes),
-                maySeeUsage.getAsBoolean()
-                    ? " The tenant uses %s, and the statement adds at least %s."
-                        .formatted(
-                            format(record.usedAndReserved().minus(counted).atLeastZero(), isBytes),
-                            format(added, isBytes))
-                    : "",
+                maySeeUsage.getAsBoolean() ? describeUsage(record, added, counted, isBytes) : "",
                 isBytes
                     ? "Drop tables or partitions, expire Iceberg snapshots"
                     : "Merge small files, drop tables or partitions",
                 isBytes ? "storage" : "files"));
+  }
+
+  private static String describeUsage(
+      UsageRecord record, FileTotals added, FileTotals counted, boolean isBytes) {
+    // A measurement does not tell how much of a running write it has seen.
+    return counted.equals(FileTotals.ZERO)
+        ? " The tenant uses %s, and the statement adds at least %s."
+            .formatted(format(record.usedAndReserved(), isBytes), format(added, isBytes))
+        : " The statement adds at least %s.".formatted(format(added, isBytes));
   }
 
   private static String format(FileTotals size, boolean isBytes) {
