@@ -102,6 +102,8 @@ class LifecycleTest {
                   + " [1-7] off-switch")
           .containsPattern("tour_landing +\\|? *FINISHED")
           .containsPattern("Lisbon +\\|? *[0-9]+\\.00")
+          .containsPattern("Ann +\\|? *\\D{12}4444")
+          .containsPattern("audrey +\\|? *tour_sales")
           .containsPattern("namenode[12] is active after \\d+\\.\\d s")
           .containsPattern("\\d+ INSERTs? finished, the slowest in")
           .contains("all 20000 rows equal those of an undisturbed run in the same session")

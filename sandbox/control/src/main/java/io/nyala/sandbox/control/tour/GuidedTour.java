@@ -1,18 +1,23 @@
 package io.nyala.sandbox.control.tour;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.nyala.sandbox.control.Sandbox;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.SandboxStatus;
 import io.nyala.sandbox.control.data.KerberosUser;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.sql.SQLException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /**
  * Demonstrates a sandbox (Nyala's local test cluster) with sample data by running statements as
  * each sample user. The tour shows which data each user sees, which data a query can skip, how rows
- * are changed, and how external data is imported. It also shows that queries survive the failure of
- * a NameNode and of a coordinator.
+ * are changed, how external data is imported, and how a team becomes a tenant. It also shows that
+ * queries survive the failure of a NameNode and of a coordinator.
  */
 public final class GuidedTour {
   /** A query whose conditions allow both partition pruning and bucket pruning. */
@@ -40,14 +45,13 @@ public final class GuidedTour {
     runAs(SandboxPrincipals.ETL, this::showPruning);
     printer.printHeading("5. Rows can be changed, and old versions stay readable");
     runAs(SandboxPrincipals.ADMINISTRATOR, this::showUpdatesAndTimeTravel);
-    printer.printHeading("6. Data comes in from a file, from Kafka and from a database");
-    runAs(IncomingDataStep.ACCOUNT, user -> new IncomingDataStep(sandbox, printer, user).run());
-    printer.printHeading("7. The active NameNode stops while queries and INSERTs run");
+    showIncomingDataAndTenant();
+    printer.printHeading("8. The active NameNode stops while queries and INSERTs run");
     if (!new FailoverStep(sandbox, printer)
         .run(KerberosUser.login(sandbox, FailoverStep.ACCOUNT))) {
       unexpectedResultCount++;
     }
-    printer.printHeading("8. A coordinator is killed while a client fetches rows");
+    printer.printHeading("9. A coordinator is killed while a client fetches rows");
     if (!new TakeoverStep(sandbox, printer).run()) {
       unexpectedResultCount++;
     }
@@ -58,6 +62,28 @@ public final class GuidedTour {
             ? "The tour is over. All results were as expected."
             : "The tour is over. " + unexpectedResultCount + " results were NOT as expected.");
     return unexpectedResultCount == 0;
+  }
+
+  /**
+   * Runs two steps at the same time, and prints them one after the other. Both spend most of their
+   * time waiting, for a schedule and for new policies.
+   */
+  private void showIncomingDataAndTenant() throws IOException, InterruptedException, SQLException {
+    ByteArrayOutputStream tenantOutput = new ByteArrayOutputStream();
+    TourPrinter tenantPrinter = new TourPrinter(new PrintStream(tenantOutput, true, UTF_8));
+    FutureTask<Integer> tenantStep = new FutureTask<>(new TenantStep(sandbox, tenantPrinter)::run);
+    // Not a daemon thread, so that the tenant is also removed if the other step fails.
+    new Thread(tenantStep, "tour-tenant").start();
+    printer.printHeading("6. Data comes in from a file, from Kafka and from a database");
+    runAs(IncomingDataStep.ACCOUNT, user -> new IncomingDataStep(sandbox, printer, user).run());
+    printer.printHeading("7. A team becomes a tenant, and looks after itself");
+    try {
+      unexpectedResultCount += tenantStep.get();
+    } catch (ExecutionException e) {
+      unexpectedResultCount++;
+      tenantPrinter.printRemark("UNEXPECTED: this step failed: " + e.getCause());
+    }
+    printer.printVerbatim(tenantOutput.toString(UTF_8));
   }
 
   private interface Step {

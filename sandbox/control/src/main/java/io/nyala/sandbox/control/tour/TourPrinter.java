@@ -47,6 +47,11 @@ final class TourPrinter {
     lines.forEach(line -> out.println("    " + line));
   }
 
+  /** Prints the output of another printer. */
+  void printVerbatim(String text) {
+    out.print(text);
+  }
+
   /** Prints a remark about the previous statement. */
   void printRemark(String text) {
     printWrapped("    ", "      ", text);
