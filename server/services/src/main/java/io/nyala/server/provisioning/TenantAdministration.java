@@ -196,15 +196,22 @@ public final class TenantAdministration {
               + Pools.ADMINISTRATORS.name()
               + ".");
     }
-    // A delegated administrator would get an incomplete list of policies.
-    if (!privileges.isAdministrator(caller)) {
+    try {
+      privileges.actingAs(caller).requireAdministrator();
+    } catch (NyalaException e) {
+      // A Ranger Admin refuses with status 400.
+      if (e.code() != ErrorCode.ACCESS_DENIED && e.code() != ErrorCode.DDL_FAILED) {
+        throw e;
+      }
       throw new NyalaException(
           ErrorCode.ACCESS_DENIED,
-          "The policy admin does not let user %s change all policies and roles. There, %s must list the user, and %s must list the coordinator's principal."
+          "The policy admin does not let user %s change all policies and roles. There, %s must list the user, and %s must list the coordinator's principal. In a Ranger Admin, the user needs the role Admin. Cause: %s"
               .formatted(
                   caller.user(),
                   PolicyAdminKeys.ADMINISTRATORS.name(),
-                  PolicyAdminKeys.COORDINATOR_PRINCIPALS.name()));
+                  PolicyAdminKeys.COORDINATOR_PRINCIPALS.name(),
+                  e.getMessage()),
+          e);
     }
   }
 

@@ -107,6 +107,11 @@ public final class PublicApiClient {
     verifiedClient().change("DELETE", API + "/policy/" + policy.getId() + condition, null);
   }
 
+  /** Throws unless the user is an administrator. Other users get incomplete lists of policies. */
+  public void requireAdministrator() {
+    var unused = verifiedClient().call("GET", API + "/roles/names", null);
+  }
+
   public List<RangerRole> listRoles() {
     return list(API + "/roles?", RangerRole.class);
   }
