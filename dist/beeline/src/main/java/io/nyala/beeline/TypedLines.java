@@ -15,8 +15,7 @@ import java.util.regex.Pattern;
 final class TypedLines {
   /** Matches a message that begins with a position in the statement. */
   private static final Pattern POSITIONED_ERROR =
-      Pattern.compile(
-          "^Error while compiling statement: FAILED: \\w+ (\\[Error \\d+]: )?[Ll]ine \\d");
+      Pattern.compile("^[\\w ]+: FAILED: \\w+ (\\[Error \\d+]: )?[Ll]ine \\d");
 
   /** Group 1 is present for the position of a slip that the server has recognized. */
   private static final Pattern POSITION =

@@ -6,12 +6,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nyala.server.ddl.inspect.VisibleTables;
 import io.nyala.server.web.TestWebServer;
+import io.nyala.server.web.route.JobRoutes;
 import io.nyala.server.web.route.TableRoutes;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.security.AccessAction;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,9 +36,13 @@ final class TableFactsTest {
     VisibleTables tables = new VisibleTables(server.server.storage().catalog());
     web =
         new TestWebServer(
-            new TableRoutes(
-                    server.driver, tables, server.statements(), server.history, Clock.systemUTC())
-                ::addTo);
+            routes -> {
+              Clock clock = Clock.systemUTC();
+              new TableRoutes(server.driver, tables, server.statements(), server.history, clock)
+                  .addTo(routes);
+              new JobRoutes(user -> List.of(), server.history, server.statements(), clock)
+                  .addTo(routes);
+            });
   }
 
   @AfterAll
@@ -86,6 +92,18 @@ final class TableFactsTest {
     assertThat(page.at("/size/rows").asInt()).isEqualTo(2);
     assertThat(page.at("/size/needsAnalyze").asBoolean(true)).isFalse();
     assertThat(listed("upper(format), row_count", table)).isEqualTo("[[" + format + ", 2]]");
+  }
+
+  @Test
+  void theListOfCompactionsHasOnlyTheViewersTablesWithTheLatestFirst() throws Exception {
+    for (String table : List.of("earlier", "later")) {
+      create(table, "stored as orc tblproperties ('transactional'='true')");
+      server.rows(ADMIN, "alter table " + table + " compact 'major'");
+    }
+
+    assertThat(get("alice", "compactions", "").findValuesAsText("tabname"))
+        .containsExactly("later", "earlier");
+    assertThat(get("bob", "compactions", "")).isEmpty();
   }
 
   @Test
