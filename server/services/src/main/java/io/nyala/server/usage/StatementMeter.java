@@ -202,7 +202,7 @@ final class StatementMeter implements StorageLimits.Meter {
           unstagedDirectories.add(open.location());
         }
       }
-      account.reserve(change, checked, new Uncommitted(unstagedSoFar, unstagedDirectories));
+      account.reserve(change, checked, new Uncommitted(unstagedSoFar, unstagedDirectories, true));
     }
 
     private FileTotals replacedBy(OpenTarget open) {

@@ -56,7 +56,7 @@ final class TenantAccount {
 
   /** Returns the counter after a measurement, unless the last one is recent. */
   UsageRecord refresh() {
-    return requiringUsage(() -> measurer.measure(tenant, Uncommitted.NONE, false));
+    return requiringUsage(() -> measurer.measure(tenant, Uncommitted.GROWING, false));
   }
 
   /** Returns whether files take over a hundredth of the limit, which is worth a measurement. */

@@ -39,8 +39,11 @@ final class UsageMeasurer {
   private static final long ABANDONED_MILLIS = Duration.ofMinutes(10).toMillis();
 
   /** The files that a write has put among the files of its tables, but has not committed. */
-  record Uncommitted(FileTotals size, List<String> directories) {
-    static final Uncommitted NONE = new Uncommitted(FileTotals.ZERO, List.of());
+  record Uncommitted(FileTotals size, List<String> directories, boolean isSizeKnown) {
+    static final Uncommitted NONE = new Uncommitted(FileTotals.ZERO, List.of(), true);
+
+    /** A write that still runs. Its files may be counted, so the history omits the measurement. */
+    static final Uncommitted GROWING = new Uncommitted(FileTotals.ZERO, List.of(), false);
   }
 
   private final Catalog catalog;
@@ -183,7 +186,9 @@ final class UsageMeasurer {
               record.databaseDirectories = ofDatabases;
               return true;
             });
-    store.changeHistory(tenant.name(), history -> history.with(after.measuredAt, after.usage));
+    if (own.isSizeKnown()) {
+      store.changeHistory(tenant.name(), history -> history.with(after.measuredAt, after.usage));
+    }
     return after;
   }
 
