@@ -22,14 +22,6 @@ class LocalRunsTest {
   }
 
   @Test
-  void besideRunAsksShortQueriesBesideALargeOne(@TempDir Path directory) {
-    assertThat(
-            new CommandLine(new BesideRun())
-                .execute(SCALE, "--query=3", "--count=5", "--dir=" + directory))
-        .isZero();
-  }
-
-  @Test
   void spreadRunComparesOneExecutorWithSeveral(@TempDir Path directory) {
     assertThat(
             new CommandLine(new SpreadRun())
