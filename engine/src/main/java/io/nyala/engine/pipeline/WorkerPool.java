@@ -3,10 +3,12 @@ package io.nyala.engine.pipeline;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.process.DaemonThreads;
+import io.nyala.spi.workload.PoolShare;
 import io.nyala.spi.workload.ProcessorShares;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +41,8 @@ public final class WorkerPool implements AutoCloseable {
    */
   private static final long YIELD_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+  private static final ThreadLocal<Boolean> IS_WORKER = ThreadLocal.withInitial(() -> false);
+
   /**
    * A task for a thread. {@code slice} is the query's time slice that the task runs, or null if the
    * task is urgent work.
@@ -69,6 +73,7 @@ public final class WorkerPool implements AutoCloseable {
 
   private volatile boolean isShortWorkWaiting;
   private volatile boolean heavyPoolsMustYield;
+
   private volatile boolean closed;
 
   /**
@@ -121,6 +126,34 @@ public final class WorkerPool implements AutoCloseable {
     }
   }
 
+  /**
+   * Reserves processors for a new query of a light pool, also between its time slices.
+   *
+   * @param ended completes when the query has no more work in this process
+   */
+  public void startQuery(QueryWorkerTime queryTime, CompletableFuture<?> ended) {
+    lock.lock();
+    try {
+      Runnable end = schedule.startQuery(queryTime.pool());
+      updateYieldRequests();
+      var unused = ended.whenComplete((result, failure) -> endQuery(end));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void endQuery(Runnable end) {
+    lock.lock();
+    try {
+      end.run();
+      if (schedule.hasWaitingSlice()) {
+        wakeThread();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Queues one time slice of work for a query. */
   void submit(QueryWorkerTime queryTime, Runnable slice) {
     lock.lock();
@@ -165,6 +198,16 @@ public final class WorkerPool implements AutoCloseable {
         || (heavyPoolsMustYield && schedule.mustYield(queryTime.pool().name()));
   }
 
+  /**
+   * Returns whether the calling thread needs a {@linkplain ProcessorLoans loan} to compute for the
+   * query. A worker does not, nor does a pool without a cap that has the process to itself.
+   */
+  boolean mustBorrow(QueryWorkerTime queryTime) {
+    return (schedule.hasSeveralPools() || queryTime.pool().maxCpuPercent() < PoolShare.NO_CPU_CAP)
+        && !closed
+        && !IS_WORKER.get();
+  }
+
   private void runWorker(int number) {
     Work finished = null;
     while (!closed) {
@@ -181,6 +224,7 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   private void run(Runnable task) {
+    IS_WORKER.set(true);
     try {
       task.run();
     } catch (VirtualMachineError e) {

@@ -59,6 +59,12 @@ final class WorkerSchedule {
     this.cpuShares = new ProcessorShares(threadCount, reservedProcessors, BUSY_GRACE_PERIOD, clock);
   }
 
+  /** Records the start of a query, and returns the action that records its end. */
+  Runnable startQuery(PoolShare pool) {
+    ProcessorShares.PoolUsage account = cpuShares.startQuery(pool.name(), pool.weight());
+    return () -> cpuShares.endQuery(account);
+  }
+
   void add(QueryWorkerTime queryTime, Runnable work) {
     PoolShare pool = queryTime.pool();
     queue.add(queryTime, new TimeSlice(work, cpuShares.addTask(pool.name(), pool.weight())));
@@ -122,6 +128,11 @@ final class WorkerSchedule {
   /** Returns how many threads the heavy pools must give up. */
   int excessHeavySliceCount() {
     return Math.max(0, cpuShares.runningHeavyTasks() - cpuShares.heavyTaskLimit());
+  }
+
+  /** Returns whether more than one pool has recently had work. Thread-safe. */
+  boolean hasSeveralPools() {
+    return cpuShares.poolCount() > 1;
   }
 
   /** Returns whether a pool is heavy, and must leave threads to light pools. Thread-safe. */

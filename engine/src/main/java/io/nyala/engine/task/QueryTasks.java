@@ -7,6 +7,7 @@ import io.nyala.engine.guard.SizeGuards;
 import io.nyala.engine.memory.MemoryPool;
 import io.nyala.engine.operator.write.ScaledWrite;
 import io.nyala.engine.pipeline.MemoryRevocationPolicy;
+import io.nyala.engine.pipeline.ProcessorLoans;
 import io.nyala.engine.pipeline.QueryWorkerTime;
 import io.nyala.engine.plan.ExchangeLocation;
 import io.nyala.engine.plan.QueryLayout;
@@ -118,10 +119,14 @@ final class QueryTasks {
                     + " on the executors.");
     memory.measureUsageOverTime(queryCost.memoryOverTime());
     spillArea = services.spill() == null ? null : services.spill().createArea(services.faults());
+    QueryWorkerTime queryTime;
     try {
       PoolShare pool = services.config().pools().poolOfQuery(request.constants());
-
-      QueryWorkerTime queryTime = new QueryWorkerTime(pool);
+      queryTime = new QueryWorkerTime(pool);
+      queryCost
+          .meter()
+          .setProcessorLender(
+              new ProcessorLoans(services.workers(), queryTime, cancellation::isCancelled));
       MemoryRevocationPolicy revocation =
           new MemoryRevocationPolicy(
               memory, request.forcesSpill(), () -> tasks.values().forEach(Task::wakeDrivers));
@@ -195,6 +200,7 @@ final class QueryTasks {
       ends.add(task.whenEnded().thenRun(() -> onTaskEnded(task)));
     }
     allEnded = CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
+    services.workers().startQuery(queryTime, allEnded);
   }
 
   /**

@@ -45,6 +45,7 @@ public final class CostMeter {
   private Cost total = Cost.ZERO;
   private volatile boolean isHiddenFromUser;
   private volatile StatementReach reach = StatementReach.NONE;
+  private volatile ProcessorLender lender = ProcessorLender.NONE;
 
   /**
    * Creates a meter. {@code onLocalCost} and {@code onRemoteCost} receive each increase of the
@@ -222,6 +223,24 @@ public final class CostMeter {
     return scope;
   }
 
+  /** Sets where {@link #giveWay} gets a processor for the work of this meter. */
+  public void setProcessorLender(ProcessorLender lender) {
+    this.lender = lender;
+  }
+
+  /**
+   * Blocks the calling thread while other resource pools have a better claim to the processors.
+   * Threads that compute outside the engine's time slices, such as those that encode files, call
+   * this method every millisecond or so. It is cheap, and never blocks a worker thread.
+   */
+  public static void giveWay() {
+    Scope scope = CURRENT_SCOPE.get();
+    if (scope != null) {
+      scope.borrowedFrom = scope.meter().lender;
+      scope.borrowedFrom.borrow();
+    }
+  }
+
   /** Counts one call to a NameNode, and takes the call from the budget. Never waits. */
   public void countNameNodeCall() {
     nameNodeBudgetGate.spendCall();
@@ -332,6 +351,7 @@ public final class CostMeter {
     private long startCpuNanos;
     private Cost startBytes;
     private Cost unchargedCalls = Cost.ZERO;
+    private ProcessorLender borrowedFrom = ProcessorLender.NONE;
 
     Scope(IoCounters counters, @Nullable Scope outer) {
       this.counters = counters;
@@ -374,6 +394,7 @@ public final class CostMeter {
     }
 
     void exit() {
+      borrowedFrom.giveBack();
       CURRENT_SCOPE.set(outer);
       charge();
       if (outer != null) {

@@ -16,7 +16,8 @@ import java.util.function.LongSupplier;
  * pool, and a few <em>reserved</em> processors in addition. The reserved processors serve the work
  * that a query causes outside of its tasks, such as network transfers and reads from HDFS. A pool
  * stays busy for a short <em>grace period</em> after its last task, because the next step of its
- * query usually follows at once.
+ * query usually follows at once. A light pool is also busy while one of its young queries waits for
+ * other processes.
  *
  * <p>The light pool is charged for the reserved processors, even if they stay idle. A light pool
  * that keeps processors reserved for long therefore becomes heavy itself, and cannot withhold more
@@ -58,6 +59,9 @@ public final class ProcessorShares {
   /** A heavy pool becomes light again when its use falls below this fraction of its share. */
   private static final double LIGHT_THRESHOLD = 0.7;
 
+  /** For this time after its start, a query keeps its light pool busy even while it waits. */
+  private static final long YOUNG_QUERY_NANOS = 100_000_000;
+
   /** The longest time that {@link #nanosUntilRefresh} returns. */
   private static final long MAX_REFRESH_NANOS = 20_000_000;
 
@@ -66,6 +70,7 @@ public final class ProcessorShares {
     private int weight;
     private int waitingTasks;
     private int runningTasks;
+    private int openQueries;
     private long graceEndNanos;
     private long lastWorkNanos;
 
@@ -135,7 +140,38 @@ public final class ProcessorShares {
     recordUse();
     account.runningTasks--;
     account.lastWorkNanos = recordedUntilNanos;
-    account.graceEndNanos = recordedUntilNanos + graceNanos;
+    extendGrace(account, graceNanos);
+    classifyPools();
+  }
+
+  private void extendGrace(PoolUsage account, long nanos) {
+    if (recordedUntilNanos + nanos - account.graceEndNanos > 0) {
+      account.graceEndNanos = recordedUntilNanos + nanos;
+    }
+  }
+
+  /**
+   * Records the start of a query. A light pool then stays busy until {@link #endQuery}, but for at
+   * most {@link #YOUNG_QUERY_NANOS}: a short query spends most of its time outside its tasks.
+   */
+  public PoolUsage startQuery(String pool, int weight) {
+    PoolUsage account = recordUseAndGetAccount(pool, weight);
+    account.openQueries++;
+    account.lastWorkNanos = recordedUntilNanos;
+    if (!account.isHeavy) {
+      extendGrace(account, YOUNG_QUERY_NANOS);
+    }
+    classifyPools();
+    return account;
+  }
+
+  /** Records the end of a query. After the last one, the usual grace period remains. */
+  public void endQuery(PoolUsage account) {
+    recordUse();
+    long graceEnd = recordedUntilNanos + graceNanos;
+    if (--account.openQueries == 0 && account.graceEndNanos - graceEnd > 0) {
+      account.graceEndNanos = graceEnd;
+    }
     classifyPools();
   }
 
@@ -184,8 +220,8 @@ public final class ProcessorShares {
     return nanos;
   }
 
-  /** Returns the number of pools that are tracked. */
-  int poolCount() {
+  /** Returns the number of pools that are tracked. Thread-safe. */
+  public int poolCount() {
     return accounts.size();
   }
 
@@ -233,6 +269,7 @@ public final class ProcessorShares {
         int wanted = account.waitingTasks + account.runningTasks + reservedProcessors;
         double rate =
             Math.min((double) wanted / processors, capacity * account.weight / busyWeight);
+
         long busyEnd = account.isBusyAt(end) ? end : account.graceEndNanos;
         account.averageUse +=
             rate

@@ -71,6 +71,44 @@ final class ProcessorSharesTest {
   }
 
   @Test
+  void aYoungQueryKeepsItsProcessorsBetweenItsTasks() {
+    startNoisyPool(2);
+    PoolUsage query = shares.startQuery("dashboards", 1);
+    shares.endTask(start("dashboards", 1));
+    pass(30);
+    assertThat(shares.heavyTaskLimit()).isZero();
+    shares.endQuery(query);
+    pass(4);
+    assertThat(shares.heavyTaskLimit()).isZero();
+    pass(1);
+    assertThat(shares.heavyTaskLimit()).isEqualTo(UNLIMITED);
+  }
+
+  @Test
+  void aQueryThatWaitsForLongReservesNothing() {
+    startNoisyPool(2);
+    PoolUsage query = shares.startQuery("dashboards", 1);
+    pass(100);
+    assertThat(shares.heavyTaskLimit()).isEqualTo(UNLIMITED);
+    pass(5000);
+    shares.endQuery(query);
+    assertThat(shares.heavyTaskLimit()).isEqualTo(UNLIMITED);
+  }
+
+  @Test
+  void waitingQueriesCannotWithholdMoreThanTheShareOfTheirPool() {
+    startNoisyPool(2);
+    int blockedRounds = 0;
+    for (int i = 0; i < 1000; i++) {
+      PoolUsage query = shares.startQuery("dashboards", 1);
+      pass(20);
+      blockedRounds += shares.heavyTaskLimit() == 0 ? 1 : 0;
+      shares.endQuery(query);
+    }
+    assertThat(blockedRounds).isBetween(1, 500);
+  }
+
+  @Test
   void aPoolBelowItsShareKeepsItsPriority() {
     startNoisyPool(6);
     assertThat(protectedRuns(1, 70)).isEqualTo(100);

@@ -29,7 +29,7 @@ public final class ExecutorStorage {
     TableIoRegistry kinds =
         new TableIoRegistry(
             new HdfsBatchSourceFactory(hdfs, config, pools, memory),
-            new HdfsBatchSinkFactory(hdfs, config, pools.executorForHost("")));
+            new HdfsBatchSinkFactory(hdfs, config, pools.executorForWriters()));
     kinds.register(AcidRowVisibility.KIND, new AcidIo());
     Map<String, FileJob.Handler> jobs = new HashMap<>(CompactionJobs.HANDLERS);
     jobs.putAll(GroupMerge.HANDLERS);

@@ -1,5 +1,6 @@
 package io.nyala.storage.hdfs;
 
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.DistinctExceptionOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -108,6 +109,12 @@ public final class HdfsOutput {
     SyncableOutput(FSDataOutputStream file) {
       super(file);
       this.file = file;
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) throws IOException {
+      CostMeter.giveWay();
+      super.write(source, offset, length);
     }
 
     @Override

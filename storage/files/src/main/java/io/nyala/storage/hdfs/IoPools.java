@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 public final class IoPools implements AutoCloseable {
   private final int maxThreadsPerHost;
   private final ExecutorService threads;
+  private final ExecutorService writerThreads;
   private final Object lock = new Object();
   private final Map<String, HostQueue> hosts = new HashMap<>();
 
@@ -26,6 +27,17 @@ public final class IoPools implements AutoCloseable {
     this.threads =
         Executors.newFixedThreadPool(
             threads, CostMeter.chargingHandovers(DaemonThreads.numberedFactory("storage-io-", 1)));
+    this.writerThreads =
+        Executors.newFixedThreadPool(
+            threads, CostMeter.chargingHandovers(DaemonThreads.numberedFactory("storage-io-w", 1)));
+  }
+
+  /**
+   * Returns the executor for the writers of files. It has threads of its own, because writers wait
+   * for their pool's turn, and reads must not queue behind them.
+   */
+  public Executor executorForWriters() {
+    return CostMeter.propagatingWithBudgetTo(writerThreads);
   }
 
   /**
@@ -75,6 +87,7 @@ public final class IoPools implements AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
+    writerThreads.shutdownNow();
   }
 
   /** The waiting and running tasks of one host. */

@@ -1,6 +1,7 @@
 package io.nyala.storage.parquet;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.WriteSpec;
@@ -278,6 +279,7 @@ public final class ParquetTableWriter implements FileWriter {
         pendingGroup = currentGroup;
       }
       for (int i = 0; i < columnWriters.length; i++) {
+        CostMeter.giveWay();
         columnWriters[i].write(
             currentGroup.encodersByColumn.get(i),
             currentGroup.store,

@@ -1,6 +1,7 @@
 package io.nyala.storage.statistics;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.source.StatisticsSpec;
 import io.nyala.spi.vector.FlatVector;
@@ -49,6 +50,7 @@ final class AllColumnsGatherer {
     for (int i = 0; i < gatherers.size(); i++) {
       ColumnGatherer gatherer = gatherers.get(i);
       if (gatherer != null) {
+        CostMeter.giveWay();
         FlatVector values = batch[i].values();
         int nonNullCount = collectNonNullPositions(batch[i], rowNumbers, count, positions);
         gatherer.add(values, positions, nonNullCount);

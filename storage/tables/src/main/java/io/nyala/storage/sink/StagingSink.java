@@ -1,5 +1,6 @@
 package io.nyala.storage.sink;
 
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.error.RedactedFailure;
@@ -146,6 +147,7 @@ final class StagingSink implements BatchSink {
     return runOnIoThread(
         () -> {
           context.faults().reach("storage.sink.append", context.cancellation());
+          CostMeter.giveWay();
           long start = THREADS.getCurrentThreadCpuTime();
           appendBlocking(batch);
           cpuNanos.addAndGet(THREADS.getCurrentThreadCpuTime() - start);

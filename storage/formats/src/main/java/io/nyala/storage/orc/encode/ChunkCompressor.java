@@ -1,5 +1,6 @@
 package io.nyala.storage.orc.encode;
 
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.storage.format.ByteOutputBuffer;
 import io.nyala.storage.format.NativeCodecs;
 import io.nyala.storage.format.ZstdChunkCompressor;
@@ -59,6 +60,7 @@ public final class ChunkCompressor {
   }
 
   private boolean tryCompress(byte[] bytes, int size, StreamOptions options) throws IOException {
+    CostMeter.giveWay();
     if (zstd != null) {
       zstd.compress(bytes, 0, size, scratch);
       return true;

@@ -1,6 +1,7 @@
 package io.nyala.storage.orc.encode;
 
 import com.google.protobuf.ByteString;
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.storage.format.ColumnView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -135,6 +136,7 @@ public final class OrcFileEncoder {
       OrcColumnEncoder.RowSlice rows =
           new OrcColumnEncoder.RowSlice(input, rowNumbers, from + done, done, length);
       for (OrcColumnEncoder column : columns) {
+        CostMeter.giveWay();
         column.write(rows);
       }
       done += length;

@@ -3,6 +3,7 @@ package io.nyala.storage.parquet.encode;
 import io.airlift.compress.Compressor;
 import io.airlift.compress.lz4.Lz4Compressor;
 import io.airlift.compress.snappy.SnappyCompressor;
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.storage.format.ByteOutputBuffer;
 import io.nyala.storage.format.NativeCodecs;
 import io.nyala.storage.format.ZstdChunkCompressor;
@@ -30,6 +31,7 @@ public final class ParquetPageCompressor implements BytesInputCompressor {
 
   @Override
   public BytesInput compress(BytesInput bytes) throws IOException {
+    CostMeter.giveWay();
     page.reset();
     compressed.reset();
     page.reserve(Math.toIntExact(bytes.size()));
