@@ -10,6 +10,7 @@ import io.nyala.inprocess.differential.RowComparison;
 import io.nyala.planner.Planner;
 import io.nyala.planner.grammar.hive.GrammarLimits;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.security.audit.AuditLog;
 import io.nyala.security.ranger.PrivilegeStore;
 import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.semantics.function.FunctionRegistry;
@@ -131,6 +132,7 @@ public final class LocalServer implements AutoCloseable {
   private StorageLimits storageLimits = StorageLimits.NONE;
   private volatile FaultPoints executorFaults = FaultPoints.NONE;
   private volatile Optional<RunningQueries> runningQueries = Optional.empty();
+  private volatile AuditLog killAudit = entry -> {};
   private AccessStatements accessStatements = new AccessStatements(null);
   private volatile Function<UserIdentity, Set<String>> tenantMembership = user -> Set.of();
   private final Tenants tenants = new Tenants(user -> tenantMembership.apply(user));
@@ -394,7 +396,8 @@ public final class LocalServer implements AutoCloseable {
             storageLimits,
             () ->
                 runningQueries.orElseThrow(
-                    () -> new UnsupportedOperationException("nothing to kill")));
+                    () -> new UnsupportedOperationException("nothing to kill")),
+            entry -> killAudit.record(entry));
     IcebergStatements.register(
         storage.catalog(),
         storage.editors(),
@@ -430,6 +433,11 @@ public final class LocalServer implements AutoCloseable {
   /** Sets the queries that KILL QUERY finds. */
   public void useRunningQueries(RunningQueries queries) {
     runningQueries = Optional.of(queries);
+  }
+
+  /** Sets the log in which KILL QUERY records the decisions that no policy makes. */
+  public void auditKillsIn(AuditLog audit) {
+    killAudit = audit;
   }
 
   /** Lets later compilers run GRANT, REVOKE and the statements about roles. */

@@ -314,7 +314,8 @@ public final class Coordinator implements AutoCloseable {
             userFunctions,
             new AccessStatements(policies.privilegeStore()),
             tenantStorage.limits(),
-            runningQueries::get);
+            runningQueries::get,
+            policies.audit());
     IcebergStatements.register(
         storage.catalog(),
         storage.editors(),

@@ -225,7 +225,8 @@ final class StatementProbe implements AutoCloseable {
             functions,
             new AccessStatements(null),
             StorageLimits.NONE,
-            OneQuery::new);
+            OneQuery::new,
+            entry -> {});
     IcebergStatements.register(
         storage.catalog(),
         storage.editors(),

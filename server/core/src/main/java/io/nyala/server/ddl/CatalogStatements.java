@@ -1,5 +1,6 @@
 package io.nyala.server.ddl;
 
+import io.nyala.security.audit.AuditLog;
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.server.ddl.alter.AlterStatements;
 import io.nyala.server.ddl.function.FunctionStatements;
@@ -63,7 +64,8 @@ public final class CatalogStatements {
       UserFunctions userFunctions,
       AccessStatements accessStatements,
       StorageLimits storageLimits,
-      Supplier<RunningQueries> runningQueries) {
+      Supplier<RunningQueries> runningQueries,
+      AuditLog audit) {
     this.changeCompiler = new TableChangeCompiler(catalog, commits, storageLimits);
 
     this.accessStatements = accessStatements;
@@ -71,7 +73,7 @@ public final class CatalogStatements {
     JarAccessCheck jars = new JarAccessCheck(fileServices.hdfs());
     SiteDefaults defaults = new SiteDefaults(fileServices.hdfs().configuration()::get);
     this.sessionStatements =
-        new SessionStatements(jars, new KillStatement(runningQueries), defaults);
+        new SessionStatements(jars, new KillStatement(runningQueries, audit), defaults);
     this.functionStatements = new FunctionStatements(builtInFunctions, userFunctions, jars);
     this.inspectionStatements =
         new InspectionStatements(

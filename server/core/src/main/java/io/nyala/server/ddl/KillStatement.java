@@ -1,5 +1,7 @@
 package io.nyala.server.ddl;
 
+import io.nyala.security.audit.AuditLog;
+import io.nyala.security.audit.AuditRecord;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.RunningQueries;
@@ -11,6 +13,7 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.tenant.TenantRole;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -20,6 +23,7 @@ import java.util.function.Supplier;
  */
 final class KillStatement {
   private final Supplier<RunningQueries> runningQueries;
+  private final AuditLog audit;
 
   /**
    * Creates the handler.
@@ -27,7 +31,8 @@ final class KillStatement {
    * @param runningQueries supplies the running queries; the supplier must not be called before the
    *     coordinator has started to serve clients
    */
-  KillStatement(Supplier<RunningQueries> runningQueries) {
+  KillStatement(Supplier<RunningQueries> runningQueries, AuditLog audit) {
+    this.audit = audit;
     this.runningQueries = runningQueries;
   }
 
@@ -42,7 +47,8 @@ final class KillStatement {
       context.require(AccessAction.SERVICEADMIN, new ServiceObject());
       throw e;
     }
-    if (owner.isEmpty() || !mayKillWithoutPrivilege(context, owner.get())) {
+    if (owner.isEmpty()
+        || !(isOwner(context, owner.get()) || allowByTenant(context, queryId, owner.get()))) {
       // SERVICEADMIN is also required if the query does not exist, so that the error does not
       // reveal which queries are running.
       context.require(AccessAction.SERVICEADMIN, new ServiceObject());
@@ -54,13 +60,29 @@ final class KillStatement {
     return CatalogStatementFactory.action(() -> runningQueries.get().kill(queryId, context.user()));
   }
 
-  private static boolean mayKillWithoutPrivilege(StatementContext context, QueryOwner owner) {
+  private static boolean isOwner(StatementContext context, QueryOwner owner) {
     UserIdentity caller = context.access().identity();
-    return (owner.user().equals(caller.user()) && owner.realUser().equals(caller.realUser()))
-        || (!owner.tenant().isEmpty()
-            && context
-                .accessControl()
-                .activeRoles(caller)
-                .contains(TenantRole.ADMINISTRATORS.nameIn(owner.tenant())));
+    return owner.user().equals(caller.user()) && owner.realUser().equals(caller.realUser());
+  }
+
+  /** Returns whether the caller administers the query's tenant. If so, audits the decision. */
+  private boolean allowByTenant(StatementContext context, String queryId, QueryOwner owner) {
+    if (owner.tenant().isEmpty()
+        || !context
+            .accessControl()
+            .activeRoles(context.access().identity())
+            .contains(TenantRole.ADMINISTRATORS.nameIn(owner.tenant()))) {
+      return false;
+    }
+    audit.record(
+        new AuditRecord(
+            System.currentTimeMillis(),
+            AuditRecord.Requester.of(context.access()),
+            new AuditRecord.Access("kill", owner.tenant(), "@tenant", List.of()),
+            AuditRecord.Outcome.withoutPolicy(true, "query " + queryId + " of " + owner.user()),
+            AuditRecord.Restrictions.NONE,
+            context.access().statement(),
+            1));
+    return true;
   }
 }

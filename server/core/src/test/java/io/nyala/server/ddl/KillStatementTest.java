@@ -61,7 +61,7 @@ class KillStatementTest {
             new Locations(URI.create("file:///"), List.of()),
             location -> List.of(),
             (location, wanted) -> Optional.empty());
-    new KillStatement(() -> running)
+    new KillStatement(() -> running, entry -> {})
         .compile(context, queryId)
         .run(rows -> {}, new CancellationToken());
   }

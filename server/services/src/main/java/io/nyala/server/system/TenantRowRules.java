@@ -97,9 +97,9 @@ public final class TenantRowRules {
   }
 
   /**
-   * Returns a condition on {@code sys.audit} that selects the accesses to a tenant's databases, and
-   * the changes of its policies and roles. A policy that also names other databases is not the
-   * tenant's.
+   * Returns a condition on {@code sys.audit} that selects the accesses to a tenant's databases, the
+   * changes of its policies and roles, and its administrators' KILL QUERY. A policy that also names
+   * other databases is not the tenant's.
    */
   public static String auditCondition(Tenant tenant) {
     String databases = listOf(tenant.databases().stream());
@@ -110,8 +110,9 @@ public final class TenantRowRules {
           (`restype` IN ('@database', '@table', '@column', '@udf')
             AND substring_index(`resource`, '/', 1) IN (%s))
           OR (`restype` = '@policyadmin' AND `access` <> 'ROLE-READ' AND `resource` IN (%s))
+          OR (`restype` = '@tenant' AND `access` = 'KILL' AND `resource` = %s)
           OR size(array_except(split(`policydatabases`, ','), array(%s))) = 0)"""
-        .formatted(creationOf(tenant), databases, roles, databases);
+        .formatted(creationOf(tenant), databases, roles, quoteLiteral(tenant.name()), databases);
   }
 
   private static String listOf(Stream<String> values) {
