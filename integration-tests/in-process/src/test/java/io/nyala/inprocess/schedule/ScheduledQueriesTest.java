@@ -30,6 +30,8 @@ import io.nyala.server.schedule.VisibleSchedules;
 import io.nyala.server.session.SessionLimits;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.testing.LocalScheduleEntries;
+import io.nyala.spi.cost.CostMeter;
+import io.nyala.spi.cost.IoCounters;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.tenant.Tenant;
@@ -46,6 +48,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.thrift.TException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -239,7 +242,17 @@ final class ScheduledQueriesTest {
     assertThat(seenBy.apply("seller")).hasSize(1).asString().contains("hush", "assertion");
     assertThat(seenBy.apply("operator")).hasSize(3).asString().contains("hush", "assertion");
     assertThat(seenBy.apply("outsider")).singleElement().matches(own -> own.nextRunMillis() > 0);
+    assertThat(metastoreCallsOf(() -> seenBy.apply("outsider"))).isZero();
+    run(client("outsider"), "alter scheduled query of_outsider cron '0 0 0 1 1 ? 2037'");
+    assertThat(metastoreCallsOf(() -> seenBy.apply("outsider"))).isOne();
+    assertThat(seenBy.apply("outsider").get(0).nextRunMillis()).isGreaterThan(2_100_000_000_000L);
     seenBy.apply("operator").forEach(each -> run(admin, "drop scheduled query " + each.name()));
+  }
+
+  private static long metastoreCallsOf(Supplier<?> work) {
+    CostMeter meter = CostMeter.withoutBudget(IoCounters.NONE);
+    var unused = meter.call(work::get);
+    return meter.cost().metastoreCalls();
   }
 
   @Test

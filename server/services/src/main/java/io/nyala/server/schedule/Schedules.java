@@ -1,11 +1,15 @@
 package io.nyala.server.schedule;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.nyala.server.schedule.ScheduleStatus.LatestRun;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.ScheduledQueryStore;
 import io.nyala.storage.metastore.ScheduledQueryStore.StoredSchedule;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +40,10 @@ public final class Schedules {
   private final ScheduleConfig config;
   private final RunHistory history;
   private final Clock clock;
+  private final Cache<ScheduleState, StoredSchedule> recentCopies =
+      CacheBuilder.newBuilder().maximumSize(10_000).expireAfterWrite(Duration.ofMinutes(5)).build();
+
+  private record ScheduleState(ScheduleDefinition definition, Optional<LatestRun> latestRun) {}
 
   public Schedules(
       ScheduledQueryStore metastore, ScheduleEntries entries, ScheduleConfig config, Clock clock) {
@@ -52,6 +60,21 @@ public final class Schedules {
 
   ScheduledQueryStore metastore() {
     return metastore;
+  }
+
+  /**
+   * Returns the metastore's copy of a query, for display. The metastore cannot list queries, so a
+   * copy is reused until its query is changed, runs or is due, but for five minutes at most.
+   */
+  Optional<StoredSchedule> recentCopy(ScheduleDefinition query, Optional<LatestRun> latestRun) {
+    ScheduleState state = new ScheduleState(query, latestRun);
+    StoredSchedule cached = recentCopies.getIfPresent(state);
+    if (cached != null && cached.nextRun().filter(clock.instant()::isBefore).isPresent()) {
+      return Optional.of(cached);
+    }
+    Optional<StoredSchedule> copy = metastore.find(query.name());
+    copy.ifPresent(found -> recentCopies.put(state, found));
+    return copy;
   }
 
   RunHistory history() {

@@ -102,7 +102,7 @@ public record VisibleSchedules(
     var stored =
         Optional.of(query)
             .filter(ScheduleDefinition::enabled)
-            .flatMap(enabled -> schedules.metastore().find(enabled.name()));
+            .flatMap(enabled -> schedules.recentCopy(enabled, latest));
     boolean isEnabled = stored.map(copy -> copy.enabled()).orElse(query.enabled());
     return new ScheduleStatus(
         query.name(),
