@@ -50,6 +50,10 @@ final class TenantCommandTest {
         alice.execute("create table crew.t as select 1 x");
         assertThat(alice.number("select max_bytes from sys.tenants where name = 'crew'"))
             .isEqualTo(500L << 30);
+        assertThat(alice.rows("select name from sys.pools")).containsExactly("crew");
+        try (TestClient etl = TestClient.of("etl")) { // allowed everything, but by patterns
+          assertThat(etl.rows("select name from sys.pools")).isEmpty();
+        }
       } finally {
         assertThat(run(0, "remove", "crew", "--drop-data")).contains("drop database crew");
       }
