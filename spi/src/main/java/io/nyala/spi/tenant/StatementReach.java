@@ -4,7 +4,6 @@ import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.InDatabase;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.UserIdentity;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +12,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records whether a statement in a tenant's pool reaches beyond that tenant. The answer decides how
@@ -28,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatementReach {
   /** The reach of work that runs in no tenant's pool. */
   public static final StatementReach NONE =
-      new StatementReach(new Tenants(user -> Set.of()), null, () -> "");
+      new StatementReach(new Tenants(user -> Set.of()), List.of(), () -> "");
 
   /** Matches a word (group 2), and the dots before (group 1) and after it (group 3). */
   private static final Pattern WORD =
@@ -37,38 +35,63 @@ public final class StatementReach {
   private static final String DEFAULT_DATABASE = "default";
 
   private final Tenants tenants;
-  private final @Nullable Tenant tenant;
+  private final List<Candidate> candidates;
   private final Supplier<String> pool;
 
   private volatile boolean hasText;
   private volatile boolean isCompiled;
-  private volatile boolean namesOwnObject;
-  private volatile boolean namesForeignObject;
-  private volatile boolean mayNameForeignObject;
-  private volatile boolean usesProtectedForeignTable;
 
-  private StatementReach(Tenants tenants, @Nullable Tenant tenant, Supplier<String> pool) {
+  /** A tenant in whose pool the statement runs or may run later, and the findings about it. */
+  private static final class Candidate {
+    final Tenant tenant;
+    volatile boolean namesOwnObject;
+    volatile boolean namesForeignObject;
+    volatile boolean mayNameForeignObject;
+    volatile boolean usesProtectedForeignTable;
+
+    Candidate(Tenant tenant) {
+      this.tenant = tenant;
+    }
+
+    boolean owns(String database) {
+      return tenant.databases().contains(database);
+    }
+  }
+
+  private StatementReach(Tenants tenants, List<Tenant> possible, Supplier<String> pool) {
     this.tenants = tenants;
-    this.tenant = tenant;
+    this.candidates = possible.stream().map(Candidate::new).toList();
     this.pool = pool;
   }
 
   /** Begins to follow a statement. A tenant that is created later does not get the statement. */
   public static StatementReach start(Tenants tenants, Supplier<String> pool) {
-    return tenants
-        .named(pool.get())
-        .map(tenant -> new StatementReach(tenants, tenant, pool))
-        .orElse(NONE);
+    return of(tenants, tenants.named(pool.get()).stream().toList(), pool);
   }
 
-  /** Returns whether the statement began in the pool of a tenant. */
+  /** Begins to follow a statement that can move to the pool of any tenant of its user. */
+  public static StatementReach startMovable(
+      Tenants tenants, Supplier<String> pool, UserIdentity user) {
+    return of(tenants, tenantsOf(tenants, user), pool);
+  }
+
+  private static StatementReach of(Tenants tenants, List<Tenant> possible, Supplier<String> pool) {
+    return possible.isEmpty() ? NONE : new StatementReach(tenants, possible, pool);
+  }
+
+  private static List<Tenant> tenantsOf(Tenants tenants, UserIdentity user) {
+    UserIdentity withAllRoles = new UserIdentity(user.user(), user.principal(), user.groups(), "");
+    return tenants.withMember(withAllRoles, TenantRole.READERS);
+  }
+
+  /** Returns whether the statement runs in the pool of a tenant, or may do so later. */
   public boolean hasTenant() {
-    return tenant != null;
+    return !candidates.isEmpty();
   }
 
-  /** Returns whether the statement has a tenant that does not own a database. */
+  /** Returns whether the statement may have a tenant that does not own a database. */
   public boolean isForeign(String database) {
-    return tenant != null && !tenant.databases().contains(database);
+    return candidates.stream().anyMatch(candidate -> !candidate.owns(database));
   }
 
   /**
@@ -77,7 +100,7 @@ public final class StatementReach {
    * @param text without literals and comments
    */
   public void addText(UserIdentity user, String currentDatabase, String text) {
-    if (tenant == null) {
+    if (!hasTenant()) {
       return;
     }
     Set<String> qualifiers = new HashSet<>();
@@ -86,49 +109,49 @@ public final class StatementReach {
     while (words.find()) {
       (words.start(1) < 0 && words.start(3) >= 0 ? qualifiers : otherWords).add(words.group(2));
     }
-    qualifiers.removeAll(tenant.databases());
-    if (qualifiers.stream().anyMatch(name -> tenants.ofDatabase(name).isPresent())
-        || (isForeign(currentDatabase) && !currentDatabase.equals(DEFAULT_DATABASE))) {
-      namesForeignObject = true;
-    }
-    // An alias also occurs without a dot. Any other qualifier may be a database.
-    boolean hasUnknownQualifier = !otherWords.containsAll(qualifiers);
-    otherWords.add(currentDatabase);
-    UserIdentity withAllRoles = new UserIdentity(user.user(), user.principal(), user.groups(), "");
-    if (hasUnknownQualifier
-        || otherWords.stream().anyMatch(this::isNameOfOtherTenant)
-        || !tenants.withMember(withAllRoles, TenantRole.READERS).stream()
-            .map(Tenant::name)
-            .toList()
-            .equals(List.of(tenant.name()))) {
-      mayNameForeignObject = true;
+    // These are the user's tenants, and the tenants whose databases or roles the text may name.
+    Set<String> involved = new HashSet<>();
+    List<Tenant> ofUser = tenantsOf(tenants, user);
+    ofUser.forEach(tenant -> involved.add(tenant.name()));
+    otherWords.forEach(word -> addOwnersOfName(word, involved));
+    addOwnersOfName(currentDatabase, involved);
+    for (Candidate candidate : candidates) {
+      List<String> foreign = qualifiers.stream().filter(name -> !candidate.owns(name)).toList();
+      if (foreign.stream().anyMatch(name -> tenants.ofDatabase(name).isPresent())
+          || (!candidate.owns(currentDatabase) && !currentDatabase.equals(DEFAULT_DATABASE))) {
+        candidate.namesForeignObject = true;
+      }
+      // An alias also occurs without a dot. Any other qualifier may be a database.
+      if (!otherWords.containsAll(foreign)
+          || ofUser.isEmpty()
+          || !involved.equals(Set.of(candidate.tenant.name()))) {
+        candidate.mayNameForeignObject = true;
+      }
     }
     hasText = true;
   }
 
-  /** Returns whether a word is the name of a database or role of another tenant. */
-  private boolean isNameOfOtherTenant(String word) {
-    List<Tenant> owners = new ArrayList<>();
-    tenants.ofDatabase(word).ifPresent(owners::add);
+  /** Adds the names of the tenants that have a database or role of the given name. */
+  private void addOwnersOfName(String word, Set<String> owners) {
+    tenants.ofDatabase(word).map(Tenant::name).ifPresent(owners::add);
     for (TenantRole role : TenantRole.values()) {
       String suffix = role.nameIn("");
       if (word.endsWith(suffix)) {
-        tenants.named(word.substring(0, word.length() - suffix.length())).ifPresent(owners::add);
+        String name = word.substring(0, word.length() - suffix.length());
+        tenants.named(name).map(Tenant::name).ifPresent(owners::add);
       }
     }
-    return owners.stream().anyMatch(owner -> !owner.name().equals(pool.get()));
   }
 
   /** Records an object whose privileges or policies the statement asks for, granted or not. */
   public void addObject(SecurableObject object) {
-    if (tenant == null) {
-      return;
-    }
-    if (object instanceof InDatabase member && !isForeign(member.database())) {
-      namesOwnObject = true;
-    } else if (!(object instanceof UrlObject location
-        && tenant.paths().stream().anyMatch(path -> isInside(location.url(), path)))) {
-      namesForeignObject = true;
+    for (Candidate candidate : candidates) {
+      if (object instanceof InDatabase member && candidate.owns(member.database())) {
+        candidate.namesOwnObject = true;
+      } else if (!(object instanceof UrlObject location
+          && candidate.tenant.paths().stream().anyMatch(path -> isInside(location.url(), path)))) {
+        candidate.namesForeignObject = true;
+      }
     }
   }
 
@@ -139,13 +162,15 @@ public final class StatementReach {
 
   /** Records the use of a temporary table, which can hold the data of any tenant. */
   public void addTemporaryTable() {
-    namesForeignObject = true;
+    candidates.forEach(candidate -> candidate.namesForeignObject = true);
   }
 
   /** Records the use of a table in which policies hide data from some user. */
   public void addProtectedTableIn(String database) {
-    if (isForeign(database)) {
-      usesProtectedForeignTable = true;
+    for (Candidate candidate : candidates) {
+      if (!candidate.owns(database)) {
+        candidate.usesProtectedForeignTable = true;
+      }
     }
   }
 
@@ -153,18 +178,34 @@ public final class StatementReach {
     isCompiled = true;
   }
 
+  private Optional<Candidate> ofCurrentPool() {
+    for (Candidate candidate : candidates) {
+      if (candidate.tenant.name().equals(pool.get())) {
+        return Optional.of(candidate);
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Returns the tenant in whose pool the statement runs; empty once that tenant is removed. */
   public Optional<Tenant> tenant() {
-    return tenant == null
-        ? Optional.empty()
-        : tenants.named(pool.get()).filter(current -> current.id().equals(tenant.id()));
+    return ofCurrentPool().flatMap(this::inForce);
+  }
+
+  private Optional<Tenant> inForce(Candidate candidate) {
+    return tenants
+        .named(candidate.tenant.name())
+        .filter(current -> current.id().equals(candidate.tenant.id()));
   }
 
   /** Returns the name of the tenant to which the statement is confined; empty if there is none. */
   public String confiningTenant() {
-    boolean isConfined =
-        hasText && !namesForeignObject && (!mayNameForeignObject || (isCompiled && namesOwnObject));
-    return isConfined ? tenant().map(Tenant::name).orElse("") : "";
+    return ofCurrentPool()
+        .filter(found -> hasText && !found.namesForeignObject)
+        .filter(found -> !found.mayNameForeignObject || (isCompiled && found.namesOwnObject))
+        .flatMap(this::inForce)
+        .map(Tenant::name)
+        .orElse("");
   }
 
   /**
@@ -172,8 +213,9 @@ public final class StatementReach {
    * the statement. Empty if the cost would reveal how much data the policies of others hide.
    */
   public String chargedTenantId() {
-    return tenant == null || usesProtectedForeignTable || !tenant.name().equals(pool.get())
-        ? ""
-        : tenant.id();
+    return ofCurrentPool()
+        .filter(found -> !found.usesProtectedForeignTable)
+        .map(found -> found.tenant.id())
+        .orElse("");
   }
 }

@@ -13,6 +13,7 @@ import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.Planner;
 import io.nyala.security.audit.FileAuditLog;
 import io.nyala.security.audit.HdfsAuditCopier;
+import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.security.ranger.PolicyEnforcement;
 import io.nyala.security.ranger.client.PublicApiClient;
@@ -44,6 +45,7 @@ import io.nyala.server.provisioning.TenantPoolChecks;
 import io.nyala.server.provisioning.TenantServerChecks;
 import io.nyala.server.provisioning.TenantStore;
 import io.nyala.server.query.QueryDriver;
+import io.nyala.server.query.execution.PoolLimitedRunner;
 import io.nyala.server.replay.ReplayStatement;
 import io.nyala.server.schedule.ScheduleConfig;
 import io.nyala.server.schedule.ScheduleStatements;
@@ -61,6 +63,7 @@ import io.nyala.server.system.ActivityTables;
 import io.nyala.server.system.SystemCatalog;
 import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.testing.LocalScheduleEntries;
+import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.server.web.QueryProfileRoutes;
 import io.nyala.server.web.TestWebServer;
 import io.nyala.server.web.WebRoutes;
@@ -73,12 +76,15 @@ import io.nyala.server.web.route.TableRoutes;
 import io.nyala.server.web.route.TenantDeclarationRoutes;
 import io.nyala.server.web.route.TenantPageRoutes;
 import io.nyala.server.web.route.WebStatements;
+import io.nyala.server.web.sql.SqlRoutes;
+import io.nyala.server.web.sql.SqlServices;
 import io.nyala.server.workload.admission.InMemoryQueue;
 import io.nyala.server.workload.admission.PoolQueues;
 import io.nyala.server.workload.control.PoolAudit;
 import io.nyala.server.workload.control.PoolReport;
 import io.nyala.server.workload.control.PoolStore;
 import io.nyala.server.workload.pool.ActivePools;
+import io.nyala.server.workload.pool.PoolRequest;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.cost.IoCounters;
 import io.nyala.spi.cost.NameNodeBudgets;
@@ -121,6 +127,8 @@ final class TenantCluster implements AutoCloseable {
   private final CostLedger ledger;
   private final Schedules schedules;
   private final ActivePools pools = new ActivePools(Pools.ONE_PER_USER);
+  private final PoolQueues queues = PoolQueues.open(new InMemoryQueue(), pools);
+  private final PoolLimitedRunner runner;
 
   private static final class FixedUsage implements StorageUsage {
     @Override
@@ -143,7 +151,8 @@ final class TenantCluster implements AutoCloseable {
     server.usePrivilegeStore(enforcement.privilegeStore());
     server.readTenantRolesFrom(enforcement.accessControl());
     pools.follow(server.tenants());
-    driver = server.driver(PolicyServices.withTestSignatures(enforcement.accessControl()));
+    runner = new PoolLimitedRunner(server.runner(), pools, queues);
+    driver = server.driver(PolicyServices.withTestSignatures(enforcement.accessControl()), runner);
     access =
         new MonitoringAccess(
             enforcement.accessControl(), Set.of("admin"), enforcement.audit(), server.tenants());
@@ -159,6 +168,7 @@ final class TenantCluster implements AutoCloseable {
             costs,
             CLOCK);
     server.useRunningQueries(operations);
+    server.auditKillsIn(enforcement.audit());
 
     history = openHistory();
     historyThreads = new HistoryThreads(history);
@@ -264,10 +274,22 @@ final class TenantCluster implements AutoCloseable {
         new VisibleSchedules(
             schedules, access, user -> user, (user, id) -> history.viewFor(user).find(id));
     new JobRoutes(visible::listFor, history, statements, CLOCK).addTo(routes);
+    SqlServices sql =
+        new SqlServices(
+            new SessionRegistry(
+                new SessionLimits(20, 200, Duration.ZERO),
+                CLOCK,
+                operations::closeSessionOperations),
+            operations,
+            server.metadata(access.accessControl()),
+            TestEndpoint.identities(),
+            new LoginAudit(access.audit(), CLOCK),
+            CLOCK);
+    new SqlRoutes(sql, new SiteConfiguration(Map.of("nyala.bind.host", "localhost"))).addTo(routes);
     PoolAudit audit = new PoolAudit(access.audit(), CLOCK);
     new PoolRoutes(
             new PoolStore(new InMemoryRecords().connect(), pools, audit),
-            new PoolReport(pools, PoolQueues.open(new InMemoryQueue(), pools), Map::of),
+            new PoolReport(pools, queues, Map::of),
             access,
             audit,
             Optional::empty)
@@ -294,13 +316,31 @@ final class TenantCluster implements AutoCloseable {
 
   /** Starts a statement whose rows nobody fetches. The caller closes the operation. */
   Operation start(String user, String database, String sql) {
-    Session session = Session.withoutClient(identity(user), database, CLOCK);
+    return start(Session.withoutClient(identity(user), database, CLOCK), sql);
+  }
+
+  private Operation start(Session session, String sql) {
     return operations.start(session, StatementRequest.of(sql, true, Duration.ZERO));
   }
 
   /** Runs a statement so that the history and the ledger record it, and returns its query id. */
   String record(String user, String database, String sql) {
-    Operation operation = start(user, database, sql);
+    return awaitRecord(start(user, database, sql), sql);
+  }
+
+  /** Like {@link #record}, in the session of a scheduled query that has no database. */
+  String recordScheduled(String user, String sql) {
+    Session session = Session.withoutClient(identity(user), "default", CLOCK);
+    session.clientInfo().put(PoolRequest.SCHEDULE_CLIENT_INFO, "nightly");
+    return awaitRecord(start(session, sql), sql);
+  }
+
+  /** Calls a route of the page SQL, with JSON in which apostrophes stand for quotation marks. */
+  String callSqlPage(String user, String route, String json) throws Exception {
+    return web.send(user, "POST", "/api/ui/sql/" + route, json.replace('\'', '"')).body();
+  }
+
+  private String awaitRecord(Operation operation, String sql) {
     HistoryView view = history.viewFor(identity("admin"));
     assertThat(
             TestCluster.await(
@@ -368,6 +408,7 @@ final class TenantCluster implements AutoCloseable {
   public void close() throws IOException {
     web.close();
     operations.close();
+    runner.close();
     historyThreads.close();
     auditCopier.close();
     server.close();

@@ -105,6 +105,13 @@ final class TenantOversightTest {
           "show grant on table @db.@table",
           "show grant on database @db",
           "show hdfs health for @db.@table",
+          "show masks on database @db",
+          "show row filters on database @db",
+          "show masks on table @db.@shared",
+          "show access on table @db.@table for user both",
+          "show locks database @db",
+          "show compactions database @db",
+          "show materialized views in @db",
           "select * from @db.@shared");
 
   private static final List<String> ROUTES =
@@ -267,6 +274,10 @@ final class TenantOversightTest {
           .forEach(route -> routes.add(mark(route, letter)));
       String audit = "/api/ui/audit?days=2&tenant=team_" + letter;
       answers.put(audit, cluster.web.send(user, "POST", audit, "").body());
+      String names = mark("{'database': '@db', 'prefix': '', 'table': '@table'}", letter);
+      for (String route : List.of("databases", "tables", "columns")) {
+        answers.put(route + names, cluster.callSqlPage(user, route, names));
+      }
     }
     for (String id : queryIds) {
       statements.add("show replay bundle for '" + id + "'");
@@ -312,6 +323,10 @@ final class TenantOversightTest {
                   .allMatch(marker -> maySee(user, marker) || markersIn(request).contains(marker)));
       String letter = tenantsOf(user).get(0);
       assertThat(answers.get("metadata")).contains(mark("@column", letter));
+      assertThat(
+              answers.get(
+                  mark("columns{'database': '@db', 'prefix': '', 'table': '@table'}", letter)))
+          .contains(mark("@column", letter));
       for (String request :
           List.of(
               "select * from sys.queries",
@@ -407,6 +422,56 @@ final class TenantOversightTest {
         .doesNotContain("team_b");
   }
 
+  @Test
+  void aScheduledStatementBelongsToTheTenantWhoseDatabaseItWrites() {
+    String count =
+        "select coalesce(sum(statements), 0) > %d from sys.costs where tenant = 'team_b' and user_name = 'both'";
+    long before =
+        Long.parseLong(cluster.rows("boss_b", count.replace(" > %d", "")).replaceAll("\\D", ""));
+    String sql = "insert into zqbdb.zqblog select zqbcolumn from zqbdb.zqblog";
+    String own = cluster.recordScheduled("both", sql);
+    assertThat(historyRow("boss_b", "pool, statement", own)).isEqualTo("[[team_b, " + sql + "]]");
+    assertThat(historyRow("boss_a", "pool", own)).isEqualTo("[]");
+    assertThat(cluster.rows("boss_b", count.formatted(before))).isEqualTo("[[true]]");
+
+    String crossing =
+        cluster.recordScheduled("both", "insert into zqbdb.zqblog select null from zqadb.zqatable");
+    assertThat(historyRow("boss_b", "pool, statement", crossing)).isEqualTo("[[team_b, null]]");
+    assertThat(cluster.rows("boss_b", count.formatted(before + 1))).isEqualTo("[[false]]");
+  }
+
+  @Test
+  void theTenantDoesNotSeeTheCostOfFetchingProtectedRowsOfOthers() throws Exception {
+    String tab =
+        cluster
+            .callSqlPage("both", "open", "{'database': 'zqadb'}")
+            .strip()
+            .replace("}", ", 'id': '1'");
+    String answer =
+        cluster.callSqlPage("both", "run", tab + ", 'sql': 'select * from zqbdb.zqbtable'}");
+    while (answer.matches("(?s).*\"(queued|compiling|running)\".*")) {
+      answer = cluster.callSqlPage("both", "status", tab + "}");
+    }
+    String cpu = "select sum(cpu_seconds) from sys.costs where user_name = 'both'";
+    String before = cluster.rows("boss_a", cpu);
+    assertThat(cluster.callSqlPage("both", "status", tab + "}")).contains("zqbhidden");
+    assertThat(cluster.rows("boss_a", cpu)).isEqualTo(before);
+    assertThat(cluster.callSqlPage("boss_a", "status", tab + "}")).contains("session has ended");
+    cluster.callSqlPage("both", "close", tab + "}");
+  }
+
+  /** Views and policies read their tables without the filter of their author. */
+  @Test
+  void theWholeAuditCannotBeReachedThroughAViewOrAPolicy() {
+    for (String sql :
+        List.of(
+            "create view zqadb.everything as select * from sys.audit",
+            "create mask on table zqadb.zqalog (zqacolumn) to user boss_a using ((select max(resource) from sys.audit))",
+            "create row filter on table zqadb.zqalog to user boss_a using (zqacolumn in (select statement from sys.queries))")) {
+      assertThat(cluster.ask("boss_a", sql).error()).as(sql).startsWith("ACCESS_DENIED");
+    }
+  }
+
   private static Operation startLongQuery(String user) {
     Operation operation =
         cluster.start(user, "default", "select posexplode(split(space(100000), ' '))");
@@ -429,6 +494,10 @@ final class TenantOversightTest {
 
     assertThat(cluster.web.send("boss_a", "POST", cancel, "").statusCode()).isEqualTo(200);
     assertThat(running.failure().orElseThrow()).hasMessageContaining("killed by boss_a");
+    String kills = "select requser, reason from sys.audit where access = 'KILL'";
+    assertThat(cluster.rows("boss_a", kills))
+        .isEqualTo("[[boss_a, query " + running.queryId() + " of both]]");
+    assertThat(cluster.rows("boss_b", kills)).isEqualTo("[]");
     cluster.operations.close(running);
   }
 

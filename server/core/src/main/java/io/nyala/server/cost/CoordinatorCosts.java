@@ -213,10 +213,12 @@ public final class CoordinatorCosts {
      *     later call of this method replaces the supplier
      */
     public void chargeTo(Supplier<String> pool, String user) {
-      account =
-          () ->
-              new CostAccount(
-                  pool.get(), user, false, StatementReach.start(tenants, pool).chargedTenantId());
+      chargeTo(pool, user, () -> StatementReach.start(tenants, pool));
+    }
+
+    /** Charges a call about a statement, whose reach decides whether a tenant sees the cost. */
+    public void chargeTo(Supplier<String> pool, String user, Supplier<StatementReach> reach) {
+      account = () -> new CostAccount(pool.get(), user, false, reach.get().chargedTenantId());
     }
 
     private void add(Cost cost) {

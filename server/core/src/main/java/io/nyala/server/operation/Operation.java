@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.engine.profile.QueryProfile;
 import io.nyala.planner.lineage.StatementLineage;
 import io.nyala.server.cost.CoordinatorCosts;
+import io.nyala.server.cost.CoordinatorCosts.ClientCallCost;
 import io.nyala.server.cost.CoordinatorCosts.StatementCost;
 import io.nyala.server.profile.ProfileSource;
 import io.nyala.server.session.HandleId;
@@ -328,7 +329,22 @@ public final class Operation {
    */
   void startCostMeter(CoordinatorCosts costs) {
     cost = costs.startMeasuringStatement(session.identity().user(), workload(), cancellation);
-    costMeter().setReach(StatementReach.start(costs.tenants(), workload()::poolName));
+    costMeter()
+        .setReach(
+            workload().mayChangePool()
+                ? StatementReach.startMovable(
+                    costs.tenants(), workload()::poolName, session.identity())
+                : StatementReach.start(costs.tenants(), workload()::poolName));
+  }
+
+  /** Charges a client's call about this operation to its user, pool and tenant. */
+  public void payFor(ClientCallCost call) {
+    String user = session.identity().user();
+    if (cost == null) {
+      call.chargeTo(workload()::poolName, user);
+    } else {
+      call.chargeTo(workload()::poolName, user, costMeter()::reach);
+    }
   }
 
   /** Returns the meter that measures the resource usage of the operation's work. */

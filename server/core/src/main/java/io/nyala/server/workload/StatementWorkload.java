@@ -150,12 +150,17 @@ public final class StatementWorkload {
     return pool.name();
   }
 
+  /** Returns whether {@link #confirmKind} could select another pool. */
+  public boolean mayChangePool() {
+    return pools.selectsByStatementKind() || request.isScheduled();
+  }
+
   /**
    * Returns whether the given limit may apply to the statement. The limit may apply if the current
    * pool has it, or if {@link #confirmKind} could select another pool.
    */
   public boolean mayHaveLimit(PoolLimit limit) {
-    return pool.hasLimit(limit) || pools.selectsByStatementKind() || request.isScheduled();
+    return pool.hasLimit(limit) || mayChangePool();
   }
 
   /**

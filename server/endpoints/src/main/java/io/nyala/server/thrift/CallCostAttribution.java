@@ -43,7 +43,7 @@ final class CallCostAttribution {
 
   /** Charges the current call to the operation's user and resource pool. */
   void chargeCallTo(Operation operation) {
-    currentCall.chargeTo(operation.workload()::poolName, operation.session().identity().user());
+    operation.payFor(currentCall);
   }
 
   private String poolOf(Session session) {

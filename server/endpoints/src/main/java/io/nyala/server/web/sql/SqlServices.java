@@ -32,7 +32,7 @@ public record SqlServices(
       Function<ResultPage, T> conversion) {
     operation.session().renewIdentity(identities::withCurrentGroups);
     ClientCallCost cost = operations.costs().startMeasuringClientCall();
-    cost.chargeTo(operation.workload()::poolName, operation.session().identity().user());
+    operation.payFor(cost);
     return cost.meter().call(() -> conversion.apply(operation.fetch(fromStart, maxRows, maxBytes)));
   }
 }
