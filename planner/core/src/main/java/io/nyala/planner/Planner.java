@@ -26,6 +26,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.security.TablePolicy.Editor;
 import java.util.List;
 import java.util.Optional;
 
@@ -236,7 +237,7 @@ public final class Planner {
    * @param editor see {@link PolicyDraft#checkAsPolicy}; empty to check the SQL with the privileges
    *     of the statement's user
    */
-  public void validatePolicy(PolicyDraft draft, Optional<String> editor, PlannerContext context) {
+  public void validatePolicy(PolicyDraft draft, Optional<Editor> editor, PlannerContext context) {
     DeepStackExecutor.call(
         "nyala-plan-" + context.constants().queryId(),
         () -> {

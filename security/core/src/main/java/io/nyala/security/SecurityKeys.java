@@ -122,7 +122,7 @@ public final class SecurityKeys {
               + " separated by commas. A row filter or mask may read any other table only if the"
               + " user who last edited its policy has SELECT on that whole table. A Ranger Admin"
               + " does not report the last editor reliably. If you use one, list here every table"
-              + " that row filters and masks read.");
+              + " that row filters and masks read. The list does not apply to the policies of delegated administrators.");
 
   public static final ConfigKey<String> DECISION_KEY_FILE =
       ConfigKey.requiredString(

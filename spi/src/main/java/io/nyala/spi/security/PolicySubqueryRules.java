@@ -26,7 +26,7 @@ public interface PolicySubqueryRules {
 
   /**
    * Returns whether the server's administrator has made this table readable for every row filter
-   * and mask, regardless of who wrote the filter or mask.
+   * and mask. The filters and masks of delegated administrators are excepted.
    */
   boolean isReadableByPolicies(TableName table);
 

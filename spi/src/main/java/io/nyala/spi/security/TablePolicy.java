@@ -17,7 +17,7 @@ import java.util.Set;
  *     column name for a mask and {@link #ROW_FILTER_KEY} for the row filter. Unknown editors have
  *     no entry.
  * @param delegatedParts the keys of the expressions that a delegated administrator wrote. They must
- *     not undo a policy on a tag.
+ *     not undo a policy on a tag, or read the tables that the site has opened to all policies.
  */
 public record TablePolicy(
     Optional<String> rowFilter,
@@ -31,24 +31,26 @@ public record TablePolicy(
   /** Stands in {@link #editors} for a mask of the server itself, which suits any column type. */
   public static final String SERVER_EDITOR = "(server)";
 
+  /**
+   * The user whose rights the subqueries of a row filter or mask have.
+   *
+   * @param name empty if the user is not known
+   * @param isDelegated whether the subqueries have only this user's rights; see {@link
+   *     PolicySubqueryRules#isReadableByPolicies}
+   */
+  public record Editor(String name, boolean isDelegated) {
+    public static final Editor UNKNOWN = new Editor("", false);
+  }
+
   public TablePolicy {
     masks = Map.copyOf(masks);
     editors = Map.copyOf(editors);
     delegatedParts = Set.copyOf(delegatedParts);
   }
 
-  /** Creates a policy without expressions of delegated administrators. */
-  public TablePolicy(
-      Optional<String> rowFilter,
-      Map<String, String> masks,
-      long policyVersion,
-      Map<String, String> editors) {
-    this(rowFilter, masks, policyVersion, editors, Set.of());
-  }
-
   /** Creates a policy whose editors are not known. */
   public TablePolicy(Optional<String> rowFilter, Map<String, String> masks, long policyVersion) {
-    this(rowFilter, masks, policyVersion, Map.of());
+    this(rowFilter, masks, policyVersion, Map.of(), Set.of());
   }
 
   /**
@@ -58,5 +60,12 @@ public record TablePolicy(
    */
   public String editorName(String column) {
     return editors.getOrDefault(column, "");
+  }
+
+  /** Like {@link #editorName}, and says whether the editor is a delegated administrator. */
+  public Editor editorOf(String column) {
+    return editors.containsKey(column)
+        ? new Editor(editorName(column), delegatedParts.contains(column))
+        : Editor.UNKNOWN;
   }
 }

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
  * policies.
  */
 public final class PolicyServices implements AutoCloseable {
+  private final HttpClient client = HttpClient.newHttpClient();
   private final PolicyAdminServer admin;
   private final KerberosLogin service;
   private final PolicyEnforcement enforcement;
@@ -37,9 +38,14 @@ public final class PolicyServices implements AutoCloseable {
    * @param stored policies that there are, as JSON
    */
   public PolicyServices(Path directory, List<String> stored) throws Exception {
+    this(directory, stored, Map.of());
+  }
+
+  PolicyServices(Path directory, List<String> stored, Map<String, String> extraSettings)
+      throws Exception {
     Path key = directory.resolve("decision.key");
     DecisionSigningKey.generate(key);
-    Map<String, String> settings = new HashMap<>();
+    Map<String, String> settings = new HashMap<>(extraSettings);
     settings.put("nyala.bind.host", "localhost");
     settings.put("nyala.work.dir", directory.resolve("admin").toString());
     settings.put("nyala.policy.admin.port", "0");
@@ -80,7 +86,6 @@ public final class PolicyServices implements AutoCloseable {
     return enforcement;
   }
 
-  /** Asks the policy admin. */
   /** Returns access control whose decisions the executors of a {@link LocalServer} accept. */
   public static AccessControl withTestSignatures(AccessControl policies) {
     return PolicyBindingTest.withTestSignatures(policies);
@@ -100,16 +105,16 @@ public final class PolicyServices implements AutoCloseable {
     }
   }
 
+  /** Sends a request to the policy admin. */
   HttpResponse<String> send(KerberosLogin login, String method, String path, String body)
       throws Exception {
-    return HttpClient.newHttpClient()
-        .send(
-            HttpRequest.newBuilder(URI.create("http://localhost:" + admin.port() + path))
-                .header("Authorization", SpnegoToken.authorizationHeader(login, "localhost"))
-                .header("Content-Type", "application/json")
-                .method(method, BodyPublishers.ofString(body))
-                .build(),
-            BodyHandlers.ofString());
+    return client.send(
+        HttpRequest.newBuilder(URI.create("http://localhost:" + admin.port() + path))
+            .header("Authorization", SpnegoToken.authorizationHeader(login, "localhost"))
+            .header("Content-Type", "application/json")
+            .method(method, BodyPublishers.ofString(body))
+            .build(),
+        BodyHandlers.ofString());
   }
 
   @Override

@@ -27,7 +27,12 @@ final class SelfServiceLab implements AutoCloseable {
   private final Map<String, KerberosLogin> logins = new ConcurrentHashMap<>();
 
   SelfServiceLab(Path directory) throws Exception {
-    services = new PolicyServices(Files.createDirectory(directory.resolve("policies")), List.of());
+    services =
+        new PolicyServices(
+            Files.createDirectory(directory.resolve("policies")),
+            List.of(),
+            // Each test of a statement and each saved policy waits for the coordinator's next poll.
+            Map.of("nyala.policy.poll.interval", "100", "nyala.policy.lookup.tables", "hr.codes"));
     server =
         new LocalServer(
             Files.createDirectory(directory.resolve("server")),

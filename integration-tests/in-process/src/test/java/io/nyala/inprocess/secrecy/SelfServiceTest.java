@@ -175,6 +175,115 @@ final class SelfServiceTest {
   }
 
   @Test
+  void onlyThePlatformsRulesReadTheLookupTables() {
+    lab.create("looked");
+    lab.run(
+        "admin",
+        "create view hr.codes as select 'secret' code",
+        "create view sales.labelled tblproperties ('nyala.tags.id' = 'ANY') as select * from sales.looked");
+    String lookup = "(select max(code) from hr.codes)";
+    for (String table : List.of("looked", "labelled")) {
+      lab.save("etl", mask(table, "ssn", "etl", lookup, 0));
+      assertThat(lab.ask("etl", "select ssn from sales." + table).toString())
+          .contains("cannot be evaluated");
+    }
+
+    lab.save("admin", mask("looked", "ssn", "sam", lookup, 1));
+    assertThat(rows("sam", "looked")).isEqualTo("[[1, secret], [2, secret]]");
+  }
+
+  @Test
+  void aTestOfAccessListsNoRolesOfItsUser() throws Exception {
+    lab.create("probed");
+    lab.run("admin", "grant role hr_secret_project to user hugo");
+    lab.run("etl", "grant select on sales.probed to user hugo");
+    String roles = "'x' in (${{GET_UR_NAMES_Q()}})";
+    String question =
+        "\"questions\":[{\"user\":\"hugo\",\"access\":\"select\",\"resource\":{\"database\":\"sales\",\"table\":\"probed\",\"column\":\"ssn\"}}]";
+    String draft =
+        evaluate("etl", question + ",\"drafts\":[" + mask("probed", "ssn", "hugo", roles, 0) + "]");
+    String draftStatement =
+        evaluate(
+            "etl",
+            statement("hugo", "select ssn from sales.probed")
+                + ",\"drafts\":["
+                + mask("probed", "ssn", "hugo", roles, 0)
+                + "]");
+    lab.run("etl", "create row filter on sales.probed to user hugo using (" + roles + ")");
+    String show = "show access on sales.probed for user hugo";
+    assertThat(
+            List.of(
+                draft,
+                draftStatement,
+                lab.run("etl", show),
+                evaluate("etl", question),
+                evaluate("etl", statement("hugo", "select ssn from sales.probed")),
+                lab.get(
+                    "etl", INQUIRY + "/history?service=nyala_hive&database=sales&table=probed")))
+        .allSatisfy(answer -> assertThat(answer).contains("(hidden)").doesNotContain("hr_secret"));
+    assertThat(lab.run("admin", show)).contains("hr_secret_project");
+    assertThat(lab.run("etl", "show row filters on sales.probed")).contains(roles);
+  }
+
+  @Test
+  void aPolicyWithoutAnAuthorKeepsItsEditorAndStaysWithThePlatform() {
+    lab.create("former");
+    lab.run(
+        "admin",
+        "create row filter on sales.former to user sam, user ida, user joe using (id in (select id from hr.salaries))");
+    lab.run(
+        "hue",
+        "drop row filter on sales.former from user ida",
+        "drop row filter on sales.former from user joe");
+    assertThat(lab.run("etl", "show row filters on sales.former")).endsWith(", admin]]");
+    assertThat(error("etl", "drop row filter on sales.former")).contains("may not change");
+    lab.run("hue", "create or replace row filter on sales.former to user sam using (id = 1)");
+    assertThat(lab.run("etl", "show row filters on sales.former")).endsWith(", hue]]");
+  }
+
+  @Test
+  void aRoleThatWasStoredWithoutGrantorsNamesItsCreator() throws Exception {
+    String released =
+        """
+        {"name":"released","createdByUser":"hue","options":{},"users":[{"name":"ida","isAdmin":true}]}""";
+    assertThat(lab.send("hue", "POST", API + "/roles", released)).startsWith("200");
+    lab.run("ida", "grant role released to user joe");
+    assertThat(lab.run("admin", "show principals released"))
+        .contains("[ida, USER, true, hue,", "[joe, USER, false, ida,");
+    assertThat(lab.get("hue", API + "/roles/name/released"))
+        .contains("\"nyala.grantor.USER.joe\":\"ida\"");
+    lab.run("admin", "revoke role released from user joe");
+    assertThat(lab.get("hue", API + "/roles/name/released")).doesNotContain("joe");
+  }
+
+  @Test
+  void aDisabledPolicyOfAnotherTeamDoesNotTakeTheNameOfAMask() {
+    lab.save(
+        "etl",
+        mask("off", "ssn", "sam", "'x'", 0)
+            .replace("\"off ssn 0\"", "\"mask on hr.salaries.id\",\"isEnabled\":false"));
+    lab.run("hal", "create mask on hr.salaries (id) to user x using null");
+  }
+
+  @Test
+  void aMaskTypeThatReturnsOnlyNullIsReported() {
+    lab.run("admin", "create view sales.typed as select 1 id, 1.5 price, 'a' name");
+    String create = "create mask on sales.typed ";
+    assertThat(lab.ask("etl", create + "(id) to user sam using hash").toString())
+        .contains("MASK_HASH returns NULL", "type int");
+    assertThat(lab.ask("etl", create + "(price) to user sam using mask").toString())
+        .contains("MASK returns NULL");
+    for (String rule :
+        List.of(
+            "(name) to user sam using hash",
+            "(id) to user x using show_last_4",
+            "(price) to user x using null")) {
+      assertThat(lab.ask("etl", create + rule).toString()).doesNotContain("returns NULL");
+    }
+    assertThat(lab.run("sam", "select id, price from sales.typed")).isEqualTo("[[null, null]]");
+  }
+
+  @Test
   void thePlatformsRestrictionsStay() throws Exception {
     lab.create("kept");
     lab.run("admin", "create row filter on sales.kept to user sam using (id = 1)");

@@ -37,6 +37,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
+import io.nyala.spi.security.TablePolicy.Editor;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.time.Duration;
@@ -207,13 +208,13 @@ public final class StatementAnalyzer {
   }
 
   /** See {@link io.nyala.planner.Planner#validatePolicy}. */
-  public void validatePolicy(PolicyDraft draft, Optional<String> editor, PlannerContext context) {
+  public void validatePolicy(PolicyDraft draft, Optional<Editor> editor, PlannerContext context) {
     boolean unused =
         analyzeInTwoPasses(
             context,
             analysisContext -> {
               editor.ifPresentOrElse(
-                  name -> draft.checkAsPolicy(analysisContext, name),
+                  user -> draft.checkAsPolicy(analysisContext, user),
                   () -> draft.checkAsStatement(analysisContext));
               return true;
             });

@@ -258,7 +258,8 @@ public final class TestAccessControl implements AccessControl {
           editors.put(TablePolicy.ROW_FILTER_KEY, name);
           masked.keySet().forEach(column -> editors.put(column, name));
         });
-    return new TablePolicy(Optional.ofNullable(filters.get(key)), masked, version, editors);
+    return new TablePolicy(
+        Optional.ofNullable(filters.get(key)), masked, version, editors, Set.of());
   }
 
   @Override

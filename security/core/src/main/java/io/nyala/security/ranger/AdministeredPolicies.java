@@ -2,6 +2,7 @@ package io.nyala.security.ranger;
 
 import io.nyala.security.audit.AuditLog;
 import io.nyala.security.audit.AuditRecord;
+import io.nyala.security.ranger.policy.PolicyMacros;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -168,8 +169,26 @@ public final class AdministeredPolicies {
     }
   }
 
+  /**
+   * Returns a test of whether a user may see the SQL of the policy with an id, as it is expanded
+   * for another user. Blocks on the policy admin.
+   */
+  public LongPredicate expandableBy(UserIdentity user, SecurableObject object) {
+    if (store.isAdministrator(user)) {
+      return id -> true;
+    }
+    LongPredicate isReadable = readableBy(user, Optional.of(object)).orElse(id -> false);
+    return id -> hasOnlyStandardMasks(id) || (isReadable.test(id) && !revealsUserProperties(id));
+  }
+
+  private boolean revealsUserProperties(long policyId) {
+    return policies().allPolicies().stream()
+        .anyMatch(
+            policy -> policy.getId() == policyId && PolicyMacros.revealsUserProperties(policy));
+  }
+
   /** Returns whether the masks of a policy are all of Ranger's types, whose SQL is no secret. */
-  public boolean hasOnlyStandardMasks(long policyId) {
+  private boolean hasOnlyStandardMasks(long policyId) {
     return policies().allPolicies().stream()
         .filter(policy -> policy.getId() == policyId && policy.getRowFilterPolicyItems().isEmpty())
         .anyMatch(

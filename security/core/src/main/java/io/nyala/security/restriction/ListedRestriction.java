@@ -73,8 +73,7 @@ public record ListedRestriction(
         rule.isCustom() && !isReadable.test(policy.getId())
             ? RestrictionRule.custom(AdministeredPolicies.HIDDEN_TEXT)
             : rule;
-    String editor =
-        DelegatedAuthors.authorOf(policy).orElse(Objects.toString(policy.getUpdatedBy(), ""));
+    String editor = DelegatedAuthors.editorOf(policy).orElse("");
     RestrictionItems.membersOf(item)
         .forEach(
             member ->

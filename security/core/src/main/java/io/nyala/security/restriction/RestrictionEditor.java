@@ -103,7 +103,7 @@ public final class RestrictionEditor {
   /** Subqueries have the rights of the last editor, who must therefore have written them all. */
   private void requireNoAdoptedSubquery(
       RangerPolicy stored, RestrictionItems items, Map<Grantee, RestrictionRule> rules) {
-    String editor = DelegatedAuthors.authorOf(stored).orElse(stored.getUpdatedBy());
+    String editor = DelegatedAuthors.editorOf(stored).orElse("");
     RestrictionRule own =
         rules.values().stream()
             .filter(RestrictionRule::isCustom)

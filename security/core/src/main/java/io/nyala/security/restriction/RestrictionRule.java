@@ -2,12 +2,15 @@ package io.nyala.security.restriction;
 
 import io.nyala.security.ranger.policy.PolicyMacros;
 import io.nyala.security.ranger.policy.PolicySet;
+import io.nyala.spi.catalog.Column;
 import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerDataMaskPolicyItem;
@@ -30,6 +33,10 @@ public record RestrictionRule(String type, String expression) {
 
   private static final String TYPE_PREFIX = "MASK_";
   private static final Pattern SELECT = Pattern.compile("(?i)(?<![a-z_])select(?!\\w)");
+
+  /** The types besides strings whose values the mask functions change in part. */
+  private static final Set<TypeKind> PARTLY_MASKABLE_KINDS =
+      Set.of(TypeKind.TINYINT, TypeKind.SMALLINT, TypeKind.INT, TypeKind.BIGINT, TypeKind.DATE);
 
   public static RestrictionRule custom(String expression) {
     return new RestrictionRule(RangerPolicy.MASK_TYPE_CUSTOM, expression);
@@ -97,6 +104,22 @@ public record RestrictionRule(String type, String expression) {
 
   public boolean isCustom() {
     return type.equals(RangerPolicy.MASK_TYPE_CUSTOM);
+  }
+
+  /**
+   * Returns a warning if this mask type hides every value of a column, unlike what its name says.
+   */
+  public Optional<String> warningFor(Column column) {
+    boolean isHash = type.equals("MASK_HASH");
+    boolean isSupported =
+        column.type().isCharacter()
+            || (!isHash && PARTLY_MASKABLE_KINDS.contains(column.type().kind()));
+    if (isSupported || isCustom() || equals(NONE) || type.equals(RangerPolicy.MASK_TYPE_NULL)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s returns NULL for every value of the column %s, which has type %s. To show other values, use an expression"
+            .formatted(type, column.name(), column.type().hiveName()));
   }
 
   boolean mayHaveSubquery() {

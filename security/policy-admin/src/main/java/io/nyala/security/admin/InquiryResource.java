@@ -195,6 +195,7 @@ public final class InquiryResource {
     PolicySet current = store.history().currentPolicies(evaluation.service());
     PolicySet draft = previewChanges(evaluation, scope, redaction);
     redaction.hideTextsOf(current);
+    redaction.hideTextsOf(draft);
     // createPolicyEvaluator() below modifies the policy sets. The coordinator that evaluates the
     // statements needs the unmodified sets, so they are copied first.
     List<PolicySet> policyCopies =

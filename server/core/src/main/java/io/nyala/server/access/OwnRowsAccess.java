@@ -206,7 +206,11 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
             .map(configured -> "(" + condition + ") AND (" + configured + "\n)")
             .orElse(condition);
     return new TablePolicy(
-        Optional.of(filter), policy.masks(), policy.policyVersion(), policy.editors());
+        Optional.of(filter),
+        policy.masks(),
+        policy.policyVersion(),
+        policy.editors(),
+        policy.delegatedParts());
   }
 
   /** Makes columns NULL in the rows that do not fulfil a condition. */
@@ -220,6 +224,7 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
       String value = masks.getOrDefault(column, "`" + column + "`");
       masks.put(column, "CASE WHEN " + condition + " THEN (" + value + "\n) END");
     }
-    return new TablePolicy(policy.rowFilter(), masks, policy.policyVersion(), editors);
+    return new TablePolicy(
+        policy.rowFilter(), masks, policy.policyVersion(), editors, policy.delegatedParts());
   }
 }

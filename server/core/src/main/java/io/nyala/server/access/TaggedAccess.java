@@ -14,6 +14,7 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -144,7 +145,10 @@ public record TaggedAccess(
         }
       }
     }
-    return new TablePolicy(policy.rowFilter(), masks, policy.policyVersion(), editors);
+    Set<String> delegatedParts = new HashSet<>(policy.delegatedParts());
+    delegatedParts.removeAll(tagMasks.keySet());
+    return new TablePolicy(
+        policy.rowFilter(), masks, policy.policyVersion(), editors, delegatedParts);
   }
 
   /**

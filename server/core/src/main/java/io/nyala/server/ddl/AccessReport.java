@@ -20,7 +20,6 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
@@ -29,7 +28,6 @@ final class AccessReport {
   static final ResultSchema SCHEMA =
       AccessStatements.resultSchema("access", "column", "result", "policy_id:bigint");
 
-  private final AdministeredPolicies inspection;
   private final TableObject table;
   private final List<String> columns;
   private final AccessContext subject;
@@ -41,16 +39,13 @@ final class AccessReport {
 
   AccessReport(
       AdministeredPolicies inspection, StatementContext caller, TableSnapshot table, String user) {
-    this.inspection = inspection;
+
     this.table = StatementContext.tableObject(table.name());
     this.columns = table.allColumns().stream().map(Column::name).toList();
     AccessContext context = new AccessContext(inspection.identityOf(user), "", "");
     this.subject = table.owner().equals(user) ? context.asTableOwner() : context;
     this.simulation = new TaggedAccess(inspection.simulate(records::add), caller.snapshot()::table);
-    this.isReadable =
-        inspection
-            .readableBy(caller.access().identity(), Optional.of(this.table))
-            .orElse(id -> false);
+    this.isReadable = inspection.expandableBy(caller.access().identity(), this.table);
   }
 
   void addTo(TextRows rows) {
@@ -109,7 +104,7 @@ final class AccessReport {
   }
 
   private void addText(TextRows rows, String access, String column, String text, long policyId) {
-    boolean isShown = isReadable.test(policyId) || inspection.hasOnlyStandardMasks(policyId);
+    boolean isShown = isReadable.test(policyId);
     rows.add(
         access, column, isShown ? text : AdministeredPolicies.HIDDEN_TEXT, Long.toString(policyId));
   }

@@ -136,6 +136,7 @@ record RestrictionStatements(
     new RestrictionEditor(store, context.access().identity(), target)
         .put(rules, create.replaces())
         .forEach(scope.listener()::warn);
+    column.flatMap(rule::warningFor).ifPresent(scope.listener()::warn);
   }
 
   private static Column columnOf(TableSnapshot table, Identifier written) {

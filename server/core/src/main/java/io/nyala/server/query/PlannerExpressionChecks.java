@@ -5,10 +5,10 @@ import io.nyala.planner.analyzer.table.PolicyDraft;
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.Macro;
-import io.nyala.server.access.AuthorOnlySubqueries;
 import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.security.TablePolicy.Editor;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,12 +36,12 @@ record PlannerExpressionChecks(Planner planner, PlannerContextFactory plannerCon
             session.constants(),
             session.settings(),
             session.catalog(),
-            new AuthorOnlySubqueries(session.accessControl()));
+            session.accessControl());
     // The user's own privileges come first, so that no later error reveals a table or column.
     planner.validatePolicy(draft, Optional.empty(), author);
-    planner.validatePolicy(draft, Optional.of(context.user()), author);
+    planner.validatePolicy(draft, Optional.of(new Editor(context.user(), true)), author);
     if (!hasEditorRights) {
-      planner.validatePolicy(draft, Optional.of(""), session);
+      planner.validatePolicy(draft, Optional.of(Editor.UNKNOWN), session);
     }
   }
 }

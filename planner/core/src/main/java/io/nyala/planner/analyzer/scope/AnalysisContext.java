@@ -14,6 +14,7 @@ import io.nyala.planner.parser.reader.StatementParser;
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.security.TablePolicy.Editor;
 import io.nyala.spi.session.CancellationToken;
 import java.util.List;
 import java.util.Optional;
@@ -68,10 +69,10 @@ public final class AnalysisContext {
   private final @Nullable TextReplacements textReplacements;
 
   /**
-   * The user who last edited the row filter or column mask that is being analysed. Empty if
-   * unknown, or if the text is not part of a policy.
+   * The user who last edited the row filter or column mask that is being analysed. Unknown if the
+   * text is not part of a policy.
    */
-  private final String policyEditorName;
+  private final Editor policyEditor;
 
   /**
    * Names the outermost view or security policy (row filter or mask) that contains the SQL text;
@@ -136,7 +137,7 @@ public final class AnalysisContext {
       SqlTextCounters textCounters,
       int viewDepth,
       @Nullable TextReplacements textReplacements,
-      String policyEditorName,
+      Editor policyEditor,
       String origin) {
     this.services = services;
     this.authorizationMode = mode;
@@ -146,7 +147,7 @@ public final class AnalysisContext {
     this.textCounters = textCounters;
     this.viewDepth = viewDepth;
     this.textReplacements = textReplacements;
-    this.policyEditorName = policyEditorName;
+    this.policyEditor = policyEditor;
     this.origin = origin;
   }
 
@@ -160,7 +161,7 @@ public final class AnalysisContext {
         new SqlTextCounters("t"),
         0,
         null,
-        "",
+        Editor.UNKNOWN,
         TextOrigin.STATEMENT_ORIGIN);
   }
 
@@ -187,7 +188,7 @@ public final class AnalysisContext {
         textCounters,
         viewDepth + 1,
         null,
-        policyEditorName,
+        policyEditor,
         origin.isEmpty() ? TextOrigin.ofView(view) : origin);
   }
 
@@ -199,10 +200,10 @@ public final class AnalysisContext {
    *     #nextTableReferenceKey}
    * @param policyPart the name of the masked column, or {@link
    *     io.nyala.spi.security.TablePolicy#ROW_FILTER_KEY} for the row filter
-   * @param textEditor the user who last edited the text; empty if unknown
+   * @param textEditor the user who last edited the text
    */
   public AnalysisContext forPolicy(
-      TableName table, String key, String policyPart, String textEditor) {
+      TableName table, String key, String policyPart, Editor textEditor) {
     return new AnalysisContext(
         services,
         AuthorizationMode.POLICY,
@@ -237,7 +238,7 @@ public final class AnalysisContext {
         textCounters,
         viewDepth,
         textReplacements,
-        policyEditorName,
+        policyEditor,
         origin);
   }
 
@@ -255,7 +256,7 @@ public final class AnalysisContext {
         textCounters,
         viewDepth,
         newReplacements,
-        policyEditorName,
+        policyEditor,
         origin);
   }
 
@@ -339,12 +340,9 @@ public final class AnalysisContext {
     return authorizationMode;
   }
 
-  /**
-   * Returns the user who last edited the row filter or mask being analysed; empty if there is none
-   * or the user is unknown.
-   */
-  public String lastEditorOfPolicy() {
-    return policyEditorName;
+  /** Returns the user who last edited the row filter or mask being analysed. */
+  public Editor lastEditorOfPolicy() {
+    return policyEditor;
   }
 
   /**

@@ -12,6 +12,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.security.TablePolicy;
+import io.nyala.spi.security.TablePolicy.Editor;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.util.List;
@@ -58,9 +59,9 @@ public record PolicyDraft(
   /**
    * Checks the SQL as readers will evaluate it.
    *
-   * @param editor the user whose rights the subqueries have; empty for none
+   * @param editor the user whose rights the subqueries have
    */
-  public void checkAsPolicy(AnalysisContext context, String editor) {
+  public void checkAsPolicy(AnalysisContext context, Editor editor) {
     String part = column.map(Column::name).orElse(TablePolicy.ROW_FILTER_KEY);
     checkAsStatement(context.forPolicy(table.name(), "draft", part, editor));
   }

@@ -67,7 +67,7 @@ final class PolicyExpressions {
               table,
               tableReferenceKey,
               TablePolicy.ROW_FILTER_KEY,
-              policy.editorName(TablePolicy.ROW_FILTER_KEY));
+              policy.editorOf(TablePolicy.ROW_FILTER_KEY));
       Scope scope = new Scope(rows, fields, null);
       ExpressionAnalyzer analyzer = new ExpressionAnalyzer(inner, scope);
       RexNode condition = analyzer.analyzeCondition(parse(policy.rowFilter().get()));
@@ -96,7 +96,7 @@ final class PolicyExpressions {
           try {
             AnalysisContext inner =
                 analysisContext.forPolicy(
-                    table, tableReferenceKey, column, policy.editorName(column));
+                    table, tableReferenceKey, column, policy.editorOf(column));
             Scope scope = new Scope(rows, fields, null);
             ExpressionAnalyzer analyzer = new ExpressionAnalyzer(inner, scope);
             // Masks are written for scalar values. A masked ARRAY, MAP or STRUCT becomes NULL.

@@ -112,7 +112,12 @@ public final class SecureScanBuilder {
     }
     Map<String, String> masks = new HashMap<>(policy.masks());
     masks.put("__offset", "NULL");
-    return new TablePolicy(policy.rowFilter(), masks, policy.policyVersion(), policy.editors());
+    return new TablePolicy(
+        policy.rowFilter(),
+        masks,
+        policy.policyVersion(),
+        policy.editors(),
+        policy.delegatedParts());
   }
 
   /**

@@ -212,12 +212,16 @@ public final class TableExpander {
    * user who last edited the policy must be allowed to read the whole table. Otherwise this method
    * throws. {@link PolicyExpressions} then logs the error and denies access to the table that the
    * policy protects.
+   *
+   * <p>The list does not apply to delegated administrators, who could read the listed tables
+   * through their own masks.
    */
   private void requirePolicyMayRead(TableSnapshot table) {
     PolicySubqueryRules subqueryRules =
         analysisContext.plannerContext().accessControl().policySubqueryRules();
-    String editor = analysisContext.lastEditorOfPolicy();
-    if (!subqueryRules.isReadableByPolicies(table.name())
+    String editor = analysisContext.lastEditorOfPolicy().name();
+    boolean isDelegated = analysisContext.lastEditorOfPolicy().isDelegated();
+    if ((isDelegated || !subqueryRules.isReadableByPolicies(table.name()))
         && subqueryRules
             .editorIdentity(editor)
             .filter(editorIdentity -> mayReadWholeTable(editorIdentity, table))
@@ -233,7 +237,7 @@ public final class TableExpander {
                       + ", may not read all rows and columns of that table. Grant "
                       + editor
                       + " SELECT on the table")
-              + ", or add the table to nyala.policy.lookup.tables");
+              + (isDelegated ? "" : ", or add the table to nyala.policy.lookup.tables"));
     }
   }
 

@@ -17,29 +17,55 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
 public final class DelegatedAuthors {
   private static final String OPTION = "nyala.author";
 
+  /**
+   * Names the editor of a policy without an author, after a change that must not replace that user.
+   */
+  private static final String EDITOR_OPTION = "nyala.editor";
+
   private DelegatedAuthors() {}
 
   public static Optional<String> authorOf(RangerPolicy policy) {
+    return optionOf(policy, OPTION);
+  }
+
+  /** Returns the user whose rights the subqueries of a policy have. */
+  public static Optional<String> editorOf(RangerPolicy policy) {
+    return authorOf(policy)
+        .or(() -> optionOf(policy, EDITOR_OPTION))
+        .or(() -> Optional.ofNullable(policy.getUpdatedBy()));
+  }
+
+  private static Optional<String> optionOf(RangerPolicy policy, String key) {
     return Optional.ofNullable(policy.getOptions())
-        .map(options -> options.get(OPTION))
+        .map(options -> options.get(key))
         .map(String::valueOf);
   }
 
   /** Sets or removes the author. Access policies have none. */
   public static void setAuthor(RangerPolicy policy, Optional<String> author) {
+    setOnly(policy, OPTION, author);
+  }
+
+  /**
+   * Gives a new version of a policy the author and the editor of the old version. Its subqueries
+   * then do not gain the rights of the user who saves it.
+   */
+  public static void keepAuthor(RangerPolicy old, RangerPolicy updated) {
+    setOnly(updated, authorOf(old).isPresent() ? OPTION : EDITOR_OPTION, editorOf(old));
+  }
+
+  private static void setOnly(RangerPolicy policy, String key, Optional<String> user) {
     Map<String, Object> options =
         new HashMap<>(Objects.requireNonNullElse(policy.getOptions(), Map.of()));
     options.remove(OPTION);
+    options.remove(EDITOR_OPTION);
     if (Objects.requireNonNullElse(policy.getPolicyType(), 0) != RangerPolicy.POLICY_TYPE_ACCESS) {
-      author.ifPresent(name -> options.put(OPTION, name));
+      user.ifPresent(name -> options.put(key, name));
     }
     policy.setOptions(options);
   }
 
-  /**
-   * Returns whether an update only takes users, groups or roles out of a row filter or mask. The
-   * policy then keeps its author, so that its subqueries do not gain the rights of the remover.
-   */
+  /** Returns whether an update only takes users, groups or roles out of a row filter or mask. */
   public static boolean onlyRemovesMembers(RangerPolicy old, RangerPolicy updated) {
     Set<List<Object>> before = membersWithRules(old);
     Set<List<Object>> after = membersWithRules(updated);

@@ -7,6 +7,8 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ranger.plugin.model.RangerPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,6 +138,21 @@ public final class PolicyMacros {
             .matcher(text)
             .results()
             .anyMatch(macro -> ANY_ATTRIBUTE_REFERENCE.matcher(macro.group(1)).find());
+  }
+
+  /**
+   * Returns whether the row filters or masks of a policy insert the groups, roles or attributes of
+   * their reader. Only administrators may see such SQL as it is expanded for another user.
+   */
+  public static boolean revealsUserProperties(RangerPolicy policy) {
+    return Stream.concat(
+            policy.getRowFilterPolicyItems().stream()
+                .flatMap(item -> Stream.ofNullable(item.getRowFilterInfo()))
+                .flatMap(filter -> Stream.ofNullable(filter.getFilterExpr())),
+            policy.getDataMaskPolicyItems().stream()
+                .flatMap(item -> Stream.ofNullable(item.getDataMaskInfo()))
+                .flatMap(mask -> Stream.ofNullable(mask.getValueExpr())))
+        .anyMatch(text -> usesAttributes(text) || GROUP_OR_ROLE_NAMES_MACRO.matcher(text).find());
   }
 
   /** Returns whether a text contains macros. */

@@ -156,10 +156,7 @@ public record PolicySet(
     Map<Long, String> editors = new HashMap<>();
     if (recordsEditors()) {
       for (RangerPolicy policy : allPolicies()) {
-        if (policy.getUpdatedBy() != null) {
-          editors.put(
-              policy.getId(), DelegatedAuthors.authorOf(policy).orElse(policy.getUpdatedBy()));
-        }
+        DelegatedAuthors.editorOf(policy).ifPresent(name -> editors.put(policy.getId(), name));
       }
     }
     return editors;

@@ -7,8 +7,6 @@ import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.security.ranger.policy.PolicyJson;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -159,33 +157,12 @@ public final class AuthorizedPolicies {
     RangerPolicy old = requirePermission(request, current, CallerScope::mayReplace);
     boolean keepsAuthor =
         authorization.isAdministrator(request) && "true".equals(request.getParameter("keepAuthor"));
-    if (keepsAuthor) {
-      // Without an author, subqueries run with the rights of the last editor.
-      DelegatedAuthors.setAuthor(
-          policy,
-          DelegatedAuthors.authorOf(old)
-              .or(
-                  () ->
-                      Optional.ofNullable(old.getUpdatedBy())
-                          .filter(
-                              editor ->
-                                  !authorization.isAdministrator(editor) && hasSubquery(old))));
-    } else if (DelegatedAuthors.onlyRemovesMembers(old, policy)) {
-      DelegatedAuthors.setAuthor(policy, DelegatedAuthors.authorOf(old));
+    if (keepsAuthor || DelegatedAuthors.onlyRemovesMembers(old, policy)) {
+      DelegatedAuthors.keepAuthor(old, policy);
     } else {
       unauditedScopeOf(request).setAuthorOf(policy);
     }
     return store.policies().update(policy, old.getId(), user);
-  }
-
-  private static boolean hasSubquery(RangerPolicy policy) {
-    return Stream.concat(
-            policy.getRowFilterPolicyItems().stream()
-                .map(item -> item.getRowFilterInfo().getFilterExpr()),
-            policy.getDataMaskPolicyItems().stream()
-                .map(item -> item.getDataMaskInfo().getValueExpr()))
-        .anyMatch(
-            expression -> String.valueOf(expression).toLowerCase(Locale.ROOT).contains("select"));
   }
 
   /** Returns null for a missing policy, because the caller's permission is not checked yet. */

@@ -266,7 +266,7 @@ final class DelegatedAdministration {
                 policy ->
                     DelegatedAuthors.authorOf(policy).isPresent()
                         ? !isControlledBy(policy, user, groups)
-                        : !user.equals(policy.getUpdatedBy()));
+                        : !DelegatedAuthors.editorOf(policy).equals(Optional.of(user)));
   }
 
   private boolean doTagPoliciesRestrictUser(

@@ -10,6 +10,7 @@ import io.nyala.security.ranger.PolicySimulation.Answer;
 import io.nyala.security.ranger.PolicySimulation.GranteeAccess;
 import io.nyala.security.ranger.StatementEvaluationRequest.Decision;
 import io.nyala.security.ranger.policy.PolicyJson;
+import io.nyala.security.ranger.policy.PolicyMacros;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.TagMatch;
 import java.util.ArrayList;
@@ -125,14 +126,20 @@ public final class InquiryRedaction {
             draft.getService(), draft.getZoneName(), Objects.toString(draft.getName(), ""));
   }
 
-  /** Makes later answers hide the texts of these policies, unless the caller may read them. */
+  /**
+   * Makes later answers hide the texts of these policies, unless the caller may read them and their
+   * macros reveal nothing about the tested user.
+   */
   public void hideTextsOf(PolicySet policies) {
     policies.allPolicies().stream()
         .filter(
             policy ->
                 !policy.getRowFilterPolicyItems().isEmpty()
                     || ZonePermissions.hasMaskExpression(policy))
-        .filter(policy -> !scope.mayRead(policy))
+        .filter(
+            policy ->
+                !scope.mayRead(policy)
+                    || (!scope.isAdministrator() && PolicyMacros.revealsUserProperties(policy)))
         .forEach(hiddenPolicies::add);
   }
 
