@@ -244,7 +244,13 @@ final class TenantLifeCycleTest {
         "alter database a set owner user w",
         "grant select on table a.t to user x",
         "create external table a.e (x int) location '" + path + "2'",
+        "alter database a set location '" + path + "'",
+        "create function a.f as 'F'",
         "create database other");
+    assertDenied(
+        "a_boss",
+        "alter database a set location '" + path + "2'",
+        "alter table a.t rename to default.t");
     assertDenied(
         "r", "insert into a.t values (1, 1)", "create table a.u (x int)", "drop table a.t");
     assertDenied("stranger", "select * from a.t", "use a");
@@ -365,6 +371,75 @@ final class TenantLifeCycleTest {
     run("admin", "create database d");
     assertDenied("veteran", "use d");
     assertThat(policiesAndRoles()).doesNotContain("filter on d");
+  }
+
+  @Test
+  void aPathThatCoordinatorsCouldNotReadBackIsNotStored() {
+    String longest = (directory + "/abcdefghi".repeat(100)).substring(0, 999) + "x";
+    int writes = ZOOKEEPER.writeCount();
+
+    for (String path : List.of(longest, directory + "/\\ud800")) {
+      assertThatThrownBy(() -> apply(file("k", "'paths': ['" + path + "']")))
+          .hasMessageStartingWith("The tenant's declaration is not valid: paths[0]");
+    }
+
+    assertThat(ZOOKEEPER.writeCount()).isEqualTo(writes);
+  }
+
+  @Test
+  void entriesWithSimilarNamesGetPoliciesOfTheirOwn() {
+    String deep = (directory + "/abcdefghi".repeat(100)).substring(0, 990);
+    String text =
+        file(
+            "l",
+            "'servers': ['kafka://l:1/x', 'kafka://l:1/X'], 'paths': ['%1$s1', '%1$s2']"
+                .formatted(deep));
+
+    apply(text);
+
+    assertThat(apply(text).changes()).isEmpty();
+    assertThat(mayRead("l_boss", "kafka://l:1/X")).isTrue();
+  }
+
+  @Test
+  void theOwnGrantsOfAnAdministratorWhoBecomesAReaderAreNamed() {
+    apply(file("m", ""));
+    run("m_boss", "grant all on database m to user m_boss with grant option");
+
+    assertThat(apply(file("m", "").replace("administrators", "readers")).warnings())
+        .anyMatch(line -> line.contains("still gives user m_boss access"));
+  }
+
+  @Test
+  void aPolicyForSeveralDatabasesGivesNoRightOnOneThatLeaves() {
+    apply(file("n", "").replace("[\"n\"]", "['n', 'n2']"));
+    String policy =
+        """
+        {"name": "for %1$s", "resources": {"database": {"values": [%2$s]},
+           "table": {"values": ["%3$s"]}, "column": {"values": ["*"]}}, %4$s
+         "policyItems": [{"users": ["%1$s"], "accesses": [{"type": "select"}]}]}
+        """;
+    String secondResource =
+        """
+        "additionalResources": [{"database": {"values": ["n2"]}, "table": {"values": ["u"]},
+           "column": {"values": ["*"]}}],
+        """;
+    for (String text :
+        List.of(
+            policy.formatted("everywhere", "\"n\", \"n2\"", "*", ""),
+            policy.formatted("in_t", "\"n\", \"n2\"", "t", ""),
+            policy.formatted("twice", "\"n2\"", "t", secondResource))) {
+      api(text.contains("twice") ? "admin" : "n_boss")
+          .createPolicy(PolicyJson.read(text, RangerPolicy.class));
+    }
+
+    assertThat(apply(file("n", "")).warnings())
+        .anyMatch(line -> line.contains("(for everywhere) cannot be split"));
+
+    for (String user : List.of("everywhere", "in_t", "twice")) {
+      assertDenied(user, "use n2");
+    }
+    run("in_t", "use n");
   }
 
   /** Stops a change before one of its steps, each of which first reads the lock. */

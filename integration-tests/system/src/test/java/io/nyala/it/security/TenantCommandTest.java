@@ -53,7 +53,17 @@ final class TenantCommandTest {
         assertThat(alice.rows("select name from sys.pools")).containsExactly("crew");
         try (TestClient etl = TestClient.of("etl")) { // allowed everything, but by patterns
           assertThat(etl.rows("select name from sys.pools")).isEmpty();
+
+          Files.writeString(
+              file,
+              text.replace(
+                  "[\"alice\"]}", "[\"etl\"]}, \"readers\": {\"groups\": [\"analysts\"]}"));
+          assertThat(run(0, "apply", file.toString())).contains("add group analysts");
+          assertThat(etl.rows("select name from sys.tenants")).containsExactly("crew");
         }
+        assertThat(alice.number("select x from crew.t")).isEqualTo(1);
+        assertThat(alice.failure("drop table crew.t").getMessage()).contains("Permission denied");
+        assertThat(alice.number("select count(*) from travel.flights")).isEqualTo(2_400);
       } finally {
         assertThat(run(0, "remove", "crew", "--drop-data")).contains("drop database crew");
       }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nyala.security.identity.SafeNames;
+import io.nyala.semantics.json.JsonWriter;
 import io.nyala.server.provisioning.TenantDeclaration.Members;
 import io.nyala.server.workload.pool.LimitUnit;
 import io.nyala.server.workload.pool.PoolDocumentReader;
@@ -18,6 +19,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.tenant.TenantRole;
 import io.nyala.spi.tenant.TenantServer;
 import io.nyala.spi.workload.ExecutorLabels;
+import java.io.IOException;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -89,6 +91,20 @@ final class DeclarationReader {
     }
   }
 
+  /**
+   * Returns a declaration as coordinators will read it from ZooKeeper. Storing one that they refuse
+   * would stop all changes of tenants, and the start of every coordinator.
+   *
+   * @throws NyalaException INVALID_CONFIGURATION, with a message that names the wrong field
+   */
+  static TenantDeclaration asStored(TenantDeclaration declaration) {
+    try {
+      return read(MAPPER.readTree(JsonWriter.write(declaration.toJson()).getBytes(UTF_8)));
+    } catch (IOException e) {
+      throw invalid("it cannot be stored as JSON");
+    }
+  }
+
   static TenantDeclaration read(JsonNode root) {
     requireObject(root, "the declaration", FIELDS);
     String name = text(root.path("name"));
@@ -119,7 +135,7 @@ final class DeclarationReader {
                 root.path("paths"),
                 "paths",
                 MAX_OBJECTS,
-                "a directory such as \"/data/sales\", without the characters * ? { } $ , \\",
+                "a directory such as \"/data/sales\", whose URI has at most 1000 characters and none of * ? { } $ , \\",
                 matching(PATH.asMatchPredicate())));
     try {
       var unused = PoolDocumentReader.readTenantPool(name, declaration.poolJson());

@@ -25,12 +25,14 @@ import org.apache.ranger.plugin.model.RangerRole.RoleMember;
  * deleted, they get the role's members instead.
  *
  * @param databases the databases that the tenant gives up
+ * @param ownDatabases these databases, and those that the tenant keeps
  * @param urls the URLs that the tenant gives up
  * @param earlierGrants the digests of the grants from before the tenant, which stay
  */
 record PolicyCleanup(
     TenantRoles roles,
     List<String> databases,
+    List<String> ownDatabases,
     List<String> urls,
     Set<Long> earlierGrants,
     ChangePlan plan) {
@@ -132,23 +134,36 @@ record PolicyCleanup(
       policy.setPolicyItems(earlier);
     } else if (earlier.size() < policy.getPolicyItems().size()
         && PolicyInspection.namesAny(policy, databases)
-        && !PolicyInspection.hasRestrictions(policy)
-        && policy.getAdditionalResources().isEmpty()) {
-      // The policy also names other databases, where its grants must stay.
-      RangerPolicy narrowed = PolicyInspection.copy(policy);
-      requireNonNull(narrowed.getResources().get(PolicyInspection.DATABASE))
-          .setValues(
-              PolicyInspection.values(policy, PolicyInspection.DATABASE).stream()
-                  .filter(name -> !databases.contains(name.toLowerCase(Locale.ROOT)))
-                  .toList());
-      String signature = PolicyInspection.signature(narrowed);
-      if (all.stream()
-          .filter(this::isOfService)
-          .map(PolicyInspection::signature)
-          .noneMatch(signature::equals)) {
-        policy.setResources(narrowed.getResources());
-      }
+        && !tryNarrow(policy, all)
+        && PolicyInspection.isConfinedTo(policy, ownDatabases)) {
+      policy.setPolicyItems(earlier);
+      plan.warn(
+          PolicyInspection.label(policy)
+              + " cannot be split, and also loses its grants on the tenant's other databases; grant them again");
     }
+  }
+
+  /** Takes the databases out of a policy, so that its grants on other databases can stay. */
+  private boolean tryNarrow(RangerPolicy policy, List<RangerPolicy> all) {
+    if (PolicyInspection.hasRestrictions(policy) || !policy.getAdditionalResources().isEmpty()) {
+      return false;
+    }
+    RangerPolicy narrowed = PolicyInspection.copy(policy);
+    requireNonNull(narrowed.getResources().get(PolicyInspection.DATABASE))
+        .setValues(
+            PolicyInspection.values(policy, PolicyInspection.DATABASE).stream()
+                .filter(name -> !databases.contains(name.toLowerCase(Locale.ROOT)))
+                .toList());
+    String signature = PolicyInspection.signature(narrowed);
+    boolean isFree =
+        all.stream()
+            .filter(this::isOfService)
+            .map(PolicyInspection::signature)
+            .noneMatch(signature::equals);
+    if (isFree) {
+      policy.setResources(narrowed.getResources());
+    }
+    return isFree;
   }
 
   /** Adds the members of the tenant's roles to the items that restrict them by a role. */

@@ -46,10 +46,15 @@ final class PolicyInspection {
 
   /** Returns whether a policy applies to nothing outside the databases. */
   static boolean isConfinedTo(RangerPolicy policy, Collection<String> databases) {
-    List<String> names = values(policy, DATABASE);
-    return !names.isEmpty()
-        && policy.getAdditionalResources().isEmpty()
-        && names.stream().allMatch(name -> databases.contains(name.toLowerCase(Locale.ROOT)));
+    return PolicyJson.allResourcesOf(policy).stream()
+            .map(levels -> levels.get(DATABASE))
+            .allMatch(
+                resource ->
+                    resource != null
+                        && !Boolean.TRUE.equals(resource.getIsExcludes())
+                        && resource.getValues().stream()
+                            .allMatch(name -> databases.contains(name.toLowerCase(Locale.ROOT))))
+        && namesAny(policy, databases);
   }
 
   /** Returns whether a policy is enabled and can apply to something in a database. */

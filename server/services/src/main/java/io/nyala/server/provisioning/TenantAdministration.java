@@ -121,7 +121,7 @@ public final class TenantAdministration {
                 throw DeclarationReader.invalid(
                     "name is \"" + read.name() + "\", but the URL names another tenant");
               }
-              return planner.databases().withNormalizedPaths(read);
+              return DeclarationReader.asStored(planner.databases().withNormalizedPaths(read));
             });
     Change change =
         new Change(

@@ -10,7 +10,9 @@ import io.nyala.spi.tenant.TenantRole;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,18 +33,35 @@ import org.jspecify.annotations.Nullable;
  * which GRANT may have created. The items of other grantees in that policy stay as they are.
  *
  * @param policies the policies of the service
+ * @param takenNames the names of these policies and of the planned ones, in lower case
  */
 record TenantGrants(
     TenantRoles roles,
     List<RangerPolicy> policies,
     List<RangerSecurityZone> zones,
-    ChangePlan plan) {
+    ChangePlan plan,
+    Set<String> takenNames) {
 
   /**
    * Matches every table. A policy with the table {@code *} would also apply to the database itself,
    * and would let writers alter and drop the database.
    */
   private static final String TABLES_ONLY = "?*";
+
+  TenantGrants(
+      TenantRoles roles,
+      List<RangerPolicy> policies,
+      List<RangerSecurityZone> zones,
+      ChangePlan plan) {
+    this(
+        roles,
+        policies,
+        zones,
+        plan,
+        policies.stream()
+            .map(policy -> policy.getName().toLowerCase(Locale.ROOT))
+            .collect(Collectors.toCollection(HashSet::new)));
+  }
 
   void planDatabase(String database) {
     String zone = zoneOf(database, "table");
@@ -150,7 +169,7 @@ record TenantGrants(
     String grant = "grant on " + subject + ": " + String.join("; ", rights);
     Optional<RangerPolicy> existing = findPolicyFor(wanted);
     if (existing.isEmpty()) {
-      wanted.setName(unusedName("tenant " + roles.tenant() + ": " + subject));
+      wanted.setName(reserveName("tenant " + roles.tenant() + ": " + subject));
       wanted.setDescription("created by nyala tenant apply");
       plan.add(grant, () -> roles.client().createPolicy(wanted));
     } else if (!isEnabled(existing.get()) || !rightsOfRoles(existing.get()).equals(rights)) {
@@ -210,11 +229,10 @@ record TenantGrants(
     return rights;
   }
 
-  private String unusedName(String preferred) {
-    String base = preferred.substring(0, Math.min(preferred.length(), 240));
-    Set<String> taken = policies.stream().map(RangerPolicy::getName).collect(Collectors.toSet());
+  private String reserveName(String preferred) {
+    String base = preferred.substring(0, Math.min(preferred.length(), 240)).trim();
     String name = base;
-    for (int i = 2; taken.contains(name); i++) {
+    for (int i = 2; !takenNames.add(name.toLowerCase(Locale.ROOT)); i++) {
       name = base + " (" + i + ")";
     }
     return name;

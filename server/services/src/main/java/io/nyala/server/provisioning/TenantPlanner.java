@@ -12,6 +12,7 @@ import io.nyala.server.schedule.TenantSchedules.ScheduleOfTenant;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.tenant.TenantRole;
 import io.nyala.spi.tenant.TenantServer;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -87,6 +88,7 @@ public record TenantPlanner(
     new PolicyCleanup(
             roles,
             released,
+            claim.databases(),
             without(claim.urls(), target.urls()),
             store.earlierGrants(released),
             plan)
@@ -226,6 +228,13 @@ public record TenantPlanner(
     Set<String> former = new HashSet<>();
     without(oldUsers, users).forEach(user -> former.add("user " + user));
     without(oldGroups, groups).forEach(group -> former.add("group " + group));
+    if (old.isPresent()) {
+      // Administrators can have granted rights to themselves.
+      Members before = old.get().membersOf(TenantRole.ADMINISTRATORS);
+      Members after = declaration.membersOf(TenantRole.ADMINISTRATORS);
+      without(before.users(), after.users()).forEach(user -> former.add("user " + user));
+      without(before.groups(), after.groups()).forEach(group -> former.add("group " + group));
+    }
     if (!former.isEmpty()) {
       former.add("user {OWNER}");
       declaration.databases().forEach(database -> grants.warnOfAccess(database, former::contains));
@@ -258,11 +267,13 @@ public record TenantPlanner(
         new PolicyCleanup(
             roles,
             dropsData ? declared : tenant.databases(),
+            tenant.databases(),
             List.of(),
             dropsData ? Set.of() : store.earlierGrants(tenant.databases()),
             plan);
     if (dropsData && !former.isEmpty()) {
-      new PolicyCleanup(roles, former, List.of(), store.earlierGrants(former), plan)
+      new PolicyCleanup(
+              roles, former, tenant.databases(), List.of(), store.earlierGrants(former), plan)
           .planRelease(ofService);
     }
     cleanup.planRemoval(policies, dropsData);
