@@ -235,9 +235,20 @@ public final class CostMeter {
    */
   public static void giveWay() {
     Scope scope = CURRENT_SCOPE.get();
-    if (scope != null) {
+    if (scope != null && !scope.isScheduled) {
       scope.borrowedFrom = scope.meter().lender;
       scope.borrowedFrom.borrow();
+    }
+  }
+
+  /**
+   * Turns {@link #giveWay} off for the calling thread's current work, because that work has time
+   * slices of its own. It would otherwise occupy two workers, and be charged for both.
+   */
+  public static void markScheduled() {
+    Scope scope = CURRENT_SCOPE.get();
+    if (scope != null) {
+      scope.isScheduled = true;
     }
   }
 
@@ -352,10 +363,12 @@ public final class CostMeter {
     private Cost startBytes;
     private Cost unchargedCalls = Cost.ZERO;
     private ProcessorLender borrowedFrom = ProcessorLender.NONE;
+    private boolean isScheduled;
 
     Scope(IoCounters counters, @Nullable Scope outer) {
       this.counters = counters;
       this.outer = outer;
+      this.isScheduled = outer != null && outer.isScheduled;
       this.startCpuNanos = outer == null ? cpuNanosBeforeHandover() : outer.startCpuNanos;
       this.startBytes = counters.ofCurrentThread();
     }

@@ -16,28 +16,31 @@ import java.util.concurrent.Executors;
  * order in which they were submitted. Thread-safe.
  */
 public final class IoPools implements AutoCloseable {
-  private final int maxThreadsPerHost;
   private final ExecutorService threads;
-  private final ExecutorService writerThreads;
-  private final Object lock = new Object();
-  private final Map<String, HostQueue> hosts = new HashMap<>();
+  private final ExecutorService writerThreads =
+      Executors.newCachedThreadPool(
+          CostMeter.chargingHandovers(DaemonThreads.numberedFactory("storage-io-w", 1)));
+  private final LimitedQueues hosts;
+  private final LimitedQueues writersByPool;
 
   public IoPools(int threads, int maxThreadsPerHost) {
-    this.maxThreadsPerHost = maxThreadsPerHost;
     this.threads =
         Executors.newFixedThreadPool(
             threads, CostMeter.chargingHandovers(DaemonThreads.numberedFactory("storage-io-", 1)));
-    this.writerThreads =
-        Executors.newFixedThreadPool(
-            threads, CostMeter.chargingHandovers(DaemonThreads.numberedFactory("storage-io-w", 1)));
+    this.hosts = new LimitedQueues(this.threads, maxThreadsPerHost);
+    this.writersByPool = new LimitedQueues(writerThreads, threads);
   }
 
   /**
-   * Returns the executor for the writers of files. It has threads of its own, because writers wait
-   * for their pool's turn, and reads must not queue behind them.
+   * Returns the executor for the writers of files. Each resource pool gets threads of its own,
+   * because writers wait for their pool's turn. Reads and the writers of other pools must not queue
+   * behind them.
    */
   public Executor executorForWriters() {
-    return CostMeter.propagatingWithBudgetTo(writerThreads);
+    return task -> {
+      String pool = CostMeter.current().poolName();
+      CostMeter.propagatingWithBudgetTo(each -> writersByPool.submit(pool, each)).execute(task);
+    };
   }
 
   /**
@@ -49,38 +52,8 @@ public final class IoPools implements AutoCloseable {
    * delayed task does not occupy a thread.
    */
   public Executor executorForHost(String host) {
-    return CostMeter.propagatingWithBudgetTo(host.isEmpty() ? threads : task -> submit(host, task));
-  }
-
-  private void submit(String host, Runnable task) {
-    synchronized (lock) {
-      HostQueue queue = hosts.computeIfAbsent(host, name -> new HostQueue());
-      if (queue.runningTaskCount >= maxThreadsPerHost) {
-        queue.waitingTasks.add(task);
-        return;
-      }
-      queue.runningTaskCount++;
-    }
-    threads.execute(() -> run(host, task));
-  }
-
-  private void run(String host, Runnable task) {
-    try {
-      task.run();
-    } finally {
-      Runnable next;
-      synchronized (lock) {
-        HostQueue queue = hosts.get(host);
-        next = queue == null ? null : queue.waitingTasks.poll();
-        if (next == null && queue != null && --queue.runningTaskCount == 0) {
-          hosts.remove(host);
-        }
-      }
-      if (next != null && !threads.isShutdown()) {
-        Runnable nextTask = next;
-        threads.execute(() -> run(host, nextTask));
-      }
-    }
+    return CostMeter.propagatingWithBudgetTo(
+        host.isEmpty() ? threads : task -> hosts.submit(host, task));
   }
 
   /** Accepts no more tasks and interrupts the running ones. */
@@ -90,8 +63,51 @@ public final class IoPools implements AutoCloseable {
     writerThreads.shutdownNow();
   }
 
-  /** The waiting and running tasks of one host. */
-  private static final class HostQueue {
+  /** Runs a limited number of tasks for each key. */
+  private static final class LimitedQueues {
+    private final ExecutorService threads;
+    private final int maxThreadsPerKey;
+    private final Map<String, TaskQueue> queues = new HashMap<>();
+
+    LimitedQueues(ExecutorService threads, int maxThreadsPerKey) {
+      this.threads = threads;
+      this.maxThreadsPerKey = maxThreadsPerKey;
+    }
+
+    void submit(String key, Runnable task) {
+      synchronized (this) {
+        TaskQueue queue = queues.computeIfAbsent(key, name -> new TaskQueue());
+        if (queue.runningTaskCount >= maxThreadsPerKey) {
+          queue.waitingTasks.add(task);
+          return;
+        }
+        queue.runningTaskCount++;
+      }
+      threads.execute(() -> run(key, task));
+    }
+
+    private void run(String key, Runnable task) {
+      try {
+        task.run();
+      } finally {
+        Runnable next;
+        synchronized (this) {
+          TaskQueue queue = queues.get(key);
+          next = queue == null ? null : queue.waitingTasks.poll();
+          if (next == null && queue != null && --queue.runningTaskCount == 0) {
+            queues.remove(key);
+          }
+        }
+        if (next != null && !threads.isShutdown()) {
+          Runnable nextTask = next;
+          threads.execute(() -> run(key, nextTask));
+        }
+      }
+    }
+  }
+
+  /** The waiting and running tasks of one key. */
+  private static final class TaskQueue {
     private final Queue<Runnable> waitingTasks = new ArrayDeque<>();
     private int runningTaskCount;
   }

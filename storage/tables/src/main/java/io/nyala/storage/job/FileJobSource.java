@@ -105,7 +105,12 @@ final class FileJobSource implements BatchSource {
   private void runJob(CostMeter meter) {
     try {
       stepStartNanos = System.nanoTime();
-      report.complete(meter.call(() -> work.run(cancellation, this::pauseIfStepIsOver)));
+      report.complete(
+          meter.call(
+              () -> {
+                CostMeter.markScheduled();
+                return work.run(cancellation, this::pauseIfStepIsOver);
+              }));
     } catch (RuntimeException | Error e) {
       report.completeExceptionally(e);
     } finally {

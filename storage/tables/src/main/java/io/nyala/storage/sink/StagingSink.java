@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.hadoop.fs.Path;
@@ -84,13 +85,13 @@ final class StagingSink implements BatchSink {
   private final AtomicLong cpuNanos = new AtomicLong();
   private final AtomicLong writtenBytes = new AtomicLong();
   private final AtomicLong fileCount = new AtomicLong();
+  private final AtomicBoolean aborted = new AtomicBoolean();
+  private volatile boolean ended;
   private volatile boolean isSortedByPartition;
 
   // The following fields are guarded by lock. I/O threads hold the lock while they write.
   private final Map<Long, OpenFile> openFiles = new LinkedHashMap<>(16, 0.75f, true);
   private boolean hasCreatedFiles;
-  private boolean ended;
-  private boolean aborted;
 
   StagingSink(
       WriteSpec writeSpec,
@@ -211,13 +212,11 @@ final class StagingSink implements BatchSink {
 
   @Override
   public void abort() {
-    synchronized (lock) {
-      if (aborted) {
-        return;
-      }
-      aborted = true;
-      ended = true;
+    // Takes no lock: a worker calls this method, and the lock's holder may be waiting for a worker.
+    if (aborted.getAndSet(true)) {
+      return;
     }
+    ended = true;
     backgroundFileCloser.abandonQueuedFiles();
     executor.execute(
         () -> {

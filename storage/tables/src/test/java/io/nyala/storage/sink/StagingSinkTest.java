@@ -41,11 +41,14 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
@@ -499,6 +502,31 @@ class StagingSinkTest {
     }
     assertThatThrownBy(() -> sink.append(Rows.batch(types(ALL), ROWS)).join())
         .hasMessageContaining("finished");
+  }
+
+  @Test
+  void abortDoesNotWaitForARunningAppend() {
+    CompletableFuture<Void> appending = new CompletableFuture<>();
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    FaultPoints faults =
+        name -> {
+          appending.complete(null);
+          release.join();
+          throw new IllegalStateException("injected");
+        };
+    WriteSpec write = spec(StorageFormats.orc(Map.of()), ALL, List.of(), Optional.empty());
+    Executor threads = task -> new Thread(task).start();
+    BatchSink sink =
+        new HdfsBatchSinkFactory(hadoop(), config(), threads)
+            .open(write, "7", context(16, new TestMemory(1 << 30), faults));
+    try {
+      var unused = sink.append(Rows.batch(types(ALL), ROWS));
+      appending.join();
+      assertThat(CompletableFuture.runAsync(sink::abort, threads))
+          .succeedsWithin(Duration.ofSeconds(20));
+    } finally {
+      release.complete(null);
+    }
   }
 
   @Test
