@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -264,6 +265,67 @@ final class StorageLimitTest {
         "drop table acid");
     refused(
         "insert overwrite table parts select 'a', 2", "insert overwrite table plain select 'a'");
+  }
+
+  @Test
+  void copiesOverTheLimitEndUntilSnapshotsExpire() {
+    sql(
+        "create table ice stored by iceberg tblproperties ('write.delete.mode' = 'copy-on-write') as"
+            + " select a.i * 100 + b.i i, unhex(md5(a.s || b.s)) s from default.src a, default.src b where b.i < 90");
+    limit(1);
+    sql("delete from ice where i = 0", "delete from ice where i = 1");
+    refused("delete from ice where i = 2");
+    sql(
+        "alter table ice execute expire_snapshots('2100-01-01 00:00:00')",
+        "delete from ice where i = 2");
+  }
+
+  @Test
+  void partitionsCountAfterTheirTableHasMoved() throws IOException {
+    sql(
+        "create external table t (s string) partitioned by (p int) location '"
+            + location("t")
+            + "'",
+        "insert into t select s, 1 from default.src");
+    assertThat(measured().bytes()).isEqualTo(33_000);
+    sql("alter table t set location 'file:" + database() + "/t'");
+    assertThat(admin.ask("describe database extended " + name).text()).contains("used.bytes=33000");
+  }
+
+  @Test
+  void tablesWithoutPartitionsNeedNoRecord() throws IOException {
+    writeFile(path("t"), 10);
+    sql("create external table t (s string) location '" + location("t") + "'");
+    assertThat(connection.list("tenants/" + name + "/extra")).isEmpty();
+    assertThat(measured().bytes()).isEqualTo(10);
+  }
+
+  @Test
+  void stoppedIcebergWriteLeavesNoTrace() throws Exception {
+    sql(
+        "create table ice (s string) stored by iceberg tblproperties ('write.parquet.row-group-size-bytes' = '1000000', 'write.parquet.compression-codec' = 'uncompressed')");
+    long before = measured().bytes();
+    limit(100_000);
+    // Would write 1 GB.
+    refused(
+        "insert into ice select a.s || b.s || c.s from default.src a, default.src b, default.src c where c.i < 10");
+
+    // Stands for a file that an executor has not yet deleted.
+    writeFile(database().resolve("late"), 200_000);
+    sql("describe database extended " + name);
+    Files.delete(database().resolve("late/data"));
+    for (int i = 0; i < 3_000 && measuredAtOnce() > before; i++) {
+      TimeUnit.MILLISECONDS.sleep(10);
+    }
+    assertThat(measured().bytes()).isEqualTo(before);
+    assertThat(storage.history(name, Instant.EPOCH)).extracting(Sample::bytes).containsOnly(before);
+    sql("insert into ice values ('a')");
+  }
+
+  /** Measures without letting time pass. */
+  private long measuredAtOnce() {
+    storage.measureDueTenants();
+    return counted().bytes();
   }
 
   @Test

@@ -107,6 +107,11 @@ public final class OpenTarget {
     return write.replacedFiles(index, hdfsUser);
   }
 
+  /** See {@link TableWrite#excessOfOldSnapshots}. */
+  public long excessOfOldSnapshots() {
+    return write.excessOfOldSnapshots(index);
+  }
+
   public FileTotals metadataFiles() {
     return write.metadataFiles(index);
   }

@@ -26,6 +26,8 @@ final class StatementMeter implements StorageLimits.Meter {
    */
   private static final FileTotals MARGIN = new FileTotals(16 << 20, 100);
 
+  private static final long TOLERATED_EXCESS_BYTES = 1 << 20;
+
   private final StatementContext context;
   private final Function<TableSnapshot, Optional<Tenant>> payers;
   private final Function<Tenant, TenantAccount> accounts;
@@ -57,7 +59,7 @@ final class StatementMeter implements StorageLimits.Meter {
   @Override
   public void checkProgress(OpenTarget open, FileTotals written) {
     for (Charge charge : charges.values()) {
-      if (charge.targets.contains(open) && !removesData(open.target())) {
+      if (charge.targets.contains(open) && !freesSpace(open, written)) {
         charge.checkProgress(open, written);
       }
     }
@@ -90,17 +92,26 @@ final class StatementMeter implements StorageLimits.Meter {
           charge.targets.stream()
               .map(OpenTarget::written)
               .reduce(charge.unstagedSoFar, FileTotals::plus);
-      if (!charge.isSettled && charge.account.isLarge(undone)) {
-        // A measurement may have counted the deleted files, or missed those that LOAD DATA had
-        // taken.
+      if (charge.isSettled || !charge.account.isLarge(undone)) {
+        continue;
+      }
+      // A measurement may have counted the deleted files, or missed those that LOAD DATA took.
+      if (charge.unstagedSoFar.equals(FileTotals.ZERO)) {
         charge.account.noteRemoval();
+      } else {
+        charge.account.noteCleanup();
       }
     }
   }
 
-  /** DELETE and compaction write files, but are the first step of freeing space. */
-  private static boolean removesData(WriteTarget target) {
-    return target.mode() == Mode.DELETE || target.mode() == Mode.REWRITE;
+  /**
+   * DELETE and compaction write files, but are the first step of freeing space. Once old snapshots
+   * are larger than the table, their expiry comes first; else each such statement could add a copy.
+   */
+  private static boolean freesSpace(OpenTarget open, FileTotals written) {
+    Mode mode = open.target().mode();
+    return (mode == Mode.DELETE || mode == Mode.REWRITE)
+        && (written.files() == 0 || open.excessOfOldSnapshots() <= TOLERATED_EXCESS_BYTES);
   }
 
   /** Returns whether new files lie in a staging directory, which measurements leave out. */
@@ -189,7 +200,7 @@ final class StatementMeter implements StorageLimits.Meter {
       for (OpenTarget open : targets) {
         FileTotals replaced = replacedBy(open);
         FileTotals growth = open.written().plus(open.metadataFiles());
-        boolean isExempt = removesData(open.target());
+        boolean isExempt = freesSpace(open, open.written());
         if (keepsReplacedFiles(open)) {
           isExempt |= open.target().overwrites() && shrinks(open.written(), replaced);
         } else {

@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
 final class TenantAccount {
   private static final Logger LOG = LoggerFactory.getLogger(TenantAccount.class);
 
+  private static final long CLEANUP_MILLIS = 30_000;
+
   private final Tenant tenant;
   private final UsageStore store;
   private final UsageMeasurer measurer;
@@ -144,6 +146,16 @@ final class TenantAccount {
         });
   }
 
+  /** Like {@link #noteRemoval}, for files that executors delete in the background. */
+  void noteCleanup() {
+    updateOrLog(
+        record -> {
+          record.removals++;
+          record.cleanupUntil = clock.millis() + CLEANUP_MILLIS;
+          return true;
+        });
+  }
+
   private void updateOrLog(Predicate<UsageRecord> change) {
     try {
       store.update(tenant, change);
@@ -170,6 +182,15 @@ final class TenantAccount {
     }
   }
 
+  void runRequiringUsage(Runnable step) {
+    var unused =
+        requiringUsage(
+            () -> {
+              step.run();
+              return true;
+            });
+  }
+
   private NyalaException unknownUsageError(String reason, RuntimeException cause) {
     LOG.warn("The storage usage of tenant {} is not known", tenant.name(), cause);
     return new NyalaException(
@@ -192,7 +213,7 @@ final class TenantAccount {
                 maySeeUsage.getAsBoolean() ? describeUsage(record, added, counted, isBytes) : "",
                 isBytes
                     ? "Drop tables or partitions, expire Iceberg snapshots"
-                    : "Merge small files, drop tables or partitions",
+                    : "Merge small files, drop tables or partitions, expire Iceberg snapshots",
                 isBytes ? "storage" : "files"));
   }
 

@@ -60,13 +60,8 @@ record TenantStorageLimits(
             .or(() -> ownerOfDirectory(context, table))
             .filter(UsageRecord::hasLimit);
     if (payer.isPresent() && TemporaryMetastore.isTemporary(table.name())) {
-      var unused =
-          account(context.session(), payer.get())
-              .requiringUsage(
-                  () -> {
-                    directories.addTemporaryTable(payer.get(), table);
-                    return true;
-                  });
+      account(context.session(), payer.get())
+          .runRequiringUsage(() -> directories.addTemporaryTable(payer.get(), table));
     }
     return payer;
   }
@@ -130,13 +125,39 @@ record TenantStorageLimits(
       Supplier<List<String>> locations,
       Runnable change) {
     Optional<Tenant> owner = tenants.ofDatabase(table.database()).filter(UsageRecord::hasLimit);
-    List<String> adopted =
-        owner.isEmpty() ? List.of() : withoutCounted(context, owner.get(), table, locations.get());
-    if (adopted.isEmpty()) {
+    if (owner.isEmpty()) {
       change.run();
       return;
     }
     TenantAccount account = account(context.session(), owner.get());
+    List<String> all =
+        locations.get().stream()
+            .filter(location -> !location.isEmpty())
+            .map(directories::normalize)
+            .toList();
+    Optional<TableSnapshot> existing =
+        all.isEmpty() ? Optional.empty() : context.snapshot().table(table);
+    DirectorySet ofTable = new DirectorySet();
+    existing
+        .map(TableSnapshot::location)
+        .filter(location -> !location.isEmpty())
+        .ifPresent(location -> ofTable.add(directories.normalize(location)));
+    DirectorySet declared =
+        directories.declared(owner.get(), store.cached(owner.get()).databaseDirectories);
+    List<String> adopted =
+        all.stream().filter(each -> !ofTable.covers(each) && !declared.covers(each)).toList();
+    // A table that moves leaves its partitions behind.
+    boolean mayLeavePartitions =
+        !all.stream().allMatch(ofTable::covers)
+            && !ofTable.all().stream().allMatch(declared::covers);
+    if (existing.map(TableSnapshot::isPartitioned).orElse(all.size() > 1)
+        && (!adopted.isEmpty() || mayLeavePartitions)) {
+      account.runRequiringUsage(() -> directories.addTable(owner.get(), table));
+    }
+    if (adopted.isEmpty()) {
+      change.run();
+      return;
+    }
     FileTotals added =
         account.requiringUsage(() -> sizeOfNew(context, owner.get(), table, adopted));
     boolean succeeded = false;
@@ -149,30 +170,12 @@ record TenantStorageLimits(
     }
   }
 
-  /** Leaves out the locations inside the tenant's own directories, and inside the table's. */
-  private List<String> withoutCounted(
-      StatementContext context, Tenant tenant, TableName table, List<String> locations) {
-    DirectorySet counted = directories.declared(tenant, store.cached(tenant).databaseDirectories);
-    context
-        .snapshot()
-        .table(table)
-        .map(TableSnapshot::location)
-        .filter(location -> !location.isEmpty())
-        .ifPresent(location -> counted.add(directories.normalize(location)));
-    return locations.stream()
-        .filter(location -> !location.isEmpty())
-        .map(directories::normalize)
-        .filter(directory -> !counted.covers(directory))
-        .toList();
-  }
-
   /**
    * Returns what directories add to the usage. Another table of the tenant may have them already.
    * That search is skipped for a change of an existing table that fits in any case.
    */
   private FileTotals sizeOfNew(
       StatementContext context, Tenant tenant, TableName table, List<String> adopted) {
-    directories.addTable(tenant, table);
     UsageRecord record = store.read(tenant);
     DirectorySizes sizes = new DirectorySizes(hdfs);
     DirectorySet added = new DirectorySet();

@@ -177,7 +177,9 @@ final class UsageMeasurer {
               record.usage = measured.plus(record.increases.minus(before.increases).atLeastZero());
               record.reservations.values().removeIf(each -> start - each.at() > ABANDONED_MILLIS);
               record.scope = UsageRecord.scopeOf(tenant);
-              record.measuredRemovals = before.removals;
+              if (start >= record.cleanupUntil) {
+                record.measuredRemovals = before.removals;
+              }
               record.measuredAt = clock.millis();
               // The first measurement also fills caches, so its duration says little.
               record.measureMillis = record.measurements == 0 ? 0 : record.measuredAt - start;
@@ -186,7 +188,7 @@ final class UsageMeasurer {
               record.databaseDirectories = ofDatabases;
               return true;
             });
-    if (own.isSizeKnown()) {
+    if (own.isSizeKnown() && start >= after.cleanupUntil) {
       store.changeHistory(tenant.name(), history -> history.with(after.measuredAt, after.usage));
     }
     return after;

@@ -36,6 +36,9 @@ final class UsageRecord {
   /** The value of {@link #removals} when the last measurement began. */
   long measuredRemovals;
 
+  /** Until this time, executors may still be deleting the files of a failed write. */
+  long cleanupUntil;
+
   long measurements;
   long measuredAt;
   long measureMillis;

@@ -202,13 +202,8 @@ public final class TablesByLocation {
   public Map<TableName, String> tableLocationsIn(Set<String> databases) {
     Map<TableName, String> found = new HashMap<>();
     index
-        .find(location -> true)
-        .forEach(
-            (name, location) -> {
-              if (databases.contains(name.database())) {
-                found.put(name, location.fileSystem() + location.path());
-              }
-            });
+        .findIn(databases)
+        .forEach((name, location) -> found.put(name, location.fileSystem() + location.path()));
     return found;
   }
 

@@ -105,6 +105,14 @@ public interface TableWrite extends AutoCloseable {
     return FileTotals.ZERO;
   }
 
+  /**
+   * Estimates by how many bytes the replaced files that the table keeps for old snapshots exceed
+   * its current files. The result is negative if they are smaller.
+   */
+  default long excessOfOldSnapshots(int target) {
+    return 0;
+  }
+
   /** Estimates the files that the commit adds by itself, after {@link #add}. */
   default FileTotals metadataFiles(int target) {
     return FileTotals.ZERO;

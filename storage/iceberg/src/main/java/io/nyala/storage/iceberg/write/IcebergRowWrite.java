@@ -16,6 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotSummary;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.util.PropertyUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +99,29 @@ final class IcebergRowWrite implements TableWrite {
   @Override
   public FileTotals replacedFiles(int index, String hdfsUser) {
     return write.replacedFiles(target.staticPartition(), isFilled);
+  }
+
+  @Override
+  public long excessOfOldSnapshots(int index) {
+    TableMetadata metadata = write.readSnapshot().metadata();
+    long stored = 0;
+    for (Snapshot each : metadata.snapshots()) {
+      boolean hasParent = each.parentId() != null && metadata.snapshot(each.parentId()) != null;
+      stored +=
+          summaryValue(
+              each,
+              hasParent
+                  ? SnapshotSummary.ADDED_FILE_SIZE_PROP
+                  : SnapshotSummary.TOTAL_FILE_SIZE_PROP);
+    }
+    return stored
+        - 2 * summaryValue(write.readSnapshot().snapshot(), SnapshotSummary.TOTAL_FILE_SIZE_PROP);
+  }
+
+  private static long summaryValue(@Nullable Snapshot snapshot, String key) {
+    return snapshot == null || snapshot.summary() == null
+        ? 0
+        : PropertyUtil.propertyAsLong(snapshot.summary(), key, 0);
   }
 
   @Override

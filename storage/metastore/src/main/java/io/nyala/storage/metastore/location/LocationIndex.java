@@ -8,12 +8,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -68,6 +70,12 @@ public final class LocationIndex implements AutoCloseable {
     return findWithoutRefresh(condition);
   }
 
+  /** Like {@link #find}, for the tables of some databases. */
+  public Map<TableName, TableLocation> findIn(Set<String> databases) {
+    refresh();
+    return select((name, location) -> databases.contains(name.database()));
+  }
+
   /** Waits until the index has all committed changes. Blocks on the metastore. */
   public void refresh() {
     boolean hasEvents = awaitEvents.getAsBoolean();
@@ -81,11 +89,15 @@ public final class LocationIndex implements AutoCloseable {
 
   /** Like {@link #find}, but may miss changes since the caller's last {@link #refresh}. */
   public Map<TableName, TableLocation> findWithoutRefresh(Predicate<TableLocation> condition) {
+    return select((name, location) -> condition.test(location));
+  }
+
+  private Map<TableName, TableLocation> select(BiPredicate<TableName, TableLocation> condition) {
     Map<TableName, TableLocation> found = new HashMap<>();
     synchronized (this) {
       locations.forEach(
           (name, location) -> {
-            if (condition.test(location)) {
+            if (condition.test(name, location)) {
               found.put(name, location);
             }
           });
