@@ -229,6 +229,25 @@ final class SqlRoutesTest {
   }
 
   @Test
+  void aRepeatedRequestGetsTheSamePreviewWhileTheRightLasts() throws Exception {
+    server.policies.allow("bob", "sales/notes");
+    Tab tab = new Tab("bob");
+    JsonNode answer =
+        tab.run(
+            SqlPageServer.LARGE
+                + " CROSS JOIN (SELECT count(*) AS n FROM sales.notes) c WHERE c.n >= 0");
+    assertThat(answer.at("/result/rows")).as(error(answer)).hasSize(1_000);
+    assertThat(server.services.operations().unclosedOperations()).isEmpty();
+    JsonNode repeated = json(tab.send("status", Map.of()));
+
+    assertThat(repeated).isEqualTo(answer);
+    server.policies.revoke("bob", "sales/notes");
+    JsonNode refused = json(tab.send("status", Map.of()));
+    assertThat(error(refused)).contains("denied");
+    assertThat(refused.hasNonNull("result")).isFalse();
+  }
+
+  @Test
   void downloadOfAQueryThatFailsLateBreaksOff() throws Exception {
     Tab tab = new Tab("alice");
     tab.rows(SqlPageServer.LARGE + " WHERE assert_true(a.i + b.i < 898) IS NULL");

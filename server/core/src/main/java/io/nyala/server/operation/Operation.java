@@ -477,7 +477,7 @@ public final class Operation {
    * Checks that the user still has the privileges that the statement needs, see {@link
    * CompiledStatement#privilegeCheck}. Does nothing if the statement has not been compiled yet.
    */
-  void recheckPrivileges() {
+  public void recheckPrivileges() {
     privilegeCheck.run();
   }
 

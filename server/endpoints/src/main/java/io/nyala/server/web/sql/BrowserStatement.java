@@ -1,5 +1,6 @@
 package io.nyala.server.web.sql;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.server.operation.Operation;
 import io.nyala.server.operation.OperationState;
 import io.nyala.server.operation.StatementRequest;
@@ -9,6 +10,7 @@ import io.nyala.spi.error.NyalaException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One statement of a tab. A result that fits into the operation's buffer is kept for a download. A
@@ -33,6 +35,10 @@ final class BrowserStatement implements BrowserWork {
   /** Whether the operation was closed, or was passed to a download. */
   private volatile boolean isReleased;
 
+  /** The answer of a query that was closed after its preview, in case the tab asks again. */
+  @GuardedBy("this")
+  private @Nullable StatementAnswer finalAnswer;
+
   BrowserStatement(SqlServices services, Session session, StatementRequest request) {
     this.services = services;
     this.mayHaveSideEffects = request.mayHaveSideEffects(session);
@@ -52,6 +58,9 @@ final class BrowserStatement implements BrowserWork {
   @Override
   public synchronized StatementAnswer status() {
     lastAskedAt = services.clock().instant();
+    if (finalAnswer != null) {
+      return repeat(finalAnswer);
+    }
     OperationState state = operation.state();
     Optional<NyalaException> failure =
         operation
@@ -78,8 +87,21 @@ final class BrowserStatement implements BrowserWork {
     WorkStatus status = WorkStatus.of(operation, isFinished, failure, lastAskedAt.toEpochMilli());
     if (stopsEarly) {
       close();
+      finalAnswer = new StatementAnswer(status, result, false);
+      return finalAnswer;
     }
     return new StatementAnswer(status, result, result.isPresent() && !isReleased);
+  }
+
+  private StatementAnswer repeat(StatementAnswer answer) {
+    try {
+      services.recheckPrivileges(operation);
+      return answer;
+    } catch (NyalaException e) {
+      WorkStatus status =
+          WorkStatus.of(operation, true, Optional.of(e), lastAskedAt.toEpochMilli());
+      return new StatementAnswer(status, Optional.empty(), false);
+    }
   }
 
   private ResultPreview preview(OperationState state) {
@@ -111,6 +133,7 @@ final class BrowserStatement implements BrowserWork {
 
   @Override
   public synchronized void close() {
+    finalAnswer = null;
     if (!isReleased) {
       isReleased = true;
       services.operations().closePermanently(operation);
@@ -124,7 +147,9 @@ final class BrowserStatement implements BrowserWork {
       // A write that has begun to commit ignores this, and keeps its true outcome.
       cancel();
     }
-    if (!isRunning() && (wasAbandoned || now.isAfter(lastAskedAt.plus(RESULT_LIFETIME)))) {
+    // Of a released result, only the preview remains. A tab asks for that soon or never.
+    Duration lifetime = isReleased ? MAX_SILENCE : RESULT_LIFETIME;
+    if (!isRunning() && (wasAbandoned || now.isAfter(lastAskedAt.plus(lifetime)))) {
       close();
     }
   }

@@ -35,4 +35,10 @@ public record SqlServices(
     operation.payFor(cost);
     return cost.meter().call(() -> conversion.apply(operation.fetch(fromStart, maxRows, maxBytes)));
   }
+
+  /** Checks the privileges of a statement again, with the user's current groups. */
+  void recheckPrivileges(Operation operation) {
+    operation.session().renewIdentity(identities::withCurrentGroups);
+    operation.recheckPrivileges();
+  }
 }
