@@ -105,6 +105,7 @@ export async function show(page) {
     replaceContent(content,
         alerts(cluster.value),
         counts.reason?.status !== 403 && render(counts, tiles), // The list below shows the same refusal.
+        counts.value?.warning && element('p', {class: 'notice warn'}, counts.value.warning),
         section(showsUsage ? 'Unfinished queries' : 'Your unfinished queries', render(unfinished, list => [
           queryTable(list, 'Nothing is running or queued.', update),
           list.hasMore && element('p', {}, element('a', {href: '#queries?state=unfinished'}, 'All unfinished queries')),

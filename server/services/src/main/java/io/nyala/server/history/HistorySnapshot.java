@@ -220,13 +220,15 @@ final class HistorySnapshot {
 
   /** Returns a warning for the user if the search had to leave out a part of the history. */
   Optional<String> warning() {
+    return warning(
+        "Older statements were not searched, because there are too many. Choose a shorter time range or a user, or query the table sys.queries.");
+  }
+
+  /** Like {@link #warning()}, with another text for a search that stopped at its limit. */
+  Optional<String> warning(String limitMessage) {
     return searchedBytes <= MAX_SEARCHED_BYTES
         ? warning
-        : warning.or(
-            () ->
-                Optional.of(
-                    "Older statements were not searched, because there are too many. Choose a"
-                        + " shorter time range or a user, or query the table sys.queries."));
+        : warning.or(() -> Optional.of(limitMessage));
   }
 
   /**

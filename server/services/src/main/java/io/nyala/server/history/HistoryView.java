@@ -232,6 +232,11 @@ public final class HistoryView {
   }
 
   /**
+   * @param warning says why the counts are too low
+   */
+  public record StateCounts(Map<StatementState, Long> byState, Optional<String> warning) {}
+
+  /**
    * Counts the statements that the user may see, by state. Every state is a key of the result, even
    * if its count is 0.
    *
@@ -239,7 +244,7 @@ public final class HistoryView {
    *     statements are always counted. Under high load, the count can include statements that
    *     started up to a minute before this time
    */
-  public Map<StatementState, Long> countByState(long fromMillis) {
+  public StateCounts countByState(long fromMillis) {
     Map<StatementState, Long> counts = new EnumMap<>(StatementState.class);
     for (StatementState state : StatementState.values()) {
       counts.put(state, 0L);
@@ -266,7 +271,10 @@ public final class HistoryView {
         }
       }
     }
-    return counts;
+    return new StateCounts(
+        counts,
+        snapshot.warning(
+            "These counts leave out older statements, because there are too many to read. For exact counts, query the table sys.queries."));
   }
 
   /**

@@ -152,7 +152,7 @@ final class HistoryAcrossCoordinatorsTest {
     first.run("ann", "select 2");
     first.tick();
 
-    assertThat(second.as(ADMIN).countByState(0)).containsEntry(FINISHED, 2L);
+    assertThat(second.as(ADMIN).countByState(0).byState()).containsEntry(FINISHED, 2L);
   }
 
   @Test

@@ -55,7 +55,7 @@ final class HistoryFilesTest {
     Member reader = old.start("reader");
     String queryId = "nyala_20260309080000_8f14e45f-ceea-467f-a0e6-5b1d3c7e2a90";
 
-    assertThat(reader.as("ann").countByState(0)).containsEntry(StatementState.FAILED, 1L);
+    assertThat(reader.as("ann").countByState(0).byState()).containsEntry(StatementState.FAILED, 1L);
     assertThat(old.files.openedCount(".queries")).as("the index suffices").isZero();
     assertThat(
             reader
@@ -187,7 +187,8 @@ final class HistoryFilesTest {
       writer.run("alice", "SELECT 1");
       writer.tick();
 
-      assertThat(writer.as("alice").countByState(0)).containsEntry(StatementState.FINISHED, count);
+      assertThat(writer.as("alice").countByState(0).byState())
+          .containsEntry(StatementState.FINISHED, count);
     }
     assertThat(cluster.files.openedCount(".queries")).isZero();
   }
@@ -242,6 +243,7 @@ final class HistoryFilesTest {
     member.tick();
 
     assertThat(files("-excess.queries")).isNotEmpty();
-    assertThat(member.as("ann").countByState(0)).containsEntry(StatementState.FINISHED, 3L);
+    assertThat(member.as("ann").countByState(0).byState())
+        .containsEntry(StatementState.FINISHED, 3L);
   }
 }

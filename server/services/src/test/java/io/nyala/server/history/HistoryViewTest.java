@@ -64,7 +64,7 @@ final class HistoryViewTest {
     assertThat(bob.search(ALL).queries()).isEmpty();
     assertThat(bob.search(ALL.withUser("ann")).queries()).isEmpty();
     assertThat(bob.search(ALL.withText(ended)).queries()).isEmpty();
-    assertThat(bob.countByState(0).values()).containsOnly(0L);
+    assertThat(bob.countByState(0).byState().values()).containsOnly(0L);
     for (String queryId : List.of(ended, running, "")) {
       assertThat(bob.find(queryId)).isEmpty();
       assertThat(bob.profile(queryId)).isEmpty();
@@ -170,7 +170,8 @@ final class HistoryViewTest {
     cluster.files.opened.clear();
     assertFinds(view, ten.withUser("rare"), all, query -> query.user().equals("rare"));
     assertFinds(view, ten.withTable("DB.rare"), all, q -> q.tablesRead().contains("db.rare"));
-    assertThat(view.countByState(0).values().stream().mapToLong(n -> n).sum()).isEqualTo(300);
+    assertThat(view.countByState(0).byState().values().stream().mapToLong(n -> n).sum())
+        .isEqualTo(300);
     assertThat(cluster.files.openedCount(".queries")).isEqualTo(2);
     assertFinds(view, ten, all, query -> true);
     assertThat(cluster.files.openedCount(".queries")).isLessThanOrEqualTo(5);
@@ -185,7 +186,8 @@ final class HistoryViewTest {
         ALL.withStates(Set.of(StatementState.FAILED)),
         all,
         query -> query.state() == StatementState.FAILED);
-    assertThat(view.countByState(middle).values().stream().mapToLong(n -> n).sum()).isEqualTo(151);
+    assertThat(view.countByState(middle).byState().values().stream().mapToLong(n -> n).sum())
+        .isEqualTo(151);
   }
 
   @Test
@@ -293,6 +295,28 @@ final class HistoryViewTest {
     assertThat(idsOf(boss, two.withOrder(Order.MEMORY))).containsExactly("day0", "day1");
     assertThat(idsOf(boss, two.withOrder(Order.DURATION))).containsExactly("long", "day9");
     assertThat(idsOf(boss, ALL.withMinElapsed(29))).containsExactly("day9", "long");
-    assertThat(boss.countByState(0)).containsEntry(StatementState.FINISHED, 13L);
+    assertThat(boss.countByState(0).byState()).containsEntry(StatementState.FINISHED, 13L);
+  }
+
+  @Test
+  void countsThatStopAtTheSearchLimitSaySo() throws IOException {
+    cluster.tenants.replace(List.of(Tenant.of("sales")));
+    addEnded("only", "sales", 5, 900);
+    member.tick();
+    member.storage().close();
+    assertThat(cluster.start("second").as("sales_administrators").countByState(0).warning())
+        .isEmpty();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path index : files.filter(file -> file.toString().endsWith(".index")).toList()) {
+        Files.writeString(
+            index, Files.readString(index).replaceFirst("(\"queryBytes\":)\\d+", "$1200000000"));
+        Files.deleteIfExists(index.resolveSibling("." + index.getFileName() + ".crc"));
+      }
+    }
+
+    Member reader = cluster.start("third");
+    assertThat(reader.as("sales_administrators").countByState(0).warning().orElseThrow())
+        .contains("leave out older statements");
+    assertThat(reader.as(ADMIN).countByState(0).warning()).isEmpty();
   }
 }

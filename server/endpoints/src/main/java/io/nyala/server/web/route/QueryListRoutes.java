@@ -15,6 +15,7 @@ import io.nyala.spi.error.NyalaException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -182,8 +183,13 @@ public record QueryListRoutes(QueryHistory history, WebStatements statements, In
     return statement.substring(0, MAX_STATEMENT_LENGTH - (wouldSplitCharacter ? 1 : 0)) + "…";
   }
 
-  private Map<StatementState, Long> countByState(WebRequest request) {
-    return history.viewFor(request.identity()).countByState(earliestStartMillis(request));
+  private Map<String, Object> countByState(WebRequest request) {
+    HistoryView.StateCounts counts =
+        history.viewFor(request.identity()).countByState(earliestStartMillis(request));
+    Map<String, Object> answer = new LinkedHashMap<>();
+    counts.byState().forEach((state, count) -> answer.put(state.name(), count));
+    counts.warning().ifPresent(warning -> answer.put("warning", warning));
+    return answer;
   }
 
   /** Runs KILL QUERY, which checks the user's rights and finds the query on any coordinator. */

@@ -231,4 +231,23 @@ final class OverviewBrowserTest {
     browser.await("requestCount === 1 && timers.length === 1");
     browser.value("window.setTimeout = realSetTimeout");
   }
+
+  @Test
+  void incompleteCountsAreMarked() throws Exception {
+    showAs("alice", "#queries");
+    browser.value(
+        """
+        window.realFetch = fetch;
+        window.fetch = async (url, options) => {
+          const answer = await realFetch(url, options);
+          return String(url).includes('query-counts')
+            ? Response.json({...await answer.json(), warning: 'These counts are too low'}) : answer;
+        }; 0""");
+    try {
+      show("#overview");
+      awaitText("These counts are too low");
+    } finally {
+      browser.value("window.fetch = realFetch; 0");
+    }
+  }
 }
