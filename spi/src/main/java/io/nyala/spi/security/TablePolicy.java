@@ -17,7 +17,8 @@ import java.util.Set;
  *     column name for a mask and {@link #ROW_FILTER_KEY} for the row filter. Unknown editors have
  *     no entry.
  * @param delegatedParts the keys of the expressions that a delegated administrator wrote. They must
- *     not undo a policy on a tag, or read the tables that the site has opened to all policies.
+ *     not read what the platform or a tag hides from the user, or the tables that the site has
+ *     opened to all policies.
  */
 public record TablePolicy(
     Optional<String> rowFilter,

@@ -3,9 +3,11 @@ package io.nyala.inprocess.secrecy;
 import static io.nyala.inprocess.secrecy.SelfServiceLab.API;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.nyala.security.ranger.policy.PolicyJson;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What the administrators of a team can do in SQL and by REST, and where their rights end. */
 final class SelfServiceTest {
   private static final String INQUIRY = "/nyala/v1/policies";
+  private static final String HIDDEN = "that the platform or a tag hides from this user";
   @TempDir private static Path directory;
   private static SelfServiceLab lab;
 
@@ -331,7 +334,7 @@ final class SelfServiceTest {
             error("eve", "create mask on sales.tagged (id) to user eve using (cast(ssn as int))"))
         .contains("tag policies hide");
     lab.save("eve", mask("tagged", "id", "eve", "cast(ssn as int)", 0));
-    assertThat(error("eve", "select id from sales.tagged")).contains("a tag hides from its author");
+    assertThat(error("eve", "select id from sales.tagged")).contains(HIDDEN);
   }
 
   @Test
@@ -478,5 +481,175 @@ final class SelfServiceTest {
         .doesNotContain("salaries", "for administrators");
     assertThat(lab.get("hal", explain)).startsWith("403");
     assertThat(evaluate("etl", "\"auditDays\":1")).startsWith("200");
+  }
+
+  private static String denial(String table, String user) {
+    return """
+        {"service":"nyala_hive","name":"deny %s","resources":{"database":{"values":["sales"]},
+        "table":{"values":["%s"]},"column":{"values":["ssn"]}},
+        "denyPolicyItems":[{"users":["%s"],"accesses":[{"type":"select"}]}]}"""
+        .formatted(table, table, user);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          valued   | mask on sales.valued (id) to public using (ascii(ssn))
+          selected | row filter on sales.selected to public using (ssn like 'a%')
+          nested   | mask on sales.nested (id) to user sam, user eve using ((select ascii(max(ssn)) from nested))
+          joined   | row filter on sales.joined to public using (exists (select 1 from (select 'ab12' s) x where x.s = ssn))
+          """)
+  void anEarlierRuleDoesNotReadWhatThePlatformHides(String table, String rule) {
+    lab.create(table);
+    lab.run("etl", "create " + rule);
+    String query = "select id from sales." + table;
+    lab.run("sam", query);
+    lab.run("admin", "create mask on sales." + table + " (ssn) to user sam using null");
+    lab.save("admin", denial(table, "eve"));
+    assertThat(List.of(error("sam", query), error("eve", query)))
+        .allSatisfy(message -> assertThat(message).contains(HIDDEN).doesNotContain("ssn"));
+    lab.run("etl", query);
+  }
+
+  @Test
+  void aTeamsOwnMasksDoNotStopItsRules() {
+    lab.run(
+        "etl",
+        "create table sales.own (id int, ssn string, pay int)",
+        "insert into sales.own values (1, 'ab12', 5), (2, 'cd34', 6)",
+        "create mask on sales.own (ssn) to user sam using mask",
+        "create mask on sales.own (id) to user eve using (pay)",
+        "create row filter on sales.own to user sam using (ssn = 'cd34' and id * 2 = 4)");
+    lab.run("admin", "create mask on sales.own (pay) to user sam, user eve using null");
+    assertThat(lab.run("sam", "select * from sales.own")).isEqualTo("[[2, xxnn, null]]");
+    assertThat(lab.run("eve", "select max(ssn) from sales.own")).isEqualTo("[[cd34]]");
+    assertThat(error("eve", "select id from sales.own")).contains(HIDDEN);
+    lab.run("etl", "create or replace row filter on sales.own to user sam using (pay = 5)");
+    assertThat(error("sam", "select count(*) from sales.own")).contains(HIDDEN);
+    lab.save(
+        "etl",
+        mask("own", "id", "ida", "length(input__file__name)", 0)
+            .replace("[\"id\"]", "[\"id\",\"none\"]"));
+    lab.run(
+        "admin",
+        "grant select on sales.own to user ida",
+        "create mask on sales.own (pay) to user ida using null");
+    assertThat(error("ida", "select id from sales.own")).contains(HIDDEN);
+  }
+
+  @Test
+  void anEarlierRuleDoesNotOutrankThePlatformsRule() {
+    lab.create("first");
+    lab.run(
+        "etl",
+        "create mask on sales.first (ssn) to user sam except user eve using ({col})",
+        "create mask on sales.first (id) to user sam using (ascii(ssn))");
+    lab.run(
+        "admin",
+        "create mask on sales.first (ssn) to public except user etl using mask",
+        "create mask on sales.first (ssn) to user x using null",
+        "create mask on sales.first (id) to user x using null");
+    assertThat(rows("eve", "first")).isEqualTo("[[1, xxnn], [2, xxnn]]");
+    assertThat(rows("etl", "first")).isEqualTo("[[1, ab12], [2, cd34]]");
+    assertThat(error("eve", "grant select on sales.first to user joe")).contains("permission");
+    assertThat(error("sam", "select id from sales.first")).contains(HIDDEN);
+    lab.run("admin", "drop mask on sales.first (id) from user sam");
+    assertThat(rows("sam", "first")).isEqualTo("[[1, xxnn], [2, xxnn]]");
+    lab.run("admin", "create mask on sales.first (id) to user sam using (ascii(ssn))");
+    assertThat(rows("sam", "first")).isEqualTo("[[97, xxnn], [99, xxnn]]");
+
+    lab.create("wide1");
+    lab.run("etl", "create mask on sales.wide1 (ssn) to user sam using ({col})");
+    lab.save(
+        "admin",
+        mask("wide1", "ssn", "sam", "'x'", 0).replace("[\"wide1\"]", "[\"wide1\",\"wide2\"]"));
+    assertThat(rows("sam", "wide1")).isEqualTo("[[1, x], [2, x]]");
+  }
+
+  @Test
+  void anEarlierRuleDoesNotReadRowsThatThePlatformHides() {
+    lab.create("rowed");
+    lab.create("copied");
+    lab.run(
+        "etl",
+        "create row filter on sales.rowed to user sam except user eve using (id > 0)",
+        "create mask on sales.copied (id) to user eve using ((select count(*) from rowed))");
+    lab.run(
+        "admin",
+        "create row filter on sales.rowed to role sales_readers except user etl using (id = 1)");
+    assertThat(rows("eve", "rowed")).isEqualTo("[[1, ab12]]");
+    lab.run(
+        "etl",
+        "create mask on sales.rowed (ssn) to user eve using (if(assert_true(id = 1) is null, 'ok', ssn))");
+    assertThat(lab.run("eve", "select id from sales.rowed where ssn = 'ok'")).isEqualTo("[[1]]");
+    assertThat(error("sam", "select id from sales.rowed")).contains("two row filters");
+    assertThat(error("eve", "select id from sales.copied")).contains(HIDDEN);
+  }
+
+  @Test
+  void anEarlierRuleOnAViewDoesNotReadAColumnWithADeniedTag() throws Exception {
+    lab.run(
+        "etl",
+        "create table sales.base (id int, ssn string)",
+        "create view sales.above as select * from sales.base",
+        "create view sales.top as select id from sales.above",
+        "create row filter on sales.above to user sam using (ssn > 'b')");
+    String tagPolicy =
+        """
+        {"service":"nyala_hive_tags","name":"top","resources":{"tag":{"values":["TOP"]}},
+        "denyPolicyItems":[{"users":["sam"],"accesses":[{"type":"hive:select"}]}]}""";
+    assertThat(lab.send("admin", "POST", API + "/policy", tagPolicy)).startsWith("200");
+    lab.awaitPolicies();
+    lab.run("sam", "select id from sales.above");
+    lab.run("admin", "alter table sales.base set tblproperties ('nyala.tags.ssn' = 'TOP')");
+    assertThat(error("sam", "select id from sales.above")).contains("a policy denies access");
+    assertThat(error("sam", "select id from sales.top")).contains("Permission denied");
+  }
+
+  @Test
+  void theAuditAndTheVersionsBeginWithTheDelegation() throws Exception {
+    lab.run(
+        "admin",
+        "create database adopted location '" + directory.resolve("adopted") + "'",
+        "create view adopted.v as select 1 id",
+        "grant select on database adopted to user early");
+    lab.run("early", "select id from adopted.v");
+    String before = Instant.now().toString();
+    lab.run(
+        "admin",
+        "revoke select on database adopted from user early",
+        "grant select on database adopted to user late",
+        "create role adopters",
+        "grant all on database adopted to role adopters with grant option");
+    lab.run("late", "select id from adopted.v");
+    lab.run(
+        "admin", "grant select on database adopted to user x", "grant role adopters to user ada");
+    assertThat(lab.services.enforcement().audit().flush(Duration.ofMinutes(1))).isTrue();
+
+    String search = "/nyala/v1/audit?text=adopted/v";
+    assertThat(lab.get("ada", search)).contains("\"late\"").doesNotContain("early");
+    String record = firstId(lab.get("hue", search + "+early"));
+    assertThat(lab.get("ada", INQUIRY + "/explain/" + record + "?service=nyala_hive"))
+        .startsWith("403");
+    String history = INQUIRY + "/history?service=nyala_hive&database=adopted&table=v";
+    assertThat(lab.get("ada", history)).contains("late");
+    assertThat(lab.get("ada", history + "&time=" + before)).startsWith("403");
+    assertThat(lab.get("hue", history + "&time=" + before)).contains("early");
+    String policy = firstId(lab.get("ada", API + "/policy"));
+    JsonNode versions =
+        PolicyJson.mapper()
+            .readTree(lab.get("ada", INQUIRY + "/" + policy + "/revisions").substring(4));
+    assertThat(versions).hasSize(2).allMatch(version -> version.toString().contains("adopters"));
+    String denial = denial("v", "early").replace("sales", "adopted").replace("ssn", "id");
+    assertThat(evaluate("ada", "\"auditDays\":1,\"drafts\":[" + denial + "]"))
+        .startsWith("200")
+        .doesNotContain("early");
+  }
+
+  private static String firstId(String answer) throws Exception {
+    return PolicyJson.mapper().readTree(answer.substring(4)).get(0).get("id").asText();
   }
 }

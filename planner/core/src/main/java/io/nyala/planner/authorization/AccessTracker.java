@@ -527,19 +527,9 @@ public final class AccessTracker {
         continue;
       }
       TableName view = use.table();
-      TableTags viewTags = tagsOfTable(view);
+
       for (String column : use.resultAffectingColumns()) {
-        Set<String> tags = new TreeSet<>();
-        if (!viewTags.hasParameterForColumn(column)) {
-          for (SourceColumn origin : use.viewColumnSources().getOrDefault(column, Set.of())) {
-            TableName sourceTable = origin.table();
-            tags.addAll(tagsOfTable(sourceTable).effectiveTagsOfColumn(origin.column()));
-            tags.addAll(
-                tagPolicies.tagsInPolicyStore(
-                    new ColumnObject(
-                        sourceTable.database(), sourceTable.table(), origin.column())));
-          }
-        }
+        Set<String> tags = inheritedTagsOf(use, column);
         if (!tags.isEmpty()) {
           ColumnObject viewColumn = new ColumnObject(view.database(), view.table(), column);
           TagCheckedRequest request =
@@ -549,6 +539,26 @@ public final class AccessTracker {
         }
       }
     }
+  }
+
+  /** Returns the tags that a column of a view inherits; empty for a column of a table. */
+  public Set<String> inheritedTagsOf(TableUse use, String column) {
+    Set<String> tags = new TreeSet<>();
+    Set<SourceColumn> origins = use.viewColumnSources().getOrDefault(column, Set.of());
+    if (origins.isEmpty() || tagsOfTable(use.table()).hasParameterForColumn(column)) {
+      return tags;
+    }
+    for (SourceColumn origin : origins) {
+      TableName source = origin.table();
+      tags.addAll(tagsOfTable(source).effectiveTagsOfColumn(origin.column()));
+      tags.addAll(
+          context
+              .accessControl()
+              .tagPolicies()
+              .tagsInPolicyStore(
+                  new ColumnObject(source.database(), source.table(), origin.column())));
+    }
+    return tags;
   }
 
   private TableTags tagsOfTable(TableName table) {

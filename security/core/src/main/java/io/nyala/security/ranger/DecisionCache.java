@@ -49,12 +49,14 @@ final class DecisionCache {
    *     filter
    * @param masks expressions that replace columns, by column name
    * @param maskedColumnsByPolicy masked columns by policy id
+   * @param delegatedAuthors the authors of delegated rules, with the keys of {@code TablePolicy}
    */
   record FilterAndMasks(
       Optional<String> rowFilter,
       long filterPolicyId,
       Map<String, String> masks,
-      SortedMap<Long, List<String>> maskedColumnsByPolicy) {}
+      SortedMap<Long, List<String>> maskedColumnsByPolicy,
+      Map<String, String> delegatedAuthors) {}
 
   /**
    * The properties of a user on which decisions depend.

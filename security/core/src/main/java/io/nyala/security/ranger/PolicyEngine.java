@@ -6,6 +6,7 @@ import io.nyala.security.ranger.DecisionCache.Decision;
 import io.nyala.security.ranger.DecisionCache.FilterAndMasks;
 import io.nyala.security.ranger.DecisionCache.TableRead;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
+import io.nyala.security.ranger.policy.DelegatedRules;
 import io.nyala.security.ranger.policy.JdbcAwareUrlMatcher;
 import io.nyala.security.ranger.policy.PolicyHardening;
 import io.nyala.security.ranger.policy.PolicyJson;
@@ -29,7 +30,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.ranger.authorization.hadoop.config.RangerPluginConfig;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerRole;
@@ -93,7 +93,12 @@ final class PolicyEngine {
   private final List<Long> partlyEvaluablePolicyIds;
   private final InstantSource clock;
   private final Map<Long, String> lastEditorsByPolicyId;
-  private final Set<Long> delegatedPolicyIds;
+
+  /** The authors of the policies that have rules by delegated administrators. */
+  private final Map<Long, String> delegatedAuthorsByPolicyId = new HashMap<>();
+
+  /** Has only the platform's row filters and masks. Null if there are no delegated rules. */
+  private final @Nullable RangerBasePlugin platformRangerEngine;
 
   /**
    * Caches decisions. Null if decisions can change while the policies stay the same, for example
@@ -115,11 +120,12 @@ final class PolicyEngine {
     this.partlyEvaluablePolicyIds = List.copyOf(partlyEvaluablePolicyIds);
     this.policySet = policySet;
     this.lastEditorsByPolicyId = policySet.lastEditorsByPolicyId();
-    this.delegatedPolicyIds =
-        policySet.resourcePolicies().stream()
-            .filter(policy -> DelegatedAuthors.authorOf(policy).isPresent())
-            .map(RangerPolicy::getId)
-            .collect(Collectors.toSet());
+    for (RangerPolicy policy : policySet.resourcePolicies()) {
+      DelegatedAuthors.authorOfDelegatedRules(policy)
+          .ifPresent(author -> delegatedAuthorsByPolicyId.put(policy.getId(), author));
+    }
+    this.platformRangerEngine =
+        delegatedAuthorsByPolicyId.isEmpty() ? null : createPlatformEngine(policySet);
     this.rangerEngine = rangerEngine;
     this.zones =
         new RangerSecurityZoneMatcher(
@@ -212,6 +218,15 @@ final class PolicyEngine {
         needsClientAddress,
         unevaluableIds,
         clock);
+  }
+
+  private static RangerBasePlugin createPlatformEngine(PolicySet policySet) {
+    ServicePolicies policies = DelegatedRules.platformRestrictionsOf(policySet.policies());
+    ServiceTags tags =
+        policies.getTagPolicies() == null
+            ? null
+            : PolicyJson.copy(requireNonNull(policySet.tags()), ServiceTags.class);
+    return createRangerEngine(policies, tags, policySet.roles());
   }
 
   private static RangerBasePlugin createRangerEngine(
@@ -347,9 +362,9 @@ final class PolicyEngine {
     return Optional.ofNullable(lastEditorsByPolicyId.get(policyId));
   }
 
-  /** Returns whether a delegated administrator wrote a row filter or mask policy. */
-  boolean isDelegated(long policyId) {
-    return delegatedPolicyIds.contains(policyId);
+  /** Returns the author of a policy's rules by a delegated administrator, if it has any. */
+  Optional<String> delegatedAuthorOf(long policyId) {
+    return Optional.ofNullable(delegatedAuthorsByPolicyId.get(policyId));
   }
 
   /**
@@ -398,6 +413,9 @@ final class PolicyEngine {
   void close() {
     rangerEngine.cleanup();
     systemDatabaseRangerEngine.cleanup();
+    if (platformRangerEngine != null) {
+      platformRangerEngine.cleanup();
+    }
     if (tagTablesRangerEngine != null) {
       tagTablesRangerEngine.cleanup();
     }
@@ -549,6 +567,20 @@ final class PolicyEngine {
     return rangerEngineFor(column)
         .evalDataMaskPolicies(
             createRequest(identity, column, AccessAction.SELECT.rangerName(), byOwner), null);
+  }
+
+  /**
+   * Returns the row filter of a table, or the mask of a column, that would apply without delegated
+   * rules. Requires a policy with such rules.
+   */
+  @Nullable RangerAccessResult evaluatePlatformRule(
+      UserIdentity identity, SecurableObject object, boolean byOwner) {
+    RangerBasePlugin engine = requireNonNull(platformRangerEngine);
+    RangerAccessRequestImpl request =
+        createRequest(identity, object, AccessAction.SELECT.rangerName(), byOwner);
+    return object instanceof SecurableObject.ColumnObject
+        ? engine.evalDataMaskPolicies(request, null)
+        : engine.evalRowFilterPolicies(request, null);
   }
 
   /**

@@ -28,7 +28,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -177,18 +176,7 @@ public final class RangerAccessControl implements AccessControl {
         filterAndMasks.masks(),
         policySet.fingerprint(),
         lastEditors(engine, filterAndMasks),
-        delegatedParts(engine, filterAndMasks));
-  }
-
-  private static Set<String> delegatedParts(PolicyEngine engine, FilterAndMasks filterAndMasks) {
-    Set<String> parts = new HashSet<>();
-    if (engine.isDelegated(filterAndMasks.filterPolicyId())) {
-      parts.add(TablePolicy.ROW_FILTER_KEY);
-    }
-    filterAndMasks.maskedColumnsByPolicy().entrySet().stream()
-        .filter(masked -> engine.isDelegated(masked.getKey()))
-        .forEach(masked -> parts.addAll(masked.getValue()));
-    return parts;
+        filterAndMasks.delegatedAuthors().keySet());
   }
 
   /**
@@ -208,6 +196,10 @@ public final class RangerAccessControl implements AccessControl {
                 engine
                     .lastEditorOf(policy)
                     .ifPresent(editor -> columns.forEach(column -> editors.put(column, editor))));
+    // A Ranger Admin lets the editor of a policy write any name into its options.
+    if (engine.policySet().recordsEditors()) {
+      editors.putAll(filterAndMasks.delegatedAuthors());
+    }
     return editors;
   }
 
@@ -225,6 +217,17 @@ public final class RangerAccessControl implements AccessControl {
     RangerAccessResult filterResult =
         evaluate(
             identity, table, () -> engine.evaluateRowFilter(identity, table, tableRead.byOwner()));
+    Map<String, String> delegatedAuthors = new HashMap<>();
+    Optional<String> filterAuthor = engine.delegatedAuthorOf(filterResult.getPolicyId());
+    if (filterAuthor.isPresent()) {
+      RangerAccessResult platform = evaluatePlatformRule(engine, identity, table, tableRead);
+      if (platform.isRowFilterEnabled()) {
+        requireOneFilter(identity, table, filterResult, platform);
+        filterResult = platform;
+      } else if (filterResult.isRowFilterEnabled()) {
+        delegatedAuthors.put(TablePolicy.ROW_FILTER_KEY, filterAuthor.get());
+      }
+    }
     Optional<String> filter =
         filterResult.isRowFilterEnabled()
             ? Optional.of(expandMacrosOrDeny(engine, identity, table, filterResult.getFilterExpr()))
@@ -239,6 +242,18 @@ public final class RangerAccessControl implements AccessControl {
               columnObject,
               () -> engine.evaluateMask(identity, columnObject, tableRead.byOwner()));
       Optional<String> mask = MaskExpression.of(result, column);
+      Optional<String> author = engine.delegatedAuthorOf(result.getPolicyId());
+      if (author.isPresent()) {
+        RangerAccessResult platform =
+            evaluatePlatformRule(engine, identity, columnObject, tableRead);
+        if (!platform.isMaskEnabled()) {
+          mask.ifPresent(text -> delegatedAuthors.put(column, author.get()));
+        } else if (!mask.equals(Optional.of("NULL"))) {
+          // A delegated mask does not replace the platform's mask, unless it hides everything.
+          result = platform;
+          mask = MaskExpression.of(platform, column);
+        }
+      }
       if (mask.isPresent()) {
         masks.put(column, expandMacrosOrDeny(engine, identity, columnObject, mask.get()));
         maskedColumnsByPolicy
@@ -247,7 +262,31 @@ public final class RangerAccessControl implements AccessControl {
       }
     }
     return new FilterAndMasks(
-        filter, filter.isPresent() ? filterResult.getPolicyId() : -1, masks, maskedColumnsByPolicy);
+        filter,
+        filter.isPresent() ? filterResult.getPolicyId() : -1,
+        masks,
+        maskedColumnsByPolicy,
+        delegatedAuthors);
+  }
+
+  private static RangerAccessResult evaluatePlatformRule(
+      PolicyEngine engine, UserIdentity identity, SecurableObject object, TableRead tableRead) {
+    return evaluate(
+        identity, object, () -> engine.evaluatePlatformRule(identity, object, tableRead.byOwner()));
+  }
+
+  /** Either filter alone would show rows that the other filter hides. */
+  private static void requireOneFilter(
+      UserIdentity identity,
+      TableObject table,
+      RangerAccessResult first,
+      RangerAccessResult platform) {
+    if (first.isRowFilterEnabled() && !first.getFilterExpr().equals(platform.getFilterExpr())) {
+      throw HiveErrors.accessDenied(
+          identity.user(),
+          HiveErrors.missingPrivilegeText("SELECT", table.path())
+              + ": two row filters apply to this user, one by the platform and one by a delegated administrator. Ask the policy administrator to combine them");
+    }
   }
 
   @Override

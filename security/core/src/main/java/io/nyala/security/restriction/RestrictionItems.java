@@ -151,8 +151,14 @@ final class RestrictionItems {
       policy.setDataMaskPolicyItems(
           items.stream().map(RangerDataMaskPolicyItem.class::cast).toList());
     } else {
-      policy.setRowFilterPolicyItems(
-          items.stream().map(RangerRowFilterPolicyItem.class::cast).toList());
+      List<RangerRowFilterPolicyItem> filters =
+          items.stream().map(RangerRowFilterPolicyItem.class::cast).toList();
+      // A stored exemption can lack its empty expression, which the policy admin requires.
+      filters.stream()
+          .filter(item -> RestrictionRule.of(item).equals(RestrictionRule.NONE))
+          .forEach(
+              item -> item.setRowFilterInfo(new RangerPolicy.RangerPolicyItemRowFilterInfo("")));
+      policy.setRowFilterPolicyItems(filters);
     }
   }
 }

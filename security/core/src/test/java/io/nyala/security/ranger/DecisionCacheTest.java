@@ -72,7 +72,8 @@ class DecisionCacheTest {
     Function<TableRead, FilterAndMasks> engine =
         reading -> {
           asked.add(ANN);
-          return new FilterAndMasks(Optional.of("delay > 5"), 7, Map.of(), new TreeMap<>());
+          return new FilterAndMasks(
+              Optional.of("delay > 5"), 7, Map.of(), new TreeMap<>(), Map.of());
         };
     TableRead delays = new TableRead(table, List.of("delay"), false);
     FilterAndMasks first = remembered.cached(ANN, delays, engine);

@@ -14,6 +14,7 @@ import io.nyala.security.ranger.PolicySimulation;
 import io.nyala.security.ranger.PolicySimulation.Answer;
 import io.nyala.security.ranger.PolicySimulation.GranteeAccess;
 import io.nyala.security.ranger.StatementEvaluationRequest;
+import io.nyala.security.ranger.policy.DelegatedAuthors;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -193,7 +194,7 @@ public final class InquiryResource {
         .filter(each -> each.sql() == null && each.resource() != null)
         .forEach(each -> redaction.requireCovered(evaluation.service(), each.resource()));
     PolicySet current = store.history().currentPolicies(evaluation.service());
-    PolicySet draft = previewChanges(evaluation, scope, redaction);
+    PolicySet draft = previewChanges(evaluation, current, scope, redaction);
     redaction.hideTextsOf(current);
     redaction.hideTextsOf(draft);
     // createPolicyEvaluator() below modifies the policy sets. The coordinator that evaluates the
@@ -201,9 +202,7 @@ public final class InquiryResource {
     List<PolicySet> policyCopies =
         statements.isEmpty() ? List.of() : List.of(current.copy(), draft.copy());
     Set<Question> auditedQuestions = new LinkedHashSet<>();
-    boolean complete =
-        !includesAuditLog || addAuditedChecks(evaluation.auditDays(), auditedQuestions);
-    auditedQuestions.removeIf(each -> !scope.covers(evaluation.service(), each.resource()));
+    boolean complete = !includesAuditLog || addAuditedChecks(evaluation, scope, auditedQuestions);
     List<Outcome> outcomes = new ArrayList<>();
     try (PolicySimulation currentInquiry = createPolicyEvaluator(current, clock.instant());
         PolicySimulation draftInquiry = createPolicyEvaluator(draft, clock.instant())) {
@@ -226,7 +225,7 @@ public final class InquiryResource {
   }
 
   private PolicySet previewChanges(
-      Evaluation evaluation, CallerScope scope, InquiryRedaction redaction) {
+      Evaluation evaluation, PolicySet current, CallerScope scope, InquiryRedaction redaction) {
     List<RangerPolicy> drafts = new ArrayList<>(TagMatch.orEmpty(evaluation.drafts()));
     List<Long> deleted = new ArrayList<>(TagMatch.orEmpty(evaluation.deleted()));
     if (drafts.contains(null) || deleted.contains(null)) {
@@ -234,7 +233,12 @@ public final class InquiryResource {
     }
     drafts.stream().filter(policy -> policy.getId() == null).forEach(store.zones()::deriveZone);
     redaction.requireChangeable(store.policies(), drafts, deleted);
-    drafts.forEach(scope::setAuthorOf);
+    for (RangerPolicy draft : drafts) {
+      scope.setAuthorOf(draft);
+      current.resourcePolicies().stream()
+          .filter(old -> old.getId().equals(draft.getId()))
+          .forEach(old -> DelegatedAuthors.inheritRules(old, draft));
+    }
     return store.history().previewChanges(evaluation.service(), drafts, deleted, scope.user());
   }
 
@@ -318,16 +322,22 @@ public final class InquiryResource {
   }
 
   /**
-   * Reads the audit log of the last {@code days} days, and adds the access checks of SQL queries to
-   * {@code questions}. Returns false if reading the log stopped at the limit {@link
+   * Reads the audit log of the requested days, and adds the access checks on the caller's objects
+   * to {@code questions}. Returns false if reading the log stopped at the limit {@link
    * #MAX_AUDITED_CHECKS}.
    */
-  private boolean addAuditedChecks(int days, Set<Question> questions) {
+  private boolean addAuditedChecks(
+      Evaluation evaluation, CallerScope scope, Set<Question> questions) {
     return audit.read(
-        clock.instant().minus(Duration.ofDays(days)),
+        clock.instant().minus(Duration.ofDays(evaluation.auditDays())),
         entry -> {
           if (!entry.path("queryId").asText().isEmpty()) {
-            questions.addAll(questionsOfAuditRecord(entry));
+            questionsOfAuditRecord(entry).stream()
+                .filter(
+                    each ->
+                        scope.coversAt(
+                            evaluation.service(), each.resource(), InquiryRedaction.timeOf(entry)))
+                .forEach(questions::add);
           }
           return questions.size() < MAX_AUDITED_CHECKS;
         });
@@ -417,7 +427,7 @@ public final class InquiryResource {
       }
     }
     SecurableObject object = parseSecurableObject(resource);
-    redaction.requireCovered(service, resource);
+    redaction.requireCoveredAt(service, resource, instant);
     PolicySet policies = store.history().policiesAt(service, instant);
     redaction.hideTextsOf(policies);
     Map<Long, RangerPolicy> byId = copyPoliciesById(policies, scope);
@@ -468,18 +478,27 @@ public final class InquiryResource {
   }
 
   /**
-   * Returns every version of a policy, with its author and time. Works for deleted policies too.
+   * Returns every version of a policy, with its author and time. Works for deleted policies too. A
+   * delegated administrator gets no version that was replaced before the delegation.
    */
   @GET
   @Path("/{id:\\d+}/revisions")
   public List<PolicyRevision> revisions(
       @PathParam("id") long id, @Context HttpServletRequest request) {
     CallerScope scope = authorizedPolicies.scopeOf(request);
-    List<PolicyRevision> readable =
-        store.revisions("policy", id).stream()
-            .map(PolicyRevision::of)
-            .filter(revision -> scope.mayRead(revision.policy()))
-            .toList();
+    List<Revision> all = store.revisions("policy", id);
+    List<PolicyRevision> readable = new ArrayList<>();
+    for (int i = 0; i < all.size(); i++) {
+      PolicyRevision revision = PolicyRevision.of(all.get(i));
+      boolean isCurrent = i == all.size() - 1 && revision.action() != Revision.Action.DELETE;
+      Instant replacedAt =
+          Instant.ofEpochMilli(all.get(Math.min(i + 1, all.size() - 1)).timeMillis());
+      if (isCurrent
+          ? scope.mayRead(revision.policy())
+          : scope.mayReadVersion(revision.policy(), replacedAt)) {
+        readable.add(revision);
+      }
+    }
     if (readable.isEmpty() && !scope.isAdministrator()) {
       throw PolicyAdminException.forbidden("User " + scope.user() + " may not read policy " + id);
     }
@@ -515,8 +534,8 @@ public final class InquiryResource {
           : PolicyAdminException.forbidden(
               "User " + scope.user() + " may not read the audit record " + id);
     }
-    redaction.requireCovered(service, InquiryRedaction.resourceOf(entry.get()));
-    Instant time = Instant.parse(entry.get().path("time").asText());
+    Instant time = InquiryRedaction.timeOf(entry.get());
+    redaction.requireCoveredAt(service, InquiryRedaction.resourceOf(entry.get()), time);
     PolicySet policies = store.history().policiesAt(service, time);
     redaction.hideTextsOf(policies);
     Map<Long, RangerPolicy> byId = copyPoliciesById(policies, scope);

@@ -81,6 +81,15 @@ public record OwnerAwareAccess(AccessControl delegate, OwnerLookup owners)
   }
 
   @Override
+  public boolean isDeniedByPolicy(AccessContext context, AccessRequest request) {
+    boolean isDenied = delegate.isDeniedByPolicy(context, request);
+    boolean dependsOnOwner =
+        delegate.hasOwnerPolicies()
+            && isDenied != delegate.isDeniedByPolicy(context, request.asOwner());
+    return dependsOnOwner && isOwner(context.identity().user(), request) ? !isDenied : isDenied;
+  }
+
+  @Override
   public boolean isVisible(AccessContext context, SecurableObject object) {
     return (!delegate.hasOwnerRestrictions() && delegate.isVisible(context, object))
         || (delegate.hasOwnerPolicies()

@@ -3,7 +3,6 @@ package io.nyala.server.access;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
-import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /**
  * Wraps an {@link AccessControl} and adds tag-based policies. A tag is a security classification of
@@ -118,10 +116,7 @@ public record TaggedAccess(
     }
     Map<String, Set<String>> tagsOfUnmaskedColumns = new HashMap<>();
     for (String column : columns) {
-      // A delegated administrator's mask does not replace the mask of a tag, unless it hides all.
-      if (!policy.masks().containsKey(column)
-          || (policy.delegatedParts().contains(column)
-              && !policy.masks().get(column).equals("NULL"))) {
+      if (!policy.masks().containsKey(column) || policy.delegatedParts().contains(column)) {
         tagsOfUnmaskedColumns.put(column, tags.effectiveTagsOfColumn(column));
       }
     }
@@ -129,63 +124,14 @@ public record TaggedAccess(
     Map<String, String> tagMasks =
         delegate.tagPolicies().columnMasks(context, object, tagsOfUnmaskedColumns);
     Map<String, String> masks = new HashMap<>(policy.masks());
-    masks.putAll(tagMasks);
+    // A delegated administrator's mask does not replace the mask of a tag, unless it hides all.
+    tagMasks.forEach(
+        (column, mask) -> masks.merge(column, mask, (own, tag) -> own.equals("NULL") ? own : tag));
     Map<String, String> editors = new HashMap<>(policy.editors());
     editors.keySet().removeAll(tagMasks.keySet());
-    for (String part : policy.delegatedParts()) {
-      for (String name : tagMasks.containsKey(part) ? List.<String>of() : columns) {
-        ColumnObject column = new ColumnObject(database, table, name);
-        Set<String> columnTags = tags.effectiveTagsOfColumn(name);
-        if (!name.equals(part)
-            && !columnTags.isEmpty()
-            && mayRead(policy.masks().getOrDefault(part, policy.rowFilter().orElse("")), name)
-            && (masks.containsKey(name)
-                || isDeniedByTags(context, new AccessRequest(AccessAction.SELECT, column)))) {
-          requireVisibleToAuthor(context, policy.editorName(part), column, columnTags);
-        }
-      }
-    }
     Set<String> delegatedParts = new HashSet<>(policy.delegatedParts());
     delegatedParts.removeAll(tagMasks.keySet());
     return new TablePolicy(
         policy.rowFilter(), masks, policy.policyVersion(), editors, delegatedParts);
-  }
-
-  /**
-   * Returns whether SQL has the name of a column, or an asterisk that may stand for all columns.
-   */
-  private static boolean mayRead(String sql, String column) {
-    String name = Pattern.quote(column.replace("`", "``"));
-    return sql.contains("*")
-        || Pattern.compile("(?iu)(?<![a-z_])" + name + "(?!\\w)").matcher(sql).find();
-  }
-
-  /**
-   * Denies the table if tags hide a column from the author of an expression that reads the column.
-   * The policy admin cannot refuse such a policy, because it does not know these tags.
-   */
-  private void requireVisibleToAuthor(
-      AccessContext reader, String author, ColumnObject column, Set<String> tags) {
-    TableObject table = new TableObject(column.database(), column.table());
-    boolean isVisible =
-        delegate
-            .policySubqueryRules()
-            .editorIdentity(author)
-            .map(identity -> new AccessContext(identity, reader.queryId(), reader.sessionId()))
-            .filter(
-                context -> !isDeniedByTags(context, new AccessRequest(AccessAction.SELECT, column)))
-            .filter(
-                context ->
-                    delegate
-                        .tagPolicies()
-                        .columnMasks(context, table, Map.of(column.column(), tags))
-                        .isEmpty())
-            .isPresent();
-    if (!isVisible) {
-      throw HiveErrors.accessDenied(
-          reader.identity().user(),
-          HiveErrors.missingPrivilegeText("SELECT", table.path())
-              + ": the table's row filter or mask reads a column that a tag hides from its author. Ask the policy administrator to check it");
-    }
   }
 }

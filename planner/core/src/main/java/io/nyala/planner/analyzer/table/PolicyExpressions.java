@@ -1,13 +1,17 @@
 package io.nyala.planner.analyzer.table;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.nyala.planner.analyzer.expression.ExpressionAnalyzer;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
+import io.nyala.planner.authorization.AccessTracker;
+import io.nyala.planner.authorization.TableUse;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -18,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rex.RexNode;
@@ -27,9 +32,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Analyses the row filter and the column masks of one table against that table's columns. Together,
  * the filter and the masks are called the table's policy. They are evaluated on the unmasked
- * values. The user needs no privileges on the columns that the filter and the masks read. If a
- * filter or mask cannot be parsed or resolved, access to the table is denied. The cause is only
- * logged, because the user must never see the SQL text of a policy.
+ * values; but see {@link DelegatedReads}. The user needs no privileges on the columns that the
+ * filter and the masks read. If a filter or mask cannot be parsed or resolved, access to the table
+ * is denied. The cause is only logged, because the user must never see the SQL text of a policy.
  */
 final class PolicyExpressions {
   private static final Logger log = LoggerFactory.getLogger(PolicyExpressions.class);
@@ -38,20 +43,27 @@ final class PolicyExpressions {
   private final TableName table;
   private final String tableReferenceKey;
   private final TablePolicy policy;
+  private final TableUse policyReads;
+  private final DelegatedReads delegatedReads;
 
   /**
    * Prepares the analysis of the policy (row filter and masks) for one table reference.
    *
    * @param tableReferenceKey identifies the table reference within the statement; see {@link
    *     AnalysisContext#nextTableReferenceKey}
+   * @param policyReads receives the references to the fields that the expressions are analysed
+   *     against
    */
   PolicyExpressions(
       AnalysisContext analysisContext,
-      TableName table,
+      TableSnapshot table,
       String tableReferenceKey,
-      TablePolicy policy) {
+      TablePolicy policy,
+      TableUse policyReads) {
     this.analysisContext = analysisContext;
-    this.table = table;
+    this.table = table.name();
+    this.policyReads = policyReads;
+    this.delegatedReads = new DelegatedReads(analysisContext, table, tableReferenceKey);
     this.tableReferenceKey = tableReferenceKey;
     this.policy = policy;
   }
@@ -61,21 +73,13 @@ final class PolicyExpressions {
     if (policy.rowFilter().isEmpty()) {
       return rows;
     }
-    try {
-      AnalysisContext inner =
-          analysisContext.forPolicy(
-              table,
-              tableReferenceKey,
-              TablePolicy.ROW_FILTER_KEY,
-              policy.editorOf(TablePolicy.ROW_FILTER_KEY));
-      Scope scope = new Scope(rows, fields, null);
-      ExpressionAnalyzer analyzer = new ExpressionAnalyzer(inner, scope);
-      RexNode condition = analyzer.analyzeCondition(parse(policy.rowFilter().get()));
-      return LogicalFilter.create(
-          rows, condition, ImmutableSet.copyOf(scope.correlationVariables()));
-    } catch (NyalaException e) {
-      throw invalidPolicyError("row filter", e);
-    }
+    Scope scope = new Scope(rows, fields, null);
+    RexNode condition =
+        analyzePart(
+            TablePolicy.ROW_FILTER_KEY,
+            scope,
+            analyzer -> analyzer.analyzeCondition(parse(policy.rowFilter().get())));
+    return LogicalFilter.create(rows, condition, ImmutableSet.copyOf(scope.correlationVariables()));
   }
 
   /**
@@ -89,30 +93,60 @@ final class PolicyExpressions {
     Map<String, RexNode> masks = new LinkedHashMap<>();
     columns.forEach(
         (column, type) -> {
-          String text = policy.masks().get(column);
-          if (text == null) {
-            return;
-          }
-          try {
-            AnalysisContext inner =
-                analysisContext.forPolicy(
-                    table, tableReferenceKey, column, policy.editorOf(column));
+          if (policy.masks().containsKey(column)) {
             Scope scope = new Scope(rows, fields, null);
-            ExpressionAnalyzer analyzer = new ExpressionAnalyzer(inner, scope);
-            // Masks are written for scalar values. A masked ARRAY, MAP or STRUCT becomes NULL.
-            boolean suitsType =
-                !type.isNested() || policy.editorName(column).equals(TablePolicy.SERVER_EDITOR);
-            RexNode value = analyzer.analyze(parse(suitsType ? text : "NULL"));
-            if (!scope.correlationVariables().isEmpty()) {
-              throw SemanticErrors.withoutLocation(
-                  ErrorCode.NOT_SUPPORTED, "A column mask cannot contain a correlated subquery");
-            }
-            masks.put(column, analyzer.callBuilder().convert(value, type));
-          } catch (NyalaException e) {
-            throw invalidPolicyError("mask of column " + column, e);
+            masks.put(
+                column,
+                analyzePart(column, scope, analyzer -> analyzeMask(analyzer, scope, column, type)));
           }
         });
     return masks;
+  }
+
+  private RexNode analyzeMask(
+      ExpressionAnalyzer analyzer, Scope scope, String column, DataType type) {
+    // Masks are written for scalar values. A masked ARRAY, MAP or STRUCT becomes NULL.
+    boolean suitsType =
+        !type.isNested() || policy.editorName(column).equals(TablePolicy.SERVER_EDITOR);
+    RexNode value =
+        analyzer.analyze(parse(suitsType ? policy.masks().getOrDefault(column, "NULL") : "NULL"));
+    if (!scope.correlationVariables().isEmpty()) {
+      throw SemanticErrors.withoutLocation(
+          ErrorCode.NOT_SUPPORTED, "A column mask cannot contain a correlated subquery");
+    }
+    return analyzer.callBuilder().convert(value, type);
+  }
+
+  /**
+   * Analyses the row filter or one mask. A delegated expression is checked in the second pass,
+   * which has only the masks that the statement needs.
+   */
+  private RexNode analyzePart(
+      String part, Scope scope, Function<ExpressionAnalyzer, RexNode> analysis) {
+    AccessTracker tracker = analysisContext.accessTracker();
+    if (!policy.delegatedParts().contains(part) || !tracker.isSecondPass()) {
+      return analyzeOrDeny(part, scope, analysis);
+    }
+    Set<String> readByOtherParts = Set.copyOf(policyReads.referencedColumns());
+    policyReads.referencedColumns().clear();
+    int earlierUses = tracker.tableUses().size();
+    RexNode expression = analyzeOrDeny(part, scope, analysis);
+    delegatedReads.checkColumns(Sets.difference(policyReads.referencedColumns(), Set.of(part)));
+    tracker.tableUses().stream().skip(earlierUses).forEach(delegatedReads::checkSubquery);
+    policyReads.referencedColumns().addAll(readByOtherParts);
+    return expression;
+  }
+
+  private RexNode analyzeOrDeny(
+      String part, Scope scope, Function<ExpressionAnalyzer, RexNode> analysis) {
+    try {
+      AnalysisContext inner =
+          analysisContext.forPolicy(table, tableReferenceKey, part, policy.editorOf(part));
+      return analysis.apply(new ExpressionAnalyzer(inner, scope));
+    } catch (NyalaException e) {
+      throw invalidPolicyError(
+          part.equals(TablePolicy.ROW_FILTER_KEY) ? "row filter" : "mask of column " + part, e);
+    }
   }
 
   private SqlExpression parse(String text) {

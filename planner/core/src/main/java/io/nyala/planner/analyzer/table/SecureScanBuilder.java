@@ -76,7 +76,7 @@ public final class SecureScanBuilder {
     List<Field> stored =
         hasPolicy ? unmaskedFields(table, scannable, positions, policyReads) : List.of();
     PolicyExpressions expressions =
-        new PolicyExpressions(analysisContext, table.name(), tableReferenceKey, policy);
+        new PolicyExpressions(analysisContext, table, tableReferenceKey, policy, policyReads);
     RelNode filtered = expressions.applyRowFilter(scan, stored);
     Set<String> maskedColumns = expressions.maskedColumns(output);
     Map<String, RexNode> masks =

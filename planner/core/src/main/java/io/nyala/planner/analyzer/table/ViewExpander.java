@@ -75,8 +75,7 @@ final class ViewExpander {
               + query.fields().size()
               + ". Create the view again");
     }
-    if (use.authorizationMode() == AuthorizationMode.USER
-        && !analysisContext.accessTracker().isSecondPass()) {
+    if (!analysisContext.accessTracker().isSecondPass() && needsInheritedTags(view, use)) {
       List<Set<SourceColumn>> lineage = ColumnLineage.of(query.rel());
       for (int i = 0; i < columns.size(); i++) {
         Set<SourceColumn> origins = new LinkedHashSet<>(lineage.get(i));
@@ -95,6 +94,7 @@ final class ViewExpander {
     CallBuilder calls = new CallBuilder(analysisContext);
     List<RexNode> typedColumns = new ArrayList<>();
     List<Field> fields = new ArrayList<>();
+    TableUse policyReads = TableUse.forPolicyReads(view.name());
     for (int i = 0; i < columns.size(); i++) {
       Column column = columns.get(i);
       DataType type = ViewDefinitions.columnType(view, column.type(), query.fields().get(i).type());
@@ -106,11 +106,22 @@ final class ViewExpander {
               column.name(),
               type,
               i,
-              new ColumnUse(TableUse.forPolicyReads(view.name()), column.name()),
+              new ColumnUse(policyReads, column.name()),
               query.fields().get(i).sourceTableColumns()));
     }
     RelNode rows = Projection.of(query.rel(), typedColumns);
-    return new AnalyzedQuery(applyViewPolicy(view, tableReferenceKey, rows, fields), fields);
+    return new AnalyzedQuery(
+        applyViewPolicy(view, tableReferenceKey, rows, fields, policyReads), fields);
+  }
+
+  private boolean needsInheritedTags(TableSnapshot view, TableUse use) {
+    return use.authorizationMode() == AuthorizationMode.USER
+        || (use.authorizationMode() != AuthorizationMode.POLICY
+            && !analysisContext
+                .accessTracker()
+                .rowFilterAndMasksOf(view)
+                .delegatedParts()
+                .isEmpty());
   }
 
   private AnalyzedQuery analyzeViewQuery(TableSnapshot view) {
@@ -138,13 +149,17 @@ final class ViewExpander {
    * hidden row by raising an error for it.
    */
   private RelNode applyViewPolicy(
-      TableSnapshot view, String tableReferenceKey, RelNode rows, List<Field> fields) {
+      TableSnapshot view,
+      String tableReferenceKey,
+      RelNode rows,
+      List<Field> fields,
+      TableUse policyReads) {
     if (analysisContext.authorizationMode() == AuthorizationMode.POLICY) {
       return rows;
     }
     TablePolicy policy = analysisContext.accessTracker().rowFilterAndMasksOf(view);
     PolicyExpressions expressions =
-        new PolicyExpressions(analysisContext, view.name(), tableReferenceKey, policy);
+        new PolicyExpressions(analysisContext, view, tableReferenceKey, policy, policyReads);
     Map<String, DataType> types = new LinkedHashMap<>();
     fields.forEach(field -> types.put(field.name(), field.type()));
     Set<String> masked = expressions.maskedColumns(types.keySet());

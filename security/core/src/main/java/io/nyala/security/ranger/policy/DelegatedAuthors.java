@@ -2,13 +2,19 @@ package io.nyala.security.ranger.policy;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerDataMaskPolicyItem;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItemDataMaskInfo;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerRowFilterPolicyItem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records which delegated administrator wrote a row filter or mask policy. Only the policy admin
@@ -22,6 +28,42 @@ public final class DelegatedAuthors {
    */
   private static final String EDITOR_OPTION = "nyala.editor";
 
+  /**
+   * Holds the {@link InheritedRules} of a policy that an administrator of policies has taken over.
+   */
+  private static final String INHERITED_OPTION = "nyala.inherited";
+
+  /** The row filter, mask or exemption of one user, group or role. */
+  record Rule(String kind, String name, String text) {
+    static Rule of(RangerPolicyItem item, String kind, String name) {
+      String text = "";
+      if (item instanceof RangerRowFilterPolicyItem filter && filter.getRowFilterInfo() != null) {
+        text = textOf(filter.getRowFilterInfo().getFilterExpr());
+      } else if (item instanceof RangerDataMaskPolicyItem mask && mask.getDataMaskInfo() != null) {
+        RangerPolicyItemDataMaskInfo info = mask.getDataMaskInfo();
+        text =
+            String.join(
+                "\n",
+                textOf(info.getDataMaskType()),
+                textOf(info.getValueExpr()),
+                textOf(info.getConditionExpr()));
+      }
+      return new Rule(kind, name, text);
+    }
+
+    private static String textOf(@Nullable String text) {
+      return text == null ? "" : text.strip();
+    }
+  }
+
+  /** The rules that a delegated author wrote before the takeover. They gain no rights by it. */
+  record InheritedRules(String author, Set<Rule> rules) {
+    InheritedRules {
+      Objects.requireNonNull(author);
+      Objects.requireNonNull(rules);
+    }
+  }
+
   private DelegatedAuthors() {}
 
   public static Optional<String> authorOf(RangerPolicy policy) {
@@ -33,6 +75,34 @@ public final class DelegatedAuthors {
     return authorOf(policy)
         .or(() -> optionOf(policy, EDITOR_OPTION))
         .or(() -> Optional.ofNullable(policy.getUpdatedBy()));
+  }
+
+  /** Returns the author of the policy's delegated rules; empty if it has none. */
+  public static Optional<String> authorOfDelegatedRules(RangerPolicy policy) {
+    return authorOf(policy).or(() -> inheritedRulesOf(policy).map(InheritedRules::author));
+  }
+
+  static Set<Rule> delegatedRulesOf(RangerPolicy policy) {
+    if (authorOfDelegatedRules(policy).isEmpty()) {
+      return Set.of();
+    }
+    Set<Rule> rules = rulesOf(policy);
+    if (authorOf(policy).isEmpty()) {
+      rules.retainAll(inheritedRulesOf(policy).orElseThrow().rules());
+    }
+    return rules;
+  }
+
+  /**
+   * An import can bring an unreadable option. All rules then count as those of an unknown author.
+   */
+  private static Optional<InheritedRules> inheritedRulesOf(RangerPolicy policy) {
+    try {
+      return optionOf(policy, INHERITED_OPTION)
+          .map(json -> PolicyJson.read(json, InheritedRules.class));
+    } catch (IllegalStateException unreadable) {
+      return Optional.of(new InheritedRules("", rulesOf(policy)));
+    }
   }
 
   private static Optional<String> optionOf(RangerPolicy policy, String key) {
@@ -52,6 +122,31 @@ public final class DelegatedAuthors {
    */
   public static void keepAuthor(RangerPolicy old, RangerPolicy updated) {
     setOnly(updated, authorOf(old).isPresent() ? OPTION : EDITOR_OPTION, editorOf(old));
+    // A rule stays delegated if the members of a removed role take the role's place.
+    Set<Rule> delegated = new HashSet<>(delegatedRulesOf(old));
+    Set<String> texts = delegated.stream().map(Rule::text).collect(Collectors.toSet());
+    Set<Rule> added = rulesOf(updated);
+    added.removeAll(rulesOf(old));
+    added.stream().filter(rule -> texts.contains(rule.text())).forEach(delegated::add);
+    inherit(old, updated, delegated);
+  }
+
+  /** Keeps the delegated rules of the old version marked. Call it after {@link #setAuthor}. */
+  public static void inheritRules(RangerPolicy old, RangerPolicy updated) {
+    inherit(old, updated, delegatedRulesOf(old));
+  }
+
+  private static void inherit(RangerPolicy old, RangerPolicy updated, Set<Rule> delegated) {
+    Set<Rule> remaining = rulesOf(updated);
+    remaining.retainAll(delegated);
+    if (authorOf(updated).isEmpty() && !remaining.isEmpty()) {
+      Map<String, Object> options = new HashMap<>(updated.getOptions());
+      options.put(
+          INHERITED_OPTION,
+          PolicyJson.write(
+              new InheritedRules(authorOfDelegatedRules(old).orElseThrow(), remaining)));
+      updated.setOptions(options);
+    }
   }
 
   private static void setOnly(RangerPolicy policy, String key, Optional<String> user) {
@@ -59,6 +154,7 @@ public final class DelegatedAuthors {
         new HashMap<>(Objects.requireNonNullElse(policy.getOptions(), Map.of()));
     options.remove(OPTION);
     options.remove(EDITOR_OPTION);
+    options.remove(INHERITED_OPTION);
     if (Objects.requireNonNullElse(policy.getPolicyType(), 0) != RangerPolicy.POLICY_TYPE_ACCESS) {
       user.ifPresent(name -> options.put(key, name));
     }
@@ -67,8 +163,8 @@ public final class DelegatedAuthors {
 
   /** Returns whether an update only takes users, groups or roles out of a row filter or mask. */
   public static boolean onlyRemovesMembers(RangerPolicy old, RangerPolicy updated) {
-    Set<List<Object>> before = membersWithRules(old);
-    Set<List<Object>> after = membersWithRules(updated);
+    Set<Rule> before = rulesOf(old);
+    Set<Rule> after = rulesOf(updated);
     PolicyJson.fillAbsentLists(old);
     PolicyJson.fillAbsentLists(updated);
     return PolicyJson.allResourcesOf(old).equals(PolicyJson.allResourcesOf(updated))
@@ -77,20 +173,17 @@ public final class DelegatedAuthors {
         && before.containsAll(after);
   }
 
-  private static Set<List<Object>> membersWithRules(RangerPolicy policy) {
-    Set<List<Object>> members = new HashSet<>();
-    policy.getRowFilterPolicyItems().stream()
+  private static Set<Rule> rulesOf(RangerPolicy policy) {
+    Set<Rule> rules = new LinkedHashSet<>();
+    Stream.<RangerPolicyItem>concat(
+            policy.getRowFilterPolicyItems().stream(), policy.getDataMaskPolicyItems().stream())
         .filter(Objects::nonNull)
-        .forEach(item -> addMembers(item, PolicyJson.write(item.getRowFilterInfo()), members));
-    policy.getDataMaskPolicyItems().stream()
-        .filter(Objects::nonNull)
-        .forEach(item -> addMembers(item, PolicyJson.write(item.getDataMaskInfo()), members));
-    return members;
-  }
-
-  private static void addMembers(RangerPolicyItem item, String rule, Set<List<Object>> members) {
-    item.getUsers().forEach(name -> members.add(List.of(rule, "user " + name)));
-    item.getGroups().forEach(name -> members.add(List.of(rule, "group " + name)));
-    item.getRoles().forEach(name -> members.add(List.of(rule, "role " + name)));
+        .forEach(
+            item -> {
+              item.getUsers().forEach(name -> rules.add(Rule.of(item, "user", name)));
+              item.getGroups().forEach(name -> rules.add(Rule.of(item, "group", name)));
+              item.getRoles().forEach(name -> rules.add(Rule.of(item, "role", name)));
+            });
+    return rules;
   }
 }

@@ -29,7 +29,12 @@ public final class PolicyJson {
           .defaultPropertyInclusion(
               JsonInclude.Value.construct(
                   JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
+          .addMixIn(RangerPolicy.RangerPolicyItemRowFilterInfo.class, KeepsEmptyStrings.class)
           .build();
+
+  /** An empty row filter exempts its users. Ranger's model would leave it out. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private interface KeepsEmptyStrings {}
 
   private PolicyJson() {}
 

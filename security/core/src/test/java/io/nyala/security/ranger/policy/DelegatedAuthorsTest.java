@@ -43,4 +43,18 @@ final class DelegatedAuthorsTest {
     DelegatedAuthors.setAuthor(updated, Optional.empty());
     assertThat(DelegatedAuthors.editorOf(updated)).contains("admin");
   }
+
+  @ParameterizedTest
+  @CsvSource({"x", "{}"})
+  void anUnreadableListOfInheritedRulesLeavesNoRuleToThePlatform(String option) {
+    RangerPolicy policy =
+        PolicyJson.read(
+            """
+            {"policyType":2,"options":{"nyala.inherited":"%s"},
+            "rowFilterPolicyItems":[{"users":["sam"],"rowFilterInfo":{"filterExpr":"true"}}]}"""
+                .formatted(option),
+            RangerPolicy.class);
+    assertThat(DelegatedAuthors.authorOfDelegatedRules(policy)).hasValue("");
+    assertThat(DelegatedRules.withoutDelegatedRules(policy).getRowFilterPolicyItems()).isEmpty();
+  }
 }

@@ -161,6 +161,7 @@ public final class AuthorizedPolicies {
       DelegatedAuthors.keepAuthor(old, policy);
     } else {
       unauditedScopeOf(request).setAuthorOf(policy);
+      DelegatedAuthors.inheritRules(old, policy);
     }
     return store.policies().update(policy, old.getId(), user);
   }

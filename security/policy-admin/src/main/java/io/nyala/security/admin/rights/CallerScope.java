@@ -7,6 +7,7 @@ import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.TagMatch;
 import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.tenant.TenantRole;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,7 +47,7 @@ public final class CallerScope {
   private final Set<String> hiveServices;
   private final Map<List<String>, DelegatedAdministration> delegationsByZone = new HashMap<>();
   private final Map<String, ServiceZones> zonesByService = new HashMap<>();
-  private final Map<List<String>, Boolean> coverageByPath = new HashMap<>();
+  private final Map<List<String>, Long> coverageStartByPath = new HashMap<>();
 
   CallerScope(PolicyStore store, String user, Set<String> userGroups, boolean isAdministrator) {
     this.store = store;
@@ -90,12 +91,22 @@ public final class CallerScope {
    *     database. URLs and other resources outside of databases belong to administrators only.
    */
   public boolean covers(String service, Map<String, ?> resource) {
+    return coveredSince(service, resource) < Long.MAX_VALUE;
+  }
+
+  /** Like {@link #covers}, but false for a time before the resource was delegated. */
+  public boolean coversAt(String service, Map<String, ?> resource, Instant time) {
+    return covers(service, resource) && coveredSince(service, resource) <= time.toEpochMilli();
+  }
+
+  /** Returns a time in milliseconds; {@code Long.MAX_VALUE} for the object of somebody else. */
+  private long coveredSince(String service, Map<String, ?> resource) {
     if (isAdministrator) {
-      return true;
+      return Long.MIN_VALUE;
     }
     if (!hiveServices.contains(service)
         || !resource.keySet().stream().allMatch(key -> LEVELS.contains(key) || key.equals("udf"))) {
-      return false;
+      return Long.MAX_VALUE;
     }
     List<String> path = new ArrayList<>(List.of(service));
     for (String level : resource.containsKey("udf") ? LEVELS.subList(0, 1) : LEVELS) {
@@ -105,11 +116,13 @@ public final class CallerScope {
       }
       path.add(name);
     }
-    return path.size() > 1 && coverageByPath.computeIfAbsent(path, this::coversPath);
+    return path.size() > 1
+        ? coverageStartByPath.computeIfAbsent(path, this::pathCoveredSince)
+        : Long.MAX_VALUE;
   }
 
   /** The path holds the service, the database, and optionally a table and a column. */
-  private boolean coversPath(List<String> path) {
+  private long pathCoveredSince(List<String> path) {
     String service = path.get(0);
     Map<String, String> names = new HashMap<>();
     for (int i = 1; i < path.size(); i++) {
@@ -121,7 +134,25 @@ public final class CallerScope {
             .findContainingZone(new HashMap<String, Object>(names))
             .orElse("");
     return (zonePermissions.mayReadZone(zone) && !SystemDatabase.isSystemDatabase(path.get(1)))
-        || delegationIn(service, zone).hasGrantOption(names, Set.of("select"), user, userGroups);
+        ? Long.MIN_VALUE
+        : delegationIn(service, zone)
+            .grantOptionSince(names, user, userGroups, id -> store.revisions("policy", id));
+  }
+
+  /**
+   * Returns whether the caller may read a version of a policy that was replaced at a given time.
+   */
+  public boolean mayReadVersion(RangerPolicy policy, Instant replacedAt) {
+    if (isAdministrator || zonePermissions.mayRead(policy)) {
+      return true;
+    }
+    List<Map<String, Object>> resources = ServiceZones.resourcesOf(policy);
+    return mayRead(policy)
+        && !resources.isEmpty()
+        && resources.stream()
+            .allMatch(
+                resource ->
+                    coveredSince(policy.getService(), resource) < replacedAt.toEpochMilli());
   }
 
   public boolean mayRead(RangerPolicy policy) {

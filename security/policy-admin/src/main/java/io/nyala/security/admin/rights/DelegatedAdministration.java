@@ -1,7 +1,9 @@
 package io.nyala.security.admin.rights;
 
 import io.nyala.security.admin.store.PolicyStore;
+import io.nyala.security.admin.store.Revision;
 import io.nyala.security.ranger.policy.DelegatedAuthors;
+import io.nyala.security.ranger.policy.DelegatedRules;
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.SystemDatabasePolicies;
 import io.nyala.security.ranger.policy.TagMatch;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
@@ -62,6 +65,7 @@ final class DelegatedAdministration {
   private final ServiceTags tags;
   private final List<RangerRole> roles;
   private final Map<String, Grantor> grantors = new HashMap<>();
+  private final Map<List<Object>, Long> delegationStarts = new HashMap<>();
   private final Map<String, List<RangerPolicy>> delegatingPolicies = new HashMap<>();
   private final IdentityHashMap<RangerPolicy, List<RangerDefaultPolicyResourceMatcher>>
       matchersByPolicy = new IdentityHashMap<>();
@@ -162,7 +166,10 @@ final class DelegatedAdministration {
     Map<String, Object> resourceNames = withoutStars(resource);
     return policies.stream()
             .filter(policy -> Boolean.TRUE.equals(policy.getIsEnabled()))
-            .filter(policy -> restrictsUser(policy, grantor, accesses))
+            .filter(
+                policy ->
+                    restrictsUser(policy, grantor, accesses)
+                        || restrictsUser(withoutInheritedRules(policy), grantor, accesses))
             .filter(policy -> !matchTypesOf(policy, resourceNames).isEmpty())
             .allMatch(policy -> isControlledBy(policy, user, groups))
         && !doTagPoliciesRestrictUser(resource, grantor, accesses);
@@ -171,10 +178,60 @@ final class DelegatedAdministration {
   /** Like {@link #mayGrant}, but ignores the denials, row filters and masks of the user. */
   boolean hasGrantOption(
       Map<String, String> resource, Set<String> accesses, String user, Set<String> groups) {
-    if (resource.values().stream().anyMatch(DelegatedAdministration::isPatternOtherThanStar)) {
-      return false;
-    }
     Grantor grantor = grantorOf(user, groups);
+    Set<String> undelegatedAccesses = new HashSet<>(accesses);
+    delegationsOf(resource, grantor)
+        .forEach(policy -> removeDelegatedAccesses(undelegatedAccesses, policy, grantor));
+    return undelegatedAccesses.isEmpty();
+  }
+
+  /**
+   * Returns the time in milliseconds since which a policy has given the grant option for SELECT to
+   * the user, or to one of the user's present groups and roles; {@code Long.MAX_VALUE} if none
+   * does.
+   *
+   * @param revisions returns the revisions of a policy, the oldest first
+   */
+  long grantOptionSince(
+      Map<String, String> resource,
+      String user,
+      Set<String> groups,
+      LongFunction<List<Revision>> revisions) {
+    Grantor grantor = grantorOf(user, groups);
+    return delegationsOf(resource, grantor).stream()
+        .mapToLong(
+            policy ->
+                delegationStarts.computeIfAbsent(
+                    List.of(user, policy.getId()),
+                    key -> startOfDelegation(policy, grantor, revisions.apply(policy.getId()))))
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private static long startOfDelegation(
+      RangerPolicy current, Grantor grantor, List<Revision> revisions) {
+    long start = Long.MAX_VALUE;
+    for (int i = revisions.size() - 1; i >= 0; i--) {
+      Revision revision = revisions.get(i);
+      RangerPolicy policy = PolicyJson.read(revision.json(), RangerPolicy.class);
+      PolicyJson.fillAbsentLists(policy);
+      Set<String> undelegatedAccesses = new HashSet<>(Set.of("select"));
+      removeDelegatedAccesses(undelegatedAccesses, policy, grantor);
+      if (!undelegatedAccesses.isEmpty()
+          || !Boolean.TRUE.equals(policy.getIsEnabled())
+          || !PolicyJson.allResourcesOf(policy).equals(PolicyJson.allResourcesOf(current))) {
+        break;
+      }
+      start = revision.timeMillis();
+    }
+    return start;
+  }
+
+  /** Returns the enabled policies that cover a resource, and give the user any grant option. */
+  private List<RangerPolicy> delegationsOf(Map<String, String> resource, Grantor grantor) {
+    if (resource.values().stream().anyMatch(DelegatedAdministration::isPatternOtherThanStar)) {
+      return List.of();
+    }
     Map<String, Object> resourceNames = withoutStars(resource);
     boolean isLeaf = resourceNames.containsKey("column") || resourceNames.containsKey("udf");
     // Wildcard policies do not apply to the system database, which contains the audit tables. Only
@@ -183,7 +240,7 @@ final class DelegatedAdministration {
     boolean isSystemDatabase =
         SystemDatabasePolicies.isSystemObject(
             new DatabaseObject(String.valueOf(resource.get("database"))));
-    Set<String> undelegatedAccesses = new HashSet<>(accesses);
+    List<RangerPolicy> covering = new ArrayList<>();
     for (RangerPolicy policy : delegatingPoliciesOf(grantor)) {
       if (!Boolean.TRUE.equals(policy.getIsEnabled())
           || (isSystemDatabase && !SystemDatabasePolicies.listsSystemDatabase(policy))) {
@@ -192,10 +249,19 @@ final class DelegatedAdministration {
       Set<MatchType> matches = matchTypesOf(policy, resourceNames);
       if (matches.contains(MatchType.SELF_AND_ALL_DESCENDANTS)
           || (isLeaf && matches.contains(MatchType.SELF))) {
-        removeDelegatedAccesses(undelegatedAccesses, policy, grantor);
+        covering.add(policy);
       }
     }
-    return undelegatedAccesses.isEmpty();
+    return covering;
+  }
+
+  /**
+   * An exemption from before the platform's takeover of a policy does not exempt from its rules.
+   */
+  private static RangerPolicy withoutInheritedRules(RangerPolicy policy) {
+    return DelegatedAuthors.authorOf(policy).isPresent()
+        ? policy
+        : DelegatedRules.withoutDelegatedRules(policy);
   }
 
   private Grantor grantorOf(String user, Set<String> groups) {

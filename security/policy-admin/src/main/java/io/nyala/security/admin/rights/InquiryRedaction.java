@@ -13,6 +13,7 @@ import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.security.ranger.policy.PolicyMacros;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.security.ranger.policy.TagMatch;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -68,8 +69,12 @@ public final class InquiryRedaction {
     String type = entry.path("resourceType").asText();
     return scope.isAdministrator()
         || (TYPES_IN_DATABASES.contains(type)
-            ? scope.covers(entry.path("service").asText(), resourceOf(entry))
+            ? scope.coversAt(entry.path("service").asText(), resourceOf(entry), timeOf(entry))
             : type.equals(CallerAuthorization.AUDIT_RESOURCE_TYPE) && isOwn(entry));
+  }
+
+  public static Instant timeOf(JsonNode entry) {
+    return Instant.parse(entry.path("time").asText());
   }
 
   private boolean isOwn(JsonNode entry) {
@@ -91,6 +96,20 @@ public final class InquiryRedaction {
               + " does not administer "
               + resource
               + ". Name a database or table on which you have the grant option");
+    }
+  }
+
+  public void requireCoveredAt(String service, Map<String, String> resource, Instant time) {
+    requireCovered(service, resource);
+    if (!scope.coversAt(service, resource, time)) {
+      throw PolicyAdminException.forbidden(
+          "User "
+              + scope.user()
+              + " did not administer "
+              + resource
+              + " at "
+              + time
+              + ". Choose a later time");
     }
   }
 

@@ -1,0 +1,95 @@
+package io.nyala.security.ranger.policy;
+
+import io.nyala.security.ranger.policy.DelegatedAuthors.Rule;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.ranger.plugin.model.RangerPolicy;
+import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
+import org.apache.ranger.plugin.util.ServicePolicies;
+import org.apache.ranger.plugin.util.ServicePolicies.SecurityZoneInfo;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Separates the row filters and masks of the platform from those of delegated administrators.
+ * Ranger applies only the first matching rule, so a delegated rule could hide a rule of the
+ * platform.
+ */
+public final class DelegatedRules {
+  private DelegatedRules() {}
+
+  /** Returns the row filters and masks of a service, without the delegated rules. */
+  public static ServicePolicies platformRestrictionsOf(ServicePolicies all) {
+    ServicePolicies selected = ServicePolicies.copyHeader(all);
+    selected.setPolicies(platformRestrictionsOf(all.getPolicies()));
+    if (all.getTagPolicies() != null) {
+      selected
+          .getTagPolicies()
+          .setPolicies(platformRestrictionsOf(all.getTagPolicies().getPolicies()));
+      if (selected.getTagPolicies().getPolicies().isEmpty()) {
+        selected.setTagPolicies(null);
+      }
+    }
+    if (all.getSecurityZones() != null) {
+      Map<String, SecurityZoneInfo> zones = new HashMap<>();
+      all.getSecurityZones().forEach((name, zone) -> zones.put(name, platformRestrictionsOf(zone)));
+      selected.setSecurityZones(zones);
+    }
+    return selected;
+  }
+
+  private static SecurityZoneInfo platformRestrictionsOf(SecurityZoneInfo all) {
+    SecurityZoneInfo selected = new SecurityZoneInfo();
+    selected.setZoneName(all.getZoneName());
+    selected.setResources(all.getResources());
+    selected.setPolicies(platformRestrictionsOf(all.getPolicies()));
+    selected.setContainsAssociatedTagService(all.getContainsAssociatedTagService());
+    return selected;
+  }
+
+  private static List<RangerPolicy> platformRestrictionsOf(@Nullable List<RangerPolicy> all) {
+    List<RangerPolicy> selected = new ArrayList<>();
+    for (RangerPolicy policy : TagMatch.orEmpty(all)) {
+      boolean isRestriction =
+          !policy.getRowFilterPolicyItems().isEmpty() || !policy.getDataMaskPolicyItems().isEmpty();
+      if (isRestriction && DelegatedAuthors.authorOf(policy).isEmpty()) {
+        selected.add(withoutDelegatedRules(policy));
+      }
+    }
+    return selected;
+  }
+
+  /** Returns the platform's part of a policy. Does not change the argument. */
+  public static RangerPolicy withoutDelegatedRules(RangerPolicy policy) {
+    Set<Rule> delegated = DelegatedAuthors.delegatedRulesOf(policy);
+    if (delegated.isEmpty()) {
+      return policy;
+    }
+    RangerPolicy copy = PolicyJson.copy(policy, RangerPolicy.class);
+    PolicyJson.fillAbsentLists(copy);
+    copy.setRowFilterPolicyItems(without(copy.getRowFilterPolicyItems(), delegated));
+    copy.setDataMaskPolicyItems(without(copy.getDataMaskPolicyItems(), delegated));
+    return copy;
+  }
+
+  private static <T extends RangerPolicyItem> List<T> without(List<T> items, Set<Rule> rules) {
+    List<T> remaining = new ArrayList<>();
+    for (T item : items) {
+      item.setUsers(without(item, "user", item.getUsers(), rules));
+      item.setGroups(without(item, "group", item.getGroups(), rules));
+      item.setRoles(without(item, "role", item.getRoles(), rules));
+      if (item.getUsers().size() + item.getGroups().size() + item.getRoles().size() > 0) {
+        remaining.add(item);
+      }
+    }
+    return remaining;
+  }
+
+  private static List<String> without(
+      RangerPolicyItem item, String kind, List<String> names, Set<Rule> rules) {
+    return new ArrayList<>(
+        names.stream().filter(name -> !rules.contains(Rule.of(item, kind, name))).toList());
+  }
+}
