@@ -21,7 +21,8 @@ import java.util.function.LongSupplier;
  *
  * <p>The light pool is charged for the reserved processors, even if they stay idle. A light pool
  * that keeps processors reserved for long therefore becomes heavy itself, and cannot withhold more
- * than its share from the other pools. A pool that is alone never waits.
+ * than its share from the other pools, or one and a half times its share with queries that only
+ * wait. A pool that is alone never waits.
  *
  * <p>Each call that changes the state takes time in proportion to the number of recently active
  * pools. Not thread-safe, except for {@link #isHeavy}.
@@ -61,6 +62,13 @@ public final class ProcessorShares {
 
   /** For this time after its start, a query keeps its light pool busy even while it waits. */
   private static final long YOUNG_QUERY_NANOS = 100_000_000;
+
+  /**
+   * The part of its reserved processors for which a light pool pays while its young queries only
+   * wait. A neighbour lengthens these waits. At the full price it would make the pool heavy, which
+   * lengthens them further.
+   */
+  private static final double WAITING_PRICE = 0.6;
 
   /** The longest time that {@link #nanosUntilRefresh} returns. */
   private static final long MAX_REFRESH_NANOS = 20_000_000;
@@ -270,6 +278,8 @@ public final class ProcessorShares {
         double rate =
             Math.min((double) wanted / processors, capacity * account.weight / busyWeight);
 
+        boolean onlyWaits = !heavy && account.openQueries > 0 && !account.hasWork();
+        rate *= onlyWaits ? WAITING_PRICE : 1;
         long busyEnd = account.isBusyAt(end) ? end : account.graceEndNanos;
         account.averageUse +=
             rate

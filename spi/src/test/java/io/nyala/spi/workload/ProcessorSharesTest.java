@@ -96,16 +96,28 @@ final class ProcessorSharesTest {
   }
 
   @Test
-  void waitingQueriesCannotWithholdMoreThanTheShareOfTheirPool() {
+  void frequentShortQueriesKeepTheirPriority() {
     startNoisyPool(2);
-    int blockedRounds = 0;
-    for (int i = 0; i < 1000; i++) {
+    assertThat(protectedWaits(60, 40)).isEqualTo(100);
+  }
+
+  @Test
+  void queriesThatWaitWithoutPausesCannotStopAnotherPool() {
+    startNoisyPool(2);
+    assertThat(protectedWaits(60, 0)).isBetween(1, 75);
+  }
+
+  /** Returns how many of 100 queries without tasks have stopped the noisy pool. */
+  private int protectedWaits(int waitMillis, int pauseMillis) {
+    int count = 0;
+    for (int i = 0; i < 100; i++) {
       PoolUsage query = shares.startQuery("dashboards", 1);
-      pass(20);
-      blockedRounds += shares.heavyTaskLimit() == 0 ? 1 : 0;
+      pass(waitMillis);
+      count += shares.heavyTaskLimit() == 0 ? 1 : 0;
       shares.endQuery(query);
+      pass(pauseMillis);
     }
-    assertThat(blockedRounds).isBetween(1, 500);
+    return count;
   }
 
   @Test

@@ -44,7 +44,9 @@ function axisMarks({series, limit, isBytes}) {
   const minStep = Math.max(high / 5 - low / 5, values.every(Number.isInteger) ? 1 : 1e-300);
   const unit = isBytes ? 1024 ** Math.max(0, Math.floor(Math.log2(minStep) / 10)) : 1;
   const power = unit * 10 ** Math.floor(Math.log10(minStep / unit));
-  const step = power * ([1, 2, 5].find(factor => factor * power >= minStep) ?? 10);
+  const round = power * ([1, 2, 5].find(factor => factor * power >= minStep) ?? 10);
+  // Steps of 256 or 512 KB reach whole megabytes, and likewise in larger units.
+  const step = isBytes && round >= 200 * unit ? 2 ** Math.ceil(Math.log2(round)) : round;
   const first = Math.floor(low / step);
   return Array.from({length: Math.ceil(high / step) - first + 1}, (_, i) => (first + i) * step || 0);
 }
