@@ -83,8 +83,8 @@ public final class NeighbourRun implements Callable<Integer> {
         KerberosUser.login(sandbox, SandboxPrincipals.ANALYST).connect("default")) {
       warmUp(analyst, other);
       System.out.println(
-          "| load | pause, ms | queries | p50 alone | p50 beside | p95 alone | p95 beside"
-              + " | p95 ratio | neighbour's statements a second |\n|---|"
+          "| load | pause | queries | p50 alone | p50 beside | p95 alone | p95 beside"
+              + " | p95 ratio | statements/s |\n|---|"
               + "---:|".repeat(8));
       for (int pause : pauses) {
         List<Double> alone = measure(analyst, pause, seconds / 2.0);
