@@ -73,7 +73,6 @@ public final class WorkerPool implements AutoCloseable {
 
   private volatile boolean isShortWorkWaiting;
   private volatile boolean heavyPoolsMustYield;
-
   private volatile boolean closed;
 
   /**

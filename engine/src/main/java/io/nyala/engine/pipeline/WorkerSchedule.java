@@ -61,8 +61,7 @@ final class WorkerSchedule {
 
   /** Records the start of a query, and returns the action that records its end. */
   Runnable startQuery(PoolShare pool) {
-    ProcessorShares.PoolUsage account = cpuShares.startQuery(pool.name(), pool.weight());
-    return () -> cpuShares.endQuery(account);
+    return cpuShares.startQuery(pool.name(), pool.weight());
   }
 
   void add(QueryWorkerTime queryTime, Runnable work) {

@@ -2,6 +2,8 @@ package io.nyala.spi.workload;
 
 import io.nyala.spi.config.ConfigKey;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -78,7 +80,10 @@ public final class ProcessorShares {
     private int weight;
     private int waitingTasks;
     private int runningTasks;
-    private int openQueries;
+
+    /** When each unfinished query stops being young, in ascending order. */
+    private final Deque<Long> youngUntilNanos = new ArrayDeque<>();
+
     private long graceEndNanos;
     private long lastWorkNanos;
 
@@ -94,6 +99,10 @@ public final class ProcessorShares {
 
     private boolean hasWork() {
       return waitingTasks + runningTasks > 0;
+    }
+
+    private boolean hasYoungQueryAt(long nanos) {
+      return !youngUntilNanos.isEmpty() && youngUntilNanos.getLast() - nanos > 0;
     }
 
     private boolean isBusyAt(long nanos) {
@@ -159,26 +168,31 @@ public final class ProcessorShares {
   }
 
   /**
-   * Records the start of a query. A light pool then stays busy until {@link #endQuery}, but for at
+   * Records the start of a query. A light pool then stays busy until the query ends, but for at
    * most {@link #YOUNG_QUERY_NANOS}: a short query spends most of its time outside its tasks.
+   *
+   * @return the action that records the end of the query
    */
-  public PoolUsage startQuery(String pool, int weight) {
+  public Runnable startQuery(String pool, int weight) {
     PoolUsage account = recordUseAndGetAccount(pool, weight);
-    account.openQueries++;
+    long youngUntil = recordedUntilNanos + YOUNG_QUERY_NANOS;
     account.lastWorkNanos = recordedUntilNanos;
     if (!account.isHeavy) {
+      account.youngUntilNanos.add(youngUntil);
       extendGrace(account, YOUNG_QUERY_NANOS);
     }
     classifyPools();
-    return account;
+    return () -> endQuery(account, youngUntil);
   }
 
-  /** Records the end of a query. After the last one, the usual grace period remains. */
-  public void endQuery(PoolUsage account) {
+  /** Older queries of the pool, which may run for hours, do not prolong the reservation. */
+  private void endQuery(PoolUsage account, long youngUntil) {
     recordUse();
-    long graceEnd = recordedUntilNanos + graceNanos;
-    if (--account.openQueries == 0 && account.graceEndNanos - graceEnd > 0) {
-      account.graceEndNanos = graceEnd;
+    if (account.youngUntilNanos.remove(youngUntil) && youngUntil - recordedUntilNanos > 0) {
+      account.graceEndNanos = recordedUntilNanos + graceNanos;
+      if (!account.youngUntilNanos.isEmpty()) {
+        extendGrace(account, account.youngUntilNanos.getLast() - recordedUntilNanos);
+      }
     }
     classifyPools();
   }
@@ -277,8 +291,7 @@ public final class ProcessorShares {
         int wanted = account.waitingTasks + account.runningTasks + reservedProcessors;
         double rate =
             Math.min((double) wanted / processors, capacity * account.weight / busyWeight);
-
-        boolean onlyWaits = !heavy && account.openQueries > 0 && !account.hasWork();
+        boolean onlyWaits = !heavy && account.hasYoungQueryAt(begin) && !account.hasWork();
         rate *= onlyWaits ? WAITING_PRICE : 1;
         long busyEnd = account.isBusyAt(end) ? end : account.graceEndNanos;
         account.averageUse +=

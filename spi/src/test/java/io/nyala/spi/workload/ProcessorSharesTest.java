@@ -73,11 +73,11 @@ final class ProcessorSharesTest {
   @Test
   void aYoungQueryKeepsItsProcessorsBetweenItsTasks() {
     startNoisyPool(2);
-    PoolUsage query = shares.startQuery("dashboards", 1);
+    Runnable endQuery = shares.startQuery("dashboards", 1);
     shares.endTask(start("dashboards", 1));
     pass(30);
     assertThat(shares.heavyTaskLimit()).isZero();
-    shares.endQuery(query);
+    endQuery.run();
     pass(4);
     assertThat(shares.heavyTaskLimit()).isZero();
     pass(1);
@@ -85,13 +85,31 @@ final class ProcessorSharesTest {
   }
 
   @Test
+  void aLongQueryOfThePoolDoesNotProlongTheReservationOfAShortOne() {
+    startNoisyPool(2);
+    Runnable endLongQuery = shares.startQuery("dashboards", 1);
+    pass(500);
+    Runnable endFirst = shares.startQuery("dashboards", 1);
+    Runnable endSecond = shares.startQuery("dashboards", 1);
+    pass(10);
+    endFirst.run();
+    pass(10);
+    assertThat(shares.heavyTaskLimit()).isZero();
+    endSecond.run();
+    pass(5);
+    assertThat(shares.heavyTaskLimit()).isEqualTo(UNLIMITED);
+    endLongQuery.run();
+    assertThat(shares.heavyTaskLimit()).isEqualTo(UNLIMITED);
+  }
+
+  @Test
   void aQueryThatWaitsForLongReservesNothing() {
     startNoisyPool(2);
-    PoolUsage query = shares.startQuery("dashboards", 1);
+    Runnable endQuery = shares.startQuery("dashboards", 1);
     pass(100);
     assertThat(shares.heavyTaskLimit()).isEqualTo(UNLIMITED);
     pass(5000);
-    shares.endQuery(query);
+    endQuery.run();
     assertThat(shares.heavyTaskLimit()).isEqualTo(UNLIMITED);
   }
 
@@ -111,10 +129,10 @@ final class ProcessorSharesTest {
   private int protectedWaits(int waitMillis, int pauseMillis) {
     int count = 0;
     for (int i = 0; i < 100; i++) {
-      PoolUsage query = shares.startQuery("dashboards", 1);
+      Runnable endQuery = shares.startQuery("dashboards", 1);
       pass(waitMillis);
       count += shares.heavyTaskLimit() == 0 ? 1 : 0;
-      shares.endQuery(query);
+      endQuery.run();
       pass(pauseMillis);
     }
     return count;
