@@ -54,7 +54,7 @@ public record StorageConfig(
           1,
           4096,
           "threads",
-          "Threads that read from and write to HDFS.");
+          "Threads that read from HDFS. Each resource pool gets up to as many for writing.");
   private static final ConfigKey<Integer> IO_THREADS_PER_HOST =
       ConfigKey.integer(
           "nyala.storage.io.threads.per.host",
