@@ -346,6 +346,11 @@ final class TenantLifeCycleTest {
     run("admin", "grant role extra to role d_writers");
     run("d_boss", "create scheduled query own every 10 minutes as select * from `d`.t");
     run("e_boss", "create scheduled query other every 10 minutes as select * from e.t");
+    String schedule = "create scheduled query %s every 10 minutes as %s";
+    run("admin", schedule.formatted("as_alias", "select d.x from e.t d"));
+    run("admin", schedule.formatted("as_literal", "select 'd.csv' from e.t"));
+    run("admin", schedule.formatted("as_both", "select d.x from `d`.t d"));
+    run("admin", schedule.formatted("after_comma", "select a.x from e.t a, d.t b"));
     Instant created = server.tenants().named("d").orElseThrow().createdAt();
 
     assertThat(tenants.remove(ADMIN, "d", false, false).warnings())
@@ -363,6 +368,9 @@ final class TenantLifeCycleTest {
     String enabled = "select schedule_name from information_schema.scheduled_queries where enabled";
     assertThat(ask("d_boss", enabled).rows()).isEmpty();
     assertThat(ask("e_boss", enabled).rows()).hasSize(1);
+    assertThat(ask("admin", enabled).rows().toString())
+        .contains("as_alias", "as_literal")
+        .doesNotContain("as_both", "after_comma");
 
     apply("{'name': 'd', 'databases': ['d'], 'readers': {'users': ['heir']}}");
     assertThat(server.tenants().named("d").orElseThrow().createdAt()).isAfter(created);

@@ -1,5 +1,6 @@
 package io.nyala.server.schedule;
 
+import io.nyala.security.audit.StatementRecording;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.tenant.Tenant;
 import io.nyala.spi.tenant.TenantRole;
@@ -24,6 +25,15 @@ public record TenantSchedules(
     Schedules schedules, Tenants tenants, Function<String, UserIdentity> identities) {
   /** Matches a name before a dot, such as {@code sales} in {@code `sales`.orders}. */
   private static final Pattern QUALIFIER = Pattern.compile("(?<!\\w)(\\w++)`?\\s*+\\.");
+
+  /** Matches a qualifier at a place where only a table can stand. */
+  private static final Pattern QUALIFIER_OF_TABLE =
+      Pattern.compile(
+          "\\b(?:from|join|into|table|update|using|view|after|exists)[\\s`]++"
+              + QUALIFIER.pattern());
+
+  /** Matches a name without dots around it, as in the declaration of an alias. */
+  private static final Pattern SIMPLE_NAME = Pattern.compile("(?<![\\w.])(\\w++)(?!`?\\s*+\\.)");
 
   /** A scheduled query with its owner. */
   public record ScheduleOfTenant(String name, String user) {}
@@ -67,14 +77,19 @@ public record TenantSchedules(
   }
 
   private static Set<String> namesOfPossibleDatabases(ScheduleDefinition.Source source) {
-    Set<String> names = new HashSet<>();
-    QUALIFIER
-        .matcher(source.text().toLowerCase(Locale.ROOT))
-        .results()
-        .forEach(match -> names.add(match.group(1)));
+    String text = StatementRecording.REDACTED.textToRecord(source.text()).toLowerCase(Locale.ROOT);
+    Set<String> names = findAll(QUALIFIER, text);
+    names.removeAll(findAll(SIMPLE_NAME, text));
+    names.addAll(findAll(QUALIFIER_OF_TABLE, text));
     if (!source.database().equals("default")) {
       names.add(source.database());
     }
+    return names;
+  }
+
+  private static Set<String> findAll(Pattern pattern, String text) {
+    Set<String> names = new HashSet<>();
+    pattern.matcher(text).results().forEach(match -> names.add(match.group(1)));
     return names;
   }
 
