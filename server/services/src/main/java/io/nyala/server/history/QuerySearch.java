@@ -2,6 +2,7 @@ package io.nyala.server.history;
 
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The conditions of a search in the query history. A statement must fulfil all conditions. An empty
@@ -64,115 +65,31 @@ public record QuerySearch(
   }
 
   QuerySearch withQueryId(String value) {
-    return new QuerySearch(
-        limit,
-        value,
-        user,
-        pool,
-        states,
-        text,
-        table,
-        fingerprint,
-        fromMillis,
-        untilMillis,
-        minElapsedMillis,
-        order);
+    return with(copy -> copy.queryId = value);
   }
 
   public QuerySearch withUser(String value) {
-    return new QuerySearch(
-        limit,
-        queryId,
-        value,
-        pool,
-        states,
-        text,
-        table,
-        fingerprint,
-        fromMillis,
-        untilMillis,
-        minElapsedMillis,
-        order);
+    return with(copy -> copy.user = value);
   }
 
   public QuerySearch withPool(String value) {
-    return new QuerySearch(
-        limit,
-        queryId,
-        user,
-        value,
-        states,
-        text,
-        table,
-        fingerprint,
-        fromMillis,
-        untilMillis,
-        minElapsedMillis,
-        order);
+    return with(copy -> copy.pool = value);
   }
 
   public QuerySearch withStates(Set<StatementState> value) {
-    return new QuerySearch(
-        limit,
-        queryId,
-        user,
-        pool,
-        value,
-        text,
-        table,
-        fingerprint,
-        fromMillis,
-        untilMillis,
-        minElapsedMillis,
-        order);
+    return with(copy -> copy.states = value);
   }
 
   public QuerySearch withText(String value) {
-    return new QuerySearch(
-        limit,
-        queryId,
-        user,
-        pool,
-        states,
-        value,
-        table,
-        fingerprint,
-        fromMillis,
-        untilMillis,
-        minElapsedMillis,
-        order);
+    return with(copy -> copy.text = value);
   }
 
   public QuerySearch withTable(String value) {
-    return new QuerySearch(
-        limit,
-        queryId,
-        user,
-        pool,
-        states,
-        text,
-        value,
-        fingerprint,
-        fromMillis,
-        untilMillis,
-        minElapsedMillis,
-        order);
+    return with(copy -> copy.table = value);
   }
 
   public QuerySearch withFingerprint(String value) {
-    return new QuerySearch(
-        limit,
-        queryId,
-        user,
-        pool,
-        states,
-        text,
-        table,
-        value,
-        fromMillis,
-        untilMillis,
-        minElapsedMillis,
-        order);
+    return with(copy -> copy.fingerprint = value);
   }
 
   /**
@@ -180,70 +97,69 @@ public record QuerySearch(
    * millisecond.
    */
   public QuerySearch withStartFrom(long value) {
-    return new QuerySearch(
-        limit,
-        queryId,
-        user,
-        pool,
-        states,
-        text,
-        table,
-        fingerprint,
-        value,
-        untilMillis,
-        minElapsedMillis,
-        order);
+    return with(copy -> copy.fromMillis = value);
   }
 
   /**
    * Returns a copy that matches only statements that started before the given epoch millisecond.
    */
   public QuerySearch withStartBefore(long value) {
-    return new QuerySearch(
-        limit,
-        queryId,
-        user,
-        pool,
-        states,
-        text,
-        table,
-        fingerprint,
-        fromMillis,
-        value,
-        minElapsedMillis,
-        order);
+    return with(copy -> copy.untilMillis = value);
   }
 
   public QuerySearch withMinElapsed(long millis) {
-    return new QuerySearch(
-        limit,
-        queryId,
-        user,
-        pool,
-        states,
-        text,
-        table,
-        fingerprint,
-        fromMillis,
-        untilMillis,
-        millis,
-        order);
+    return with(copy -> copy.minElapsedMillis = millis);
   }
 
   public QuerySearch withOrder(Order value) {
+    return with(copy -> copy.order = value);
+  }
+
+  private QuerySearch with(Consumer<Copy> change) {
+    Copy copy = new Copy(this);
+    change.accept(copy);
     return new QuerySearch(
         limit,
-        queryId,
-        user,
-        pool,
-        states,
-        text,
-        table,
-        fingerprint,
-        fromMillis,
-        untilMillis,
-        minElapsedMillis,
-        value);
+        copy.queryId,
+        copy.user,
+        copy.pool,
+        copy.states,
+        copy.text,
+        copy.table,
+        copy.fingerprint,
+        copy.fromMillis,
+        copy.untilMillis,
+        copy.minElapsedMillis,
+        copy.order);
+  }
+
+  /** The conditions of a search while one of them is being replaced. */
+  private static final class Copy {
+    String queryId;
+    String user;
+    String pool;
+    Set<StatementState> states;
+    String text;
+    String table;
+    String fingerprint;
+    long fromMillis;
+    long untilMillis;
+    long minElapsedMillis;
+    Order order;
+
+    Copy(QuerySearch search) {
+      queryId = search.queryId;
+      user = search.user;
+      pool = search.pool;
+      states = search.states;
+      text = search.text;
+      table = search.table;
+      fingerprint = search.fingerprint;
+      fromMillis = search.fromMillis;
+      untilMillis = search.untilMillis;
+      minElapsedMillis = search.minElapsedMillis;
+      order = search.order;
+    }
   }
 
   /**
