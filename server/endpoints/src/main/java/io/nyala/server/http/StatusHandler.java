@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
@@ -137,7 +138,7 @@ final class StatusHandler extends Handler.Abstract {
       }
       sendJson(response, callback, HttpStatus.OK_200, JsonText.of(visibleStatus));
     } else if (path.equals(QUERIES_PATH)) {
-      List<QueryRecord> queries = visibleQueries(caller, false).toList();
+      List<QueryRecord> queries = visibleQueries(caller, false, query -> true).toList();
       int maxStatementLength = MAX_LISTED_SQL_CHARACTERS / Math.max(1, queries.size());
       List<Map<String, Object>> rows = new ArrayList<>();
       for (QueryRecord query : queries) {
@@ -147,13 +148,11 @@ final class StatusHandler extends Handler.Abstract {
     } else if (path.startsWith(QUERIES_PATH + "/")) {
       String subPath = path.substring(QUERIES_PATH.length() + 1);
       boolean isProfileRequest = subPath.endsWith(PROFILE_SUFFIX);
-
       String id =
           isProfileRequest
               ? subPath.substring(0, subPath.length() - PROFILE_SUFFIX.length())
               : subPath;
-      visibleQueries(caller, isProfileRequest)
-          .filter(query -> query.queryId().equals(id))
+      visibleQueries(caller, isProfileRequest, query -> query.queryId().equals(id))
           .findFirst()
           .ifPresentOrElse(
               query ->
@@ -172,15 +171,17 @@ final class StatusHandler extends Handler.Abstract {
   }
 
   /**
-   * Returns the queries that a caller may see. A request for any other query gets the same 404
-   * response as a request for an unknown query.
+   * Returns the selected queries that a caller may see. A request for any other query gets the same
+   * 404 response as a request for an unknown query.
    */
-  private Stream<QueryRecord> visibleQueries(Caller caller, boolean readsProfile) {
+  private Stream<QueryRecord> visibleQueries(
+      Caller caller, boolean readsProfile, Predicate<QueryRecord> isSelected) {
     List<String> tenants =
         queryReadCheck.require(caller.name(), caller.address(), readsProfile).stream()
             .map(Tenant::id)
             .toList();
     return operations.queries().stream()
+        .filter(isSelected)
         .flatMap(
             query ->
                 query.user().equals(caller.user()) || administrators.contains(caller.user())
