@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ProtectedTables {
   private static final int MAX_CACHED_ANSWERS = 10_000;
 
-  private record Question(long policyVersion, TableObject table, int hashOfColumns) {}
+  private record Question(long policyVersion, TableObject table, List<String> columns) {}
 
   private final AccessControl accessControl;
   private final Map<Question, Boolean> answers = new ConcurrentHashMap<>();
@@ -28,7 +28,7 @@ public final class ProtectedTables {
       answers.clear();
     }
     return answers.computeIfAbsent(
-        new Question(accessControl.policyVersion(), table, columns.hashCode()),
+        new Question(accessControl.policyVersion(), table, List.copyOf(columns)),
         question -> {
           TableProtection protection = accessControl.protectionOf(table);
           return columns.stream()
