@@ -112,14 +112,23 @@ public final class PublicApiClient {
     var unused = verifiedClient().call("GET", API + "/roles/names", null);
   }
 
-  public List<RangerRole> listRoles() {
-    return list(API + "/roles?", RangerRole.class);
+  /** Asks Nyala's policy admin whether the user is an administrator; empty if it does not tell. */
+  public Optional<Boolean> reportedAsAdministrator() {
+    try {
+      JsonNode answer = client.call("GET", "/nyala/v1/me", null);
+      return Optional.of(answer.path("isAdministrator"))
+          .filter(flag -> flag.isBoolean() && answer.path("user").asText().equals(user))
+          .map(JsonNode::booleanValue);
+    } catch (NyalaException e) {
+      if (e.code() != ErrorCode.DDL_FAILED && e.code() != ErrorCode.ACCESS_DENIED) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
-  public Optional<RangerRole> findRole(String name) {
-    return list(API + "/roles?roleName=" + urlEncode(name) + "&", RangerRole.class).stream()
-        .filter(role -> role.getName().equals(name))
-        .findFirst();
+  public List<RangerRole> listRoles() {
+    return list(API + "/roles?", RangerRole.class);
   }
 
   /** Creates a role. The roles among its members must exist. */
