@@ -32,7 +32,7 @@ public record LedgerConfig(String directory, Duration interval, int retentionDay
   private static final ConfigKey<Integer> RETENTION_DAYS =
       ConfigKey.integer(
           "nyala.costs.retention.days",
-          400,
+          100,
           1,
           3660,
           "days",

@@ -12,6 +12,7 @@ import io.nyala.server.web.FileDownload;
 import io.nyala.server.web.WebException;
 import io.nyala.server.web.WebRequest;
 import io.nyala.server.web.WebRoutes;
+import io.nyala.server.web.sql.CsvText;
 import io.nyala.spi.cost.Cost;
 import io.nyala.spi.tenant.Tenant;
 import java.nio.ByteBuffer;
@@ -31,7 +32,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -43,7 +43,6 @@ import java.util.stream.Stream;
 public record CostRoutes(CostLedger ledger, MonitoringAccess access) {
   private static final int DEFAULT_DAYS = 7;
   private static final int MAX_DAYS = 3660;
-  private static final Pattern FORMULA_START = Pattern.compile("\\s|[=+@-]");
   private static final String CSV_HEAD =
       "month,category,pool,user_name,statements,cpu_seconds,memory_gib_hours,read_bytes,"
           + "written_bytes,namenode_calls,metastore_calls,budget_wait_seconds,average_stored_bytes\r\n";
@@ -162,10 +161,8 @@ public record CostRoutes(CostLedger ledger, MonitoringAccess access) {
         name + ".csv", "text/csv;charset=utf-8", ByteBuffer.wrap(csv.toString().getBytes(UTF_8)));
   }
 
-  /** Quotes a field. An apostrophe keeps spreadsheets from reading the text as a formula. */
   private static String csvText(String text) {
-    String guard = FORMULA_START.matcher(text).lookingAt() ? "'" : "";
-    return text.isEmpty() ? "" : '"' + guard + text.replace("\"", "\"\"") + '"';
+    return text.isEmpty() ? "" : CsvText.fieldOf(text);
   }
 
   /**

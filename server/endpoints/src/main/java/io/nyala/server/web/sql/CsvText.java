@@ -4,18 +4,27 @@ import io.nyala.semantics.value.BytesBuilder;
 import io.nyala.server.operation.ResultPage;
 import io.nyala.server.statement.ResultSchema;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Writes a result as CSV (RFC 4180) for spreadsheets. Everything but numbers is quoted, so NULL,
  * which is an empty field, differs from the empty string. Text that a spreadsheet could read as a
  * formula gets an apostrophe in front. Not thread-safe.
  */
-final class CsvText {
+public final class CsvText {
   /** Tells Excel that the file is in UTF-8. */
   private static final int BYTE_ORDER_MARK = 0xFEFF;
 
   private final BytesBuilder out = new BytesBuilder();
   private final BytesBuilder value = new BytesBuilder();
+
+  /** Returns one text as a field. */
+  public static String fieldOf(String text) {
+    CsvText csv = new CsvText();
+    csv.value.append(text);
+    csv.appendValueAsText();
+    return new String(csv.out.array(), 0, csv.out.size(), StandardCharsets.UTF_8);
+  }
 
   /** Returns the lines of a page, valid until the next call. The first page includes the header. */
   ByteBuffer linesOf(ResultPage page) {
