@@ -4,6 +4,7 @@ import static io.nyala.inprocess.secrecy.SelfServiceLab.API;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nyala.engine.testing.TestCluster;
 import io.nyala.security.ranger.policy.PolicyJson;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -481,6 +482,29 @@ final class SelfServiceTest {
         .doesNotContain("salaries", "for administrators");
     assertThat(lab.get("hal", explain)).startsWith("403");
     assertThat(evaluate("etl", "\"auditDays\":1")).startsWith("200");
+  }
+
+  @Test
+  void permittedStatementsLeaveNoDenialInTheAudit() {
+    lab.create("quiet");
+    lab.run("admin", "grant all on table sales.quiet to user quinn with grant option");
+    lab.run(
+        "quinn",
+        "show masks on sales.quiet",
+        "show access on sales.quiet for user sam",
+        "show grant on table sales.quiet",
+        "create mask on sales.quiet (ssn) to user sam using mask");
+    assertThat(TestCluster.await(() -> searchAudit("policy-create+sales.quiet").contains("quinn")))
+        .isTrue();
+    assertThat(searchAudit("quinn+role-list")).isEqualTo("200 []");
+  }
+
+  private static String searchAudit(String words) {
+    try {
+      return lab.get("admin", "/nyala/v1/audit?text=" + words);
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
   }
 
   private static String denial(String table, String user) {
