@@ -14,6 +14,7 @@
   <modules>
     <module>core</module>
     <module>kinds</module>
+    <module>sessions</module>
     <module>failover</module>
     <module>services</module>
     <module>endpoints</module>

@@ -10,7 +10,7 @@
   <artifactId>nyala-server-failover</artifactId>
   <name>Nyala :: Server :: Failover</name>
   <dependencies>
-    <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-core</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-sessions</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>
