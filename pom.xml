@@ -23,6 +23,7 @@
     <module>planner/core</module>
     <module>security/core</module>
     <module>security/policy-admin</module>
+    <module>security/audit-relay</module>
     <module>semantics</module>
     <module>transport</module>
     <module>server</module>
@@ -37,6 +38,7 @@
     <module>zookeeper</module>
     <module>executor/daemon</module>
     <module>transfer</module>
+    <module>assess</module>
     <module>dist/cli</module>
     <module>dist/beeline</module>
     <module>dist</module>
@@ -127,6 +129,8 @@
     <!-- the sandbox's broker and its logging library each bring one -->
     <scala.version>2.13.18</scala.version>
     <iceberg.version>1.12.0</iceberg.version>
+    <delta.version>4.5.0</delta.version>
+    <solrj.version>8.11.4</solrj.version>
     <httpclient5.version>5.6.5</httpclient5.version>
     <httpcore5.version>5.4.4</httpcore5.version>
     <roaringbitmap.version>1.6.30</roaringbitmap.version>
@@ -309,6 +313,19 @@
       </dependency>
       <dependency>
         <groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><version>${httpcore5.version}</version>
+      </dependency>
+      <!-- Delta Lake's log; Jackson, Parquet and Hadoop come in our versions -->
+      <dependency>
+        <groupId>io.delta</groupId><artifactId>delta-kernel-api</artifactId><version>${delta.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.delta</groupId><artifactId>delta-kernel-defaults</artifactId><version>${delta.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.delta</groupId><artifactId>delta-storage</artifactId><version>${delta.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <!-- for tests: Iceberg's REST catalog servlet, and the HTTP client of Iceberg's own REST client -->
       <dependency>

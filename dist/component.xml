@@ -107,6 +107,24 @@
       <includes><include>nyala-*-${project.version}.jar</include></includes>
     </fileSet>
     <fileSet>
+      <directory>${project.basedir}/../assess/target/dependency</directory>
+      <outputDirectory>lib/assess</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../assess/target</directory>
+      <outputDirectory>lib/assess</outputDirectory>
+      <includes><include>nyala-*-${project.version}.jar</include></includes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../security/audit-relay/target/dependency</directory>
+      <outputDirectory>lib/audit-relay</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../security/audit-relay/target</directory>
+      <outputDirectory>lib/audit-relay</outputDirectory>
+      <includes><include>nyala-*-${project.version}.jar</include></includes>
+    </fileSet>
+    <fileSet>
       <!-- what applications put on their class path, and nothing else -->
       <directory>${project.basedir}/../jdbc-driver/target</directory>
       <outputDirectory>lib/jdbc</outputDirectory>

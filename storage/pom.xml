@@ -17,6 +17,7 @@
     <module>metastore</module>
     <module>tables</module>
     <module>iceberg</module>
+    <module>delta</module>
     <module>remote</module>
     <module>assembly</module>
   </modules>

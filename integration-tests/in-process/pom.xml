@@ -17,6 +17,11 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>io.nyala</groupId><artifactId>nyala-assess</artifactId><version>${project.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-failover</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-services</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -11,6 +11,7 @@
   <name>Nyala :: Storage :: Assembly</name>
   <dependencies>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-iceberg</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-delta</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-remote</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-files</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

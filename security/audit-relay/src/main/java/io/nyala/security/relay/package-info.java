@@ -1,0 +1,5 @@
+/** Sends the audit to Ranger. */
+@NullMarked
+package io.nyala.security.relay;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.nyala</groupId>
+    <artifactId>nyala-storage-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>nyala-storage-delta</artifactId>
+  <name>Nyala :: Storage :: Delta Lake</name>
+  <dependencies>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-tables</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.delta</groupId><artifactId>delta-kernel-api</artifactId></dependency>
+    <dependency><groupId>io.delta</groupId><artifactId>delta-kernel-defaults</artifactId></dependency>
+    <dependency><groupId>io.delta</groupId><artifactId>delta-storage</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jdk8</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
+    <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-files</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-formats</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage-tables</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+</project>
