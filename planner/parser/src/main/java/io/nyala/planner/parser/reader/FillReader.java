@@ -2,6 +2,8 @@ package io.nyala.planner.parser.reader;
 
 import io.nyala.planner.parser.FillPartitions;
 import io.nyala.planner.parser.FillPartitions.PeriodUnit;
+import io.nyala.planner.parser.token.SimpleTokenizer;
+import io.nyala.planner.parser.token.StringEscapes;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import java.util.ArrayList;

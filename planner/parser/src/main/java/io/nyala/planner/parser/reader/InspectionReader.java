@@ -13,6 +13,7 @@ import io.nyala.planner.parser.QualifiedName;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.parser.Statement.PartitionKey;
+import io.nyala.planner.parser.token.SimpleTokenizer;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import java.util.ArrayList;

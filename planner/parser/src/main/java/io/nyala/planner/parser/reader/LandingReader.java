@@ -6,6 +6,7 @@ import io.nyala.planner.parser.LandingStatement.NamedStart;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.QualifiedName;
 import io.nyala.planner.parser.Statement;
+import io.nyala.planner.parser.token.SimpleTokenizer;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import java.time.LocalDate;

@@ -20,6 +20,7 @@ import io.nyala.planner.parser.ScheduleStatement.SetEnabled;
 import io.nyala.planner.parser.ScheduleStatement.SetExecutedAs;
 import io.nyala.planner.parser.SessionStatement;
 import io.nyala.planner.parser.Statement;
+import io.nyala.planner.parser.token.SimpleTokenizer;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import java.time.LocalTime;

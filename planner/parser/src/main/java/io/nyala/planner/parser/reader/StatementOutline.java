@@ -1,5 +1,6 @@
 package io.nyala.planner.parser.reader;
 
+import io.nyala.planner.parser.token.ScriptSplitter;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;

@@ -22,6 +22,7 @@ import io.nyala.planner.parser.SessionStatement.ShowSettings;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.parser.Statement.ExplainKind;
+import io.nyala.planner.parser.token.ScriptSplitter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;

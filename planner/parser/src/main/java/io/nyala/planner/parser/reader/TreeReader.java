@@ -7,6 +7,7 @@ import io.nyala.planner.grammar.hive.antlr.CommonToken;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.QualifiedName;
+import io.nyala.planner.parser.token.StringEscapes;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;

@@ -2,6 +2,7 @@ package io.nyala.planner.parser.reader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.planner.parser.token.ScriptSplitter;
 import org.junit.jupiter.api.Test;
 
 class ScriptSplitterTest {

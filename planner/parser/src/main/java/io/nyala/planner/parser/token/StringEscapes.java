@@ -1,4 +1,4 @@
-package io.nyala.planner.parser.reader;
+package io.nyala.planner.parser.token;
 
 /**
  * Reads the values of Hive's string literals:
@@ -13,10 +13,10 @@ package io.nyala.planner.parser.reader;
  *   <li>Any other escaped character is kept without its backslash.
  * </ul>
  */
-final class StringEscapes {
+public final class StringEscapes {
   private StringEscapes() {}
 
-  static String unescape(String literal) {
+  public static String unescape(String literal) {
     StringBuilder value = new StringBuilder(literal.length());
     int quote = -1;
     for (int i = 0; i < literal.length(); i++) {

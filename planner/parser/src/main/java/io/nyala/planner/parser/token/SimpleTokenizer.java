@@ -1,4 +1,4 @@
-package io.nyala.planner.parser.reader;
+package io.nyala.planner.parser.token;
 
 import java.util.Locale;
 
@@ -7,33 +7,33 @@ import java.util.Locale;
  * clauses before the nested statement in {@code CREATE SCHEDULED QUERY … AS statement}. A token is
  * a word, a quoted string or name, or one other character. White space and comments are skipped.
  */
-final class SimpleTokenizer {
+public final class SimpleTokenizer {
   private final String text;
   private int tokenStart;
   private int tokenEnd;
 
   /** Creates a tokenizer whose current token is the first one of the text. */
-  SimpleTokenizer(String text) {
+  public SimpleTokenizer(String text) {
     this.text = text;
     advance();
   }
 
   /** Returns the current token as written; an empty string at the end of the text. */
-  String current() {
+  public String current() {
     return text.substring(tokenStart, tokenEnd);
   }
 
-  boolean isAtEnd() {
+  public boolean isAtEnd() {
     return tokenStart == text.length();
   }
 
   /** Returns the position of the current token in the text. */
-  int position() {
+  public int position() {
     return tokenStart;
   }
 
   /** Returns the current token as written, and moves to the next one. */
-  String next() {
+  public String next() {
     String token = current();
     advance();
     return token;
@@ -44,7 +44,7 @@ final class SimpleTokenizer {
    *
    * @param expected a keyword in lower case, or a punctuation mark
    */
-  boolean skip(String expected) {
+  public boolean skip(String expected) {
     if (tokenEnd - tokenStart != expected.length()
         || !current().toLowerCase(Locale.ROOT).equals(expected)) {
       return false;

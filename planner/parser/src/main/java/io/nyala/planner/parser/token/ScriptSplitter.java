@@ -1,4 +1,4 @@
-package io.nyala.planner.parser.reader;
+package io.nyala.planner.parser.token;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,14 +7,14 @@ import java.util.List;
  * Splits a script at semicolons that are outside of quotes, backquotes and comments. Empty
  * statements are dropped.
  */
-final class ScriptSplitter {
+public final class ScriptSplitter {
   private ScriptSplitter() {}
 
   /**
    * Returns the statements of a script, each without its closing semicolon. The statements are
    * otherwise unchanged.
    */
-  static List<String> split(String script) {
+  public static List<String> split(String script) {
     List<String> statements = new ArrayList<>();
     int start = 0;
     int i = 0;
@@ -53,7 +53,7 @@ final class ScriptSplitter {
    * such a command, {@code --} starts a comment only after white space, so that a value such as
    * {@code a--b} stays intact.
    */
-  static String withoutLineComments(String command) {
+  public static String withoutLineComments(String command) {
     StringBuilder result = new StringBuilder();
     int start = 0;
     int i = 0;
@@ -77,7 +77,7 @@ final class ScriptSplitter {
    * Skips one token and returns the position after it. A token is a quoted string or name, a
    * comment, or any other single character.
    */
-  static int skipToken(String script, int tokenStart) {
+  public static int skipToken(String script, int tokenStart) {
     char c = script.charAt(tokenStart);
     if (c == '\'' || c == '"' || c == '`') {
       return skipQuoted(script, tokenStart);

@@ -1,0 +1,9 @@
+/**
+ * Splits SQL text into statements and tokens without Hive's grammar. The readers of statements use
+ * these classes; nothing here knows a statement. Read {@link
+ * io.nyala.planner.parser.token.SimpleTokenizer} first.
+ */
+@NullMarked
+package io.nyala.planner.parser.token;
+
+import org.jspecify.annotations.NullMarked;
