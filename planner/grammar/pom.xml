@@ -13,6 +13,7 @@
   <description>Hive's generated parser, moved into our own package, and the driver that calls it.</description>
 
   <dependencies>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-spi</artifactId></dependency>
     <!-- A source of classes for the relocation below; never on a class path of ours. -->
     <dependency>
       <groupId>org.apache.hive</groupId>

@@ -7,6 +7,7 @@ import io.nyala.planner.analyzer.StatementAnalyzer;
 import io.nyala.planner.analyzer.ViewAnalysis;
 import io.nyala.planner.analyzer.table.PolicyDraft;
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.context.TextSettings;
 import io.nyala.planner.grammar.hive.GrammarLimits;
 import io.nyala.planner.grammar.hive.ParseSettings;
 import io.nyala.planner.parser.DeepStackExecutor;
@@ -24,10 +25,12 @@ import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.TablePolicy.Editor;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -65,7 +68,29 @@ public final class Planner {
 
   /** Parses one statement, using the given session settings that affect parsing. */
   public Statement parse(String text, ParseSettings settings) {
-    return DeepStackExecutor.call("nyala-parse", () -> parser.parse(text, settings));
+    return DeepStackExecutor.call("nyala-parse", () -> parseWithDeclaredSettings(text, settings));
+  }
+
+  /** The TBLPROPERTIES of a new view can ask for other settings than those of the session. */
+  private Statement parseWithDeclaredSettings(String text, ParseSettings session) {
+    Statement statement = parser.parse(text, session);
+    ParseSettings declared = TextSettings.parsingOf(viewProperties(statement), session);
+    if (declared.equals(session)) {
+      return statement;
+    }
+    Statement reparsed = parser.parse(text, declared);
+    if (!viewProperties(reparsed).equals(viewProperties(statement))) {
+      throw HiveErrors.semanticError(
+          "The view's properties differ between the dialects. Run SET nyala.sql.dialect first");
+    }
+    return reparsed;
+  }
+
+  private static Map<String, String> viewProperties(Statement statement) {
+    if (statement instanceof CreateMaterializedView create) {
+      return create.definition().properties();
+    }
+    return statement instanceof CreateView create ? create.properties() : Map.of();
   }
 
   /**

@@ -38,7 +38,7 @@ final class ConstraintAnalyzer {
   private final AnalysisContext analysisContext;
 
   ConstraintAnalyzer(AnalysisContext analysisContext) {
-    this.analysisContext = analysisContext;
+    this.analysisContext = analysisContext.inHiveDialect();
   }
 
   /**

@@ -6,8 +6,10 @@ import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.analyzer.scope.TextReplacements;
+import io.nyala.planner.analyzer.table.ViewDefinitions;
 import io.nyala.planner.authorization.AccessTracker;
 import io.nyala.planner.authorization.ColumnUse;
+import io.nyala.planner.context.TextSettings;
 import io.nyala.planner.logical.DistributeAndSort;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.parser.DefinitionStatement.CreateTable;
@@ -73,7 +75,8 @@ final class MaterializedViewAnalyzer {
     TextReplacements replacements = new TextReplacements(TextReplacements.Purpose.VIEW);
     Analysis table =
         analyzeCreateTable.apply(
-            toCreateTableAsSelect(create), analysisContext.withTextReplacements(replacements));
+            toCreateTableAsSelect(create),
+            analysisContext.forViewDefinition(replacements, definition.properties()));
     analysisContext.accessTracker().requireNoRowFilterOrMaskOnViewSources();
     Materialization.Sources sources = analysisContext.accessTracker().sources();
     if (sources.tables().isEmpty()) {
@@ -93,7 +96,8 @@ final class MaterializedViewAnalyzer {
             write.name(),
             columns,
             definition.queryText(),
-            replacements.apply(definition.queryText(), definition.queryStart())),
+            replacements.apply(definition.queryText(), definition.queryStart()),
+            replacements.rememberedSettings()),
         table.withRoot(distributeAndSort(create, table.root(), columns)),
         sources,
         distributionAndSortParameters(create));
@@ -240,7 +244,7 @@ final class MaterializedViewAnalyzer {
             analysisContext.accessTracker());
     String text = view.viewText().orElseThrow();
     return new MaterializedViewAnalysis(
-        new ViewAnalysis(name, view.allColumns(), text, text),
+        new ViewAnalysis(name, view.allColumns(), text, text, Map.of()),
         rows,
         analysisContext.accessTracker().sources(),
         Map.of());
@@ -279,7 +283,10 @@ final class MaterializedViewAnalyzer {
   }
 
   private AnalyzedQuery analyzeViewQuery(TableSnapshot view) {
-    Statement statement = analysisContext.parser().parse(view.viewText().orElse(""));
+    Statement statement =
+        analysisContext
+            .parser()
+            .parse(view.viewText().orElse(""), ViewDefinitions.parseSettings(view));
     if (!(statement instanceof Statement.QueryStatement query)) {
       throw SemanticErrors.withoutLocation(
           ErrorCode.SEMANTIC_ERROR,
@@ -292,6 +299,7 @@ final class MaterializedViewAnalyzer {
     // The edits to the SQL text that this object collects are not needed here.
     return analysisContext
         .withTextReplacements(new TextReplacements(TextReplacements.Purpose.VIEW))
+        .withTextSettings(TextSettings.ofView(view, analysisContext.plannerContext()))
         .analyze(query.query(), null);
   }
 

@@ -5,6 +5,7 @@ import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.table.SecureScanBuilder;
+import io.nyala.planner.analyzer.table.ViewDefinitions;
 import io.nyala.planner.authorization.AccessTracker;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.GrantedAccess;
@@ -179,11 +180,15 @@ final class MaterializedViewFinder {
 
   private static Optional<ScanAndDefinition> analyzeView(
       TableSnapshot view, AnalysisContext analysisContext) {
-    Statement statement = analysisContext.parser().parse(view.viewText().orElseThrow());
+    Statement statement =
+        analysisContext
+            .parser()
+            .parse(view.viewText().orElseThrow(), ViewDefinitions.parseSettings(view));
     if (!(statement instanceof Statement.QueryStatement text)) {
       return Optional.empty();
     }
-    AnalyzedQuery query = analysisContext.forView(view.name()).analyze(text.query(), null);
+    AnalyzedQuery query =
+        analysisContext.forView(view, view.name().database()).analyze(text.query(), null);
     // Both passes must register the view, or the user's rights on it would go unchecked.
     boolean hasSameMeaning = meansSameAsAtBuild(view, query.rel(), analysisContext);
     String key = "view";

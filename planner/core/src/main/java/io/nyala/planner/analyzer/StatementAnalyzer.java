@@ -422,7 +422,8 @@ public final class StatementAnalyzer {
   private static ViewAnalysis analyzeViewDefinition(
       CreateView create, AccessAction action, AnalysisContext baseContext) {
     TextReplacements replacements = new TextReplacements(TextReplacements.Purpose.VIEW);
-    AnalysisContext analysisContext = baseContext.withTextReplacements(replacements);
+    AnalysisContext analysisContext =
+        baseContext.forViewDefinition(replacements, create.properties());
     TableName name = create.name().resolve(analysisContext.defaultDatabase());
     analysisContext
         .accessTracker()
@@ -458,7 +459,8 @@ public final class StatementAnalyzer {
         name,
         columns,
         create.queryText(),
-        declaredColumnCount == 0 ? expanded : withRenamedColumns(expanded, query, columns, name));
+        declaredColumnCount == 0 ? expanded : withRenamedColumns(expanded, query, columns, name),
+        replacements.rememberedSettings());
   }
 
   /** See {@link io.nyala.planner.Planner#analyzeMaterializedView}. */

@@ -4,7 +4,9 @@ import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.session.QueryConstants;
+import io.nyala.spi.session.SqlDialect;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -59,6 +61,18 @@ public record PlannerContext(
     return MaterializedViewStaleness.parseRewritingWindow(
             setting("hive.materializedview.rewriting.time.window", "0min"))
         .orElse(Duration.ZERO);
+  }
+
+  /**
+   * Returns the context for a query that the server has written, such as that of ANALYZE TABLE. The
+   * query is in Hive's dialect, and strict mode does not apply to it.
+   */
+  public PlannerContext forGeneratedQuery() {
+    Map<String, String> changed = new HashMap<>(settings);
+    changed.remove(SqlDialect.SETTING);
+    changed.put("hive.mapred.mode", "nonstrict");
+    return new PlannerContext(
+        currentDatabase, accessContext, constants, changed, catalog, accessControl, userFunctions);
   }
 
   /** Returns the value of a setting, or a default if the session does not set it. */

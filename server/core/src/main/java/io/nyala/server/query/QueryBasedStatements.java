@@ -298,9 +298,7 @@ final class QueryBasedStatements {
 
   private CompiledStatement createView(StatementContext context, CreateView create) {
     ViewAnalysis view = planner.analyzeView(create, plannerContexts.createContext(context));
-    return catalogStatements
-        .viewStatements()
-        .compileCreate(context, create, view.columns(), view.expandedText());
+    return catalogStatements.viewStatements().compileCreate(context, create, view);
   }
 
   private CompiledStatement alterView(StatementContext context, AlterViewAs alter) {
@@ -308,9 +306,7 @@ final class QueryBasedStatements {
     ViewAnalysis view =
         planner.analyzeView(
             alter.definition(), AccessAction.ALTER, plannerContexts.createContext(context));
-    return catalogStatements
-        .viewStatements()
-        .compileAlter(context, alter, view.columns(), view.expandedText());
+    return catalogStatements.viewStatements().compileAlter(context, alter, view);
   }
 
   /** Compiles ANALYZE TABLE. */
@@ -323,7 +319,9 @@ final class QueryBasedStatements {
         text -> {
           PlannerContext plannerContext = plannerContexts.createContext(scope.context());
           return new WriteSource(
-              planner.analyze(planner.parse(text), plannerContext), plannerContext, scope);
+              planner.analyze(planner.parse(text), plannerContext.forGeneratedQuery()),
+              plannerContext,
+              scope);
         });
   }
 
@@ -451,7 +449,7 @@ final class QueryBasedStatements {
     }
     PlannerContext plannerContext =
         load.sourceTable().addTo(plannerContexts.createContext(context));
-    Analysis analysis = planner.analyze(insert(load), plannerContext);
+    Analysis analysis = planner.analyze(insert(load), plannerContext.forGeneratedQuery());
     return writes.compileLoad(load, new WriteSource(analysis, plannerContext, scope));
   }
 
@@ -466,7 +464,8 @@ final class QueryBasedStatements {
     PlannerContext plain = plannerContexts.createContext(scope.context());
     PlannerContext context = files.map(table -> table.addTo(plain)).orElse(plain);
     WriteSource source =
-        new WriteSource(planner.analyze(planner.parse(text), context), context, scope);
+        new WriteSource(
+            planner.analyze(planner.parse(text), context.forGeneratedQuery()), context, scope);
     return (open, partitionCount, cancellation) ->
         insertRunner.fill(
             open,

@@ -477,7 +477,9 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
           driver.newScope(session, queryId, text, snapshot, ExecutionListener.NONE);
       CompiledStatement unused = driver.compile(text, scope);
       return planner.inlineRowFiltersAndMasks(
-          planner.parse(text), text, driver.plannerContexts.createContext(scope.context()));
+          planner.parse(text, session.settings().parseSettings()),
+          text,
+          driver.plannerContexts.createContext(scope.context()));
     } finally {
       snapshot.endReadTransaction();
     }

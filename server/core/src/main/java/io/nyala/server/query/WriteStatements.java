@@ -212,7 +212,7 @@ record WriteStatements(
       return Optional.empty();
     }
     PlannerContext context = contexts.get();
-    Analysis analysis = planner.analyze(planner.parse(query.get()), context);
+    Analysis analysis = planner.analyze(planner.parse(query.get()), context.forGeneratedQuery());
     if (analysis.grantedAccess().hasAnyRestrictions()) {
       // Copying with this user's privileges would store masked values, or lose the rows that the
       // row filter hides.

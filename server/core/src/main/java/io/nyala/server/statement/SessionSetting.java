@@ -259,6 +259,31 @@ public enum SessionSetting {
       "Time after which a query is cancelled, such as 5min. A number without a unit means"
           + " seconds; 0 disables the timeout.",
       ValueKind.SECONDS),
+  DIALECT(
+      "nyala.sql.dialect",
+      "hive",
+      "Whose answer a text gets that means something else in Hive than in Impala: hive or impala. A tenant can change the default. Views remember the value.",
+      ValueKind.DIALECT),
+  UTF8_MODE(
+      "utf8_mode",
+      "false",
+      "Impala's query option: whether string functions count characters instead of bytes in the dialect impala. Views remember the value.",
+      ValueKind.FLAG),
+  LOCAL_UNIX_TIMESTAMPS(
+      "use_local_tz_for_unix_timestamp_conversions",
+      "false",
+      "Impala's query option: whether conversions between timestamps and seconds use the session's time zone instead of UTC in the dialect impala. Views remember the value.",
+      ValueKind.FLAG),
+  STRICT_TIMESTAMP_CONVERSION(
+      "hive.strict.timestamp.conversion",
+      "true",
+      "Whether casts between numbers and dates or timestamps are refused. Views remember the value.",
+      ValueKind.FLAG),
+  DIALECT_WARNINGS(
+      "nyala.sql.dialect.warnings",
+      "false",
+      "Whether a statement warns about each call that gives another answer in the other dialect.",
+      ValueKind.FLAG),
   SCHEDULE_RETRIES(
       "nyala.schedule.retries",
       "0",
@@ -369,6 +394,7 @@ public enum SessionSetting {
           PARTITION_MODE,
           IDENTIFIER_QUOTING,
           ZONE,
+          DIALECT,
           DATE_FORMATTER,
           DATE_RESOLVER ->
           "STRING";
@@ -459,6 +485,7 @@ public enum SessionSetting {
     /** The permitted staleness of a materialized view, such as {@code 10min}. */
     STALENESS,
     ZONE,
+    DIALECT,
     DATE_FORMATTER,
     DATE_RESOLVER;
 
@@ -476,6 +503,7 @@ public enum SessionSetting {
             FILE_FORMAT,
             MANAGED_FILE_FORMAT ->
             value.strip().toLowerCase(Locale.ROOT);
+        case DIALECT -> value.strip().replaceAll("^(['\"])(.*)\\1$", "$2").toLowerCase(Locale.ROOT);
         case DATE_FORMATTER, DATE_RESOLVER -> value.strip().toUpperCase(Locale.ROOT);
         default -> value;
       };
@@ -501,6 +529,7 @@ public enum SessionSetting {
             value.equals("throw") || value.equals("skip") || value.equals("ignore");
         case STALENESS -> MaterializedViewStaleness.parseRewritingWindow(value).isPresent();
         case ZONE -> parseZone(value).isPresent();
+        case DIALECT -> value.matches("hive|impala");
         case DATE_FORMATTER -> value.matches("DATETIME|SIMPLE");
         case DATE_RESOLVER -> value.matches("STRICT|SMART|LENIENT");
         case PARTITION_MODE -> value.equals("strict") || value.equals("nonstrict");

@@ -5,6 +5,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.time.ZoneId;
@@ -282,7 +283,12 @@ public final class SessionSettings {
   public ParseSettings parseSettings() {
     return new ParseSettings(
         stringValue(SessionSetting.QUOTED_IDENTIFIERS).equals("standard"),
-        booleanValue(SessionSetting.NULLS_LAST));
+        booleanValue(SessionSetting.NULLS_LAST),
+        dialect());
+  }
+
+  public SqlDialect dialect() {
+    return SqlDialect.valueOf(stringValue(SessionSetting.DIALECT).toUpperCase(Locale.ROOT));
   }
 
   public boolean booleanValue(SessionSetting setting) {

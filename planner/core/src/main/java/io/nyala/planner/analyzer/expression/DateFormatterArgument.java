@@ -22,23 +22,24 @@ final class DateFormatterArgument {
       Set.of("date_format", "from_unixtime", "unix_timestamp", "to_unix_timestamp");
   private static final String DEFAULT_PATTERN = "yyyy-MM-dd HH:mm:ss";
 
-  /**
-   * The value of the additional argument: "simple" for SimpleDateFormat, or the name of a
-   * ResolverStyle of DateTimeFormatter, such as "smart" or "strict".
-   */
-  private final String formatterStyle;
+  private final AnalysisContext analysisContext;
 
   DateFormatterArgument(AnalysisContext analysisContext) {
-    boolean usesSimpleDateFormat =
-        analysisContext
+    this.analysisContext = analysisContext;
+  }
+
+  /**
+   * Returns the additional argument: "simple" for SimpleDateFormat, or the name of a ResolverStyle
+   * of DateTimeFormatter, such as "smart" or "strict".
+   */
+  private String formatterStyle() {
+    return analysisContext
             .sqlSemanticsSetting("hive.datetime.formatter", "DATETIME")
-            .equalsIgnoreCase("SIMPLE");
-    this.formatterStyle =
-        usesSimpleDateFormat
-            ? "simple"
-            : analysisContext
-                .sqlSemanticsSetting("hive.datetime.formatter.resolver.style", "SMART")
-                .toLowerCase(Locale.ROOT);
+            .equalsIgnoreCase("SIMPLE")
+        ? "simple"
+        : analysisContext
+            .sqlSemanticsSetting("hive.datetime.formatter.resolver.style", "SMART")
+            .toLowerCase(Locale.ROOT);
   }
 
   /**
@@ -60,8 +61,12 @@ final class DateFormatterArgument {
     boolean takesPattern =
         !arguments.isEmpty()
             && (!function.endsWith("unix_timestamp") || types.get(0).isCharacter());
+    if (!takesPattern) {
+      return arguments;
+    }
+    String formatterStyle = formatterStyle();
     boolean usesDefaultPattern = arguments.size() == 1 && !formatterStyle.equals("simple");
-    if (!takesPattern || usesDefaultPattern || formatterStyle.equals("smart")) {
+    if (usesDefaultPattern || formatterStyle.equals("smart")) {
       return arguments;
     }
     List<RexNode> extendedArguments = new ArrayList<>(arguments);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.nyala.planner.authorization.AccessTracker;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.context.TextSettings;
 import io.nyala.planner.logical.HiveRexBuilder;
 import io.nyala.planner.logical.RelClusters;
 import io.nyala.planner.parser.Location;
@@ -13,10 +14,13 @@ import io.nyala.planner.parser.Query.CommonTable;
 import io.nyala.planner.parser.reader.StatementParser;
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.security.TablePolicy.Editor;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.session.SqlDialect;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.calcite.plan.RelOptCluster;
@@ -80,6 +84,8 @@ public final class AnalysisContext {
    */
   private final String origin;
 
+  private final TextSettings textSettings;
+
   /** The services that all parts of a statement share. */
   public record Services(
       PlannerContext context,
@@ -138,7 +144,8 @@ public final class AnalysisContext {
       int viewDepth,
       @Nullable TextReplacements textReplacements,
       Editor policyEditor,
-      String origin) {
+      String origin,
+      TextSettings textSettings) {
     this.services = services;
     this.authorizationMode = mode;
     this.defaultDatabase = defaultDatabase;
@@ -149,6 +156,7 @@ public final class AnalysisContext {
     this.textReplacements = textReplacements;
     this.policyEditor = policyEditor;
     this.origin = origin;
+    this.textSettings = textSettings;
   }
 
   public static AnalysisContext create(Services services) {
@@ -162,21 +170,17 @@ public final class AnalysisContext {
         0,
         null,
         Editor.UNKNOWN,
-        TextOrigin.STATEMENT_ORIGIN);
+        TextOrigin.STATEMENT_ORIGIN,
+        TextSettings.ofSession(services.context()));
   }
 
   /**
-   * Returns the analysis context for the query of a view. Unqualified table names refer to the
-   * view's own database. Common tables from outside the view are not visible.
+   * Returns the analysis context for the query of a view. Common tables and settings from outside
+   * the view are not visible.
+   *
+   * @param database the database to which the view's unqualified names refer
    */
-  public AnalysisContext forView(TableName view) {
-    return forView(view, view.database());
-  }
-
-  /**
-   * Like {@link #forView(TableName)}, for a view whose unqualified names refer to {@code database}.
-   */
-  public AnalysisContext forView(TableName view, String database) {
+  public AnalysisContext forView(TableSnapshot view, String database) {
     AuthorizationMode viewMode =
         authorizationMode == AuthorizationMode.USER ? AuthorizationMode.VIEW : authorizationMode;
     return new AnalysisContext(
@@ -189,7 +193,8 @@ public final class AnalysisContext {
         viewDepth + 1,
         null,
         policyEditor,
-        origin.isEmpty() ? TextOrigin.ofView(view) : origin);
+        origin.isEmpty() ? TextOrigin.ofView(view.name()) : origin,
+        TextSettings.ofView(view, plannerContext()));
   }
 
   /**
@@ -214,7 +219,8 @@ public final class AnalysisContext {
         viewDepth,
         null,
         textEditor,
-        origin.isEmpty() ? TextOrigin.ofPolicy(table) : origin);
+        origin.isEmpty() ? TextOrigin.ofPolicy(table) : origin,
+        TextSettings.ofSite(plannerContext()));
   }
 
   /** Returns the analysis context for the query that follows a WITH clause. */
@@ -239,7 +245,8 @@ public final class AnalysisContext {
         viewDepth,
         textReplacements,
         policyEditor,
-        origin);
+        origin,
+        textSettings);
   }
 
   /**
@@ -257,7 +264,45 @@ public final class AnalysisContext {
         viewDepth,
         newReplacements,
         policyEditor,
-        origin);
+        origin,
+        textSettings);
+  }
+
+  /** Returns a copy of this context for a text that has other settings. */
+  public AnalysisContext withTextSettings(TextSettings settings) {
+    return new AnalysisContext(
+        services,
+        authorizationMode,
+        defaultDatabase,
+        commonTables,
+        currentCommonTableName,
+        textCounters,
+        viewDepth,
+        textReplacements,
+        policyEditor,
+        origin,
+        settings);
+  }
+
+  /**
+   * Returns the analysis context for the query of a view that is being defined.
+   *
+   * @param definition receives the edits of the text and the settings that the view must store
+   * @param properties the declared properties of the view, which override the session's settings
+   */
+  public AnalysisContext forViewDefinition(
+      TextReplacements definition, Map<String, String> properties) {
+    AnalysisContext context =
+        withTextReplacements(definition).withTextSettings(textSettings.overriddenBy(properties));
+    // The parser has used these two settings.
+    context.sqlSemanticsSetting(SqlDialect.SETTING, "hive");
+    context.sqlSemanticsSetting(TextSettings.NULLS_LAST, "true");
+    return context;
+  }
+
+  /** Returns the analysis context for an expression of a table, such as a CHECK constraint. */
+  public AnalysisContext inHiveDialect() {
+    return withTextSettings(textSettings.overriddenBy(Map.of(SqlDialect.SETTING, "hive")));
   }
 
   /**
@@ -303,17 +348,27 @@ public final class AnalysisContext {
   }
 
   /**
-   * Returns the value of a session setting. Use this method for settings that change the meaning of
-   * SQL text. Such settings apply only to the text that the user sends. Views and policies must
-   * give the same rows in every session, so their SQL ignores session settings. The query of CREATE
-   * VIEW ignores these settings too.
+   * Returns the dialect of the SQL text being analysed: that of the session or of the enclosing
+   * view. Row filters and masks are in Hive's dialect.
+   */
+  public SqlDialect dialect() {
+    return textSettings.dialect();
+  }
+
+  /**
+   * Returns the value of a setting that changes the meaning of SQL text; see {@link TextSettings}.
+   * A view that is being defined remembers the value, so call this method only where the setting
+   * matters.
    *
-   * @param defaultValue the value that applies if the setting is ignored or not set
+   * @param defaultValue the value that applies if the setting is not set
    */
   public String sqlSemanticsSetting(String key, String defaultValue) {
-    return authorizationMode == AuthorizationMode.USER && !isViewDefinition()
-        ? plannerContext().setting(key, defaultValue)
-        : defaultValue;
+    String value = textSettings.value(key, defaultValue);
+    if (isViewDefinition()
+        && (!value.equalsIgnoreCase(defaultValue) || TextSettings.SITE_KEYS.contains(key))) {
+      requireNonNull(textReplacements).rememberSetting(key, value);
+    }
+    return value;
   }
 
   public StatementParser parser() {

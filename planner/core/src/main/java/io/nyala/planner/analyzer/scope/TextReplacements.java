@@ -28,6 +28,7 @@ public final class TextReplacements {
 
   private final Purpose purpose;
   private final TreeMap<Integer, Replacement> replacements = new TreeMap<>();
+  private final Map<String, String> settings = new TreeMap<>();
 
   /**
    * The new text for a range that ends at the character offset {@code end}. The start offset is the
@@ -47,6 +48,15 @@ public final class TextReplacements {
     if (location.start() >= 0) {
       replacements.put(location.start(), new Replacement(location.end(), text));
     }
+  }
+
+  void rememberSetting(String key, String value) {
+    settings.put(key, value);
+  }
+
+  /** Returns the settings that a view must store with its text to keep the text's meaning. */
+  public Map<String, String> rememberedSettings() {
+    return Map.copyOf(settings);
   }
 
   public static String quoteIdentifier(String name) {

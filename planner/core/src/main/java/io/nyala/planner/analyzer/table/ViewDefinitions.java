@@ -2,6 +2,7 @@ package io.nyala.planner.analyzer.table;
 
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
+import io.nyala.planner.context.TextSettings;
 import io.nyala.planner.grammar.hive.ParseSettings;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.parser.NamesInText;
@@ -66,8 +67,7 @@ public final class ViewDefinitions {
       StatementParser parser, TableSnapshot view, Consumer<String> onUnsupported) {
     boolean isOfSpark = isOfSpark(view);
     Statement statement =
-        parser.parse(
-            view.viewText().orElse(""), isOfSpark ? SPARK_SETTINGS : ParseSettings.DEFAULT);
+        parser.parse(view.viewText().orElse(""), isOfSpark ? SPARK_SETTINGS : parseSettings(view));
     if (!(statement instanceof Statement.QueryStatement query)) {
       return Optional.empty();
     }
@@ -75,6 +75,11 @@ public final class ViewDefinitions {
         isOfSpark
             ? new SparkQueryTranslator(database(view), onUnsupported).translate(query.query())
             : query.query());
+  }
+
+  /** Returns the settings with which the text of a view or materialized view is parsed. */
+  public static ParseSettings parseSettings(TableSnapshot view) {
+    return TextSettings.parsingOf(view.parameters(), ParseSettings.DEFAULT);
   }
 
   private static boolean isOfSpark(TableSnapshot view) {

@@ -136,8 +136,7 @@ final class ViewExpander {
                     SemanticErrors.withoutLocation(
                         ErrorCode.SEMANTIC_ERROR,
                         "The definition of the view " + view.name() + " is not a query"));
-    AnalysisContext viewContext =
-        analysisContext.forView(view.name(), ViewDefinitions.database(view));
+    AnalysisContext viewContext = analysisContext.forView(view, ViewDefinitions.database(view));
     return ViewDefinitions.selectViewColumns(view, query, viewContext.analyze(query, null));
   }
 

@@ -168,12 +168,7 @@ public final class StatementParser {
             "Not supported: names in double quotes in the definition of a view, because sessions"
                 + " with other settings would read them as strings. Write the names in backquotes");
       }
-      // A view's definition must mean the same in every session that reads the view. If this
-      // session has changed the default sort order of NULLs, the definition is therefore parsed
-      // again with the default order.
-      return settings.nullsLast() || !storesQueryText(statement)
-          ? statement
-          : parseWithHiveGrammar(text, settings.withNullsLast());
+      return statement;
     } catch (GrammarException e) {
       throw toNyalaException(e);
     } catch (StackOverflowError e) {

@@ -57,6 +57,7 @@ public record MaterializedViewStatements(
     }
     Map<String, String> properties = new HashMap<>(create.definition().properties());
     properties.putAll(analysis.tableParameters());
+    properties.putAll(analysis.definition().settings());
     properties.remove(Materialization.BUILD_PARAMETER);
     int dataColumnCount = analysis.definition().columns().size() - create.partitionColumns().size();
     return tableStatements.prepareMaterializedViewTable(

@@ -1,5 +1,6 @@
 package io.nyala.server.ddl.view;
 
+import io.nyala.planner.analyzer.ViewAnalysis;
 import io.nyala.planner.parser.AlterStatement.AlterViewAs;
 import io.nyala.planner.parser.DefinitionStatement.CreateView;
 import io.nyala.planner.parser.DefinitionStatement.DropView;
@@ -8,6 +9,7 @@ import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.PartitionedViews;
 import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ForeignObjects;
@@ -34,15 +36,10 @@ public final class ViewStatements {
     this.editor = editor;
   }
 
-  /**
-   * Compiles CREATE VIEW.
-   *
-   * @param columns names and types of the view's columns
-   * @param expandedText the view's query with fully qualified names, so that it has the same
-   *     meaning for every user
-   */
+  /** Compiles CREATE VIEW. */
   public CompiledStatement compileCreate(
-      StatementContext context, CreateView statement, List<Column> columns, String expandedText) {
+      StatementContext context, CreateView statement, ViewAnalysis analysis) {
+    List<Column> columns = analysis.columns();
     TableName name = context.qualify(statement.name());
     context.require(AccessAction.CREATE, name);
     if (!context.snapshot().databaseExists(name.database())) {
@@ -63,6 +60,7 @@ public final class ViewStatements {
     int keyCount =
         PartitionedViews.checkCreate(context, statement.partitionColumns(), columns, existing);
     Map<String, String> parameters = withoutSparkDefinition(statement.properties());
+    parameters.putAll(analysis.settings());
     statement.comment().ifPresent(comment -> parameters.put("comment", comment));
     return CatalogStatementFactory.action(
         () ->
@@ -72,21 +70,25 @@ public final class ViewStatements {
                 columns,
                 keyCount,
                 statement.queryText(),
-                expandedText,
+                analysis.expandedText(),
                 parameters,
                 existing.isPresent()));
   }
 
   /**
-   * Compiles ALTER VIEW … AS. The statement replaces the view's query and columns. The view keeps
-   * everything else, such as its owner and parameters.
+   * Compiles ALTER VIEW … AS. The statement replaces the view's query, settings and columns. The
+   * view keeps everything else, such as its owner and parameters.
    */
   public CompiledStatement compileAlter(
-      StatementContext context, AlterViewAs statement, List<Column> columns, String expandedText) {
+      StatementContext context, AlterViewAs statement, ViewAnalysis analysis) {
+    List<Column> columns = analysis.columns();
     TableName name = context.qualify(statement.definition().name());
     TableSnapshot view = requireAlterableView(context, statement);
     int keyCount = PartitionedViews.checkAlter(context, view, columns);
     new PolicyPreservation(context, view).checkViewColumns(columns);
+    Map<String, String> parameters = withoutSparkDefinition(view.parameters());
+    parameters.keySet().removeIf(key -> SessionSetting.find(key).isPresent());
+    parameters.putAll(analysis.settings());
     return CatalogStatementFactory.action(
         () ->
             editor.createView(
@@ -95,8 +97,8 @@ public final class ViewStatements {
                 columns,
                 keyCount,
                 statement.definition().queryText(),
-                expandedText,
-                withoutSparkDefinition(view.parameters()),
+                analysis.expandedText(),
+                parameters,
                 true));
   }
 

@@ -1,0 +1,94 @@
+package io.nyala.planner.context;
+
+import io.nyala.planner.grammar.hive.ParseSettings;
+import io.nyala.spi.catalog.Materialization;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.session.SqlDialect;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings that give one SQL text its meaning, such as the dialect and the date formatter.
+ * Immutable. The source of the values depends on the text:
+ *
+ * <ul>
+ *   <li>A statement follows its session.
+ *   <li>A view has table properties with the names of the settings. The site's defaults replace
+ *       missing properties.
+ *   <li>A row filter or mask follows the site's defaults, and is in Hive's dialect.
+ * </ul>
+ */
+public final class TextSettings {
+
+  public static final String NULLS_LAST = "hive.default.nulls.last";
+
+  /** The settings of texts that a site's {@code hive-site.xml} can change. */
+  public static final List<String> SITE_KEYS =
+      List.of("hive.datetime.formatter", "hive.datetime.formatter.resolver.style");
+
+  /** The prefix of the site's defaults in {@link PlannerContext#settings}. SET refuses it. */
+  public static final String SITE_PREFIX = "nyala.site.";
+
+  private final Function<String, @Nullable String> values;
+  private final SqlDialect dialect;
+
+  private TextSettings(Function<String, @Nullable String> values) {
+    this.values = values;
+    this.dialect = parseDialect(values.apply(SqlDialect.SETTING), SqlDialect.HIVE);
+  }
+
+  public static TextSettings ofSession(PlannerContext context) {
+    return new TextSettings(context.settings()::get);
+  }
+
+  public static TextSettings ofSite(PlannerContext context) {
+    return new TextSettings(key -> context.settings().get(SITE_PREFIX + key));
+  }
+
+  public static TextSettings ofView(TableSnapshot view, PlannerContext context) {
+    // The stored rows of a materialized view must keep the meaning with which Nyala computed them.
+    return view.parameters().containsKey(Materialization.BUILD_PARAMETER)
+        ? new TextSettings(view.parameters()::get)
+        : ofSite(context).overriddenBy(view.parameters());
+  }
+
+  /** Returns these settings, with the values of a view's properties in their place. */
+  public TextSettings overriddenBy(Map<String, String> properties) {
+    return new TextSettings(
+        key -> properties.containsKey(key) ? properties.get(key) : values.apply(key));
+  }
+
+  /** Returns how to parse a view that has these properties. */
+  public static ParseSettings parsingOf(Map<String, String> properties, ParseSettings defaults) {
+    String nullsLast = properties.get(NULLS_LAST);
+    return new ParseSettings(
+        defaults.doubleQuotedNames(),
+        nullsLast == null ? defaults.nullsLast() : Boolean.parseBoolean(nullsLast.strip()),
+        parseDialect(properties.get(SqlDialect.SETTING), defaults.dialect()));
+  }
+
+  private static SqlDialect parseDialect(@Nullable String name, SqlDialect defaultDialect) {
+    if (name == null) {
+      return defaultDialect;
+    }
+    return SqlDialect.named(name.strip())
+        .orElseThrow(
+            () ->
+                HiveErrors.semanticError(
+                    "The view property "
+                        + SqlDialect.SETTING
+                        + " is not valid. Set it to 'hive' or 'impala'"));
+  }
+
+  public SqlDialect dialect() {
+    return dialect;
+  }
+
+  public String value(String key, String defaultValue) {
+    String value = values.apply(key);
+    return value == null ? defaultValue : value.strip();
+  }
+}
