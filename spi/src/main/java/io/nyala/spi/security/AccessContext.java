@@ -18,6 +18,9 @@ public record AccessContext(
     String statement,
     boolean isTableOwner,
     String statementTenant) {
+  /** Begins the {@code sessionId} of a statement that is only rehearsed. */
+  public static final String REHEARSAL_PREFIX = "rehearsal-";
+
   public AccessContext(UserIdentity identity, String queryId, String sessionId, String statement) {
     this(identity, queryId, sessionId, statement, false, "");
   }

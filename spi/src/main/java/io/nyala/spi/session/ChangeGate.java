@@ -1,5 +1,6 @@
 package io.nyala.spi.session;
 
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +33,17 @@ public abstract class ChangeGate {
     CURRENT.set(this);
     try {
       return work.get();
+    } finally {
+      CURRENT.set(outer);
+    }
+  }
+
+  /** Like {@link #runAsCurrentGate}, for work that another thread does for the statement. */
+  public final <T> T callAsCurrentGate(Callable<T> work) throws Exception {
+    ChangeGate outer = CURRENT.get();
+    CURRENT.set(this);
+    try {
+      return work.call();
     } finally {
       CURRENT.set(outer);
     }

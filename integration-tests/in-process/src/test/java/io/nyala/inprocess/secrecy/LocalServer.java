@@ -687,6 +687,12 @@ public final class LocalServer implements AutoCloseable {
       this.session = session;
     }
 
+    /** Makes this session a rehearsal, and returns it. */
+    public Client rehearsing() {
+      session.beginRehearsal(false);
+      return this;
+    }
+
     public StatementOutcome ask(String sql) {
       return ask(sql, () -> {});
     }

@@ -1,5 +1,6 @@
 package io.nyala.planner.parser;
 
+import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.util.concurrent.Callable;
@@ -39,7 +40,9 @@ public final class DeepStackExecutor {
    * @param name the name of the thread while it runs the task
    */
   public static <T> T call(String name, Callable<T> task) {
-    FutureTask<T> future = new FutureTask<>(() -> callWithThreadName(name, task));
+    // The gate of a rehearsal decides which catalog the task sees.
+ChangeGate gate = ChangeGate.current();
+FutureTask<T> future = new FutureTask<>(() -> gate.callAsCurrentGate(() -> callWithThreadName(name, task)));
     if (Thread.currentThread() instanceof Worker) {
       future.run();
     } else if (!HANDOFF_QUEUE.offer(future)) {

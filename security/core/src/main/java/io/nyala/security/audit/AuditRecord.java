@@ -23,6 +23,19 @@ public record AuditRecord(
     Restrictions restrictions,
     String statement,
     long eventCount) {
+  /** Renames the action of a rehearsed statement, so that no search takes it for a real access. */
+  public AuditRecord {
+    String prefix = AccessContext.REHEARSAL_PREFIX;
+    if (requester.sessionId().startsWith(prefix) && !access.action().startsWith(prefix)) {
+      access =
+          new Access(
+              prefix + access.action(),
+              access.resource(),
+              access.resourceType(),
+              access.columns(),
+              access.policyDatabases());
+    }
+  }
 
   /**
    * The origin of a request.

@@ -165,6 +165,7 @@ public final class AccessStatements {
                 actionWithHiveErrors("", () -> grantOrRevoke(identityOf(context), grant)));
     section
         .on(SetRole.class, "SET ROLE", "set role r")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .handle(
             (context, set) ->

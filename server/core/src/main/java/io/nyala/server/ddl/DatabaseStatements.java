@@ -92,6 +92,7 @@ public final class DatabaseStatements {
     databases
         .on(CreateDatabase.class, "CREATE DATABASE", "create database d")
         .form("CREATE DATABASE … LOCATION", "create database d location '/data/d'")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .requiresOnDatabase(CREATE, CreateDatabase::name)
         .handlerRequires(READ, UrlObject.class)
@@ -132,6 +133,7 @@ public final class DatabaseStatements {
         .handle(this::setLocation);
     databases
         .on(DropDatabase.class, "DROP DATABASE", "drop database default")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .requiresOnDatabase(DROP, DropDatabase::name)
         .handlerRequires(DROP, TableObject.class)
@@ -291,7 +293,7 @@ public final class DatabaseStatements {
     if (!context.snapshot().databaseExists(name)) {
       throw StatementContext.databaseNotFound(name);
     }
-    return CatalogStatementFactory.action(
+    return CatalogStatementFactory.rehearsableAction(
         () ->
             editor.alter(
                 change.apply(
@@ -353,7 +355,7 @@ public final class DatabaseStatements {
       metastore.table(table).ifPresent(found -> requireDroppable(registry, context, found));
     }
     long lockId =
-        tables.isEmpty()
+        tables.isEmpty() || context.session().rehearsal().isPresent()
             ? 0
             : locks.acquire(
                 tables,

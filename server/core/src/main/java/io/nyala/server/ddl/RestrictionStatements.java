@@ -57,7 +57,7 @@ record RestrictionStatements(
             "create row filter on table t to role r using (a > 1)")
         .allowUnderImpersonation()
         .handleInScope(
-            (scope, create) -> CatalogStatementFactory.action(() -> create(scope, create)));
+            (scope, create) -> CatalogStatementFactory.action(() -> prepareCreation(scope, create).run()).rehearsedAs(() -> { Runnable unused = prepareCreation(scope, create); }));
     section
         .on(DropRestriction.class, "DROP MASK", "drop mask on table t (b) from group g")
         .form("DROP ROW FILTER", "drop row filter if exists on table t")
@@ -105,7 +105,8 @@ record RestrictionStatements(
         table.database(), table.table(), column.map(Identifier::name).orElse(""));
   }
 
-  private void create(StatementScope scope, CreateRestriction create) {
+  /** Authorizes and validates a mask or row filter, and returns the step that stores it. */
+private Runnable prepareCreation(StatementScope scope, CreateRestriction create) {
     StatementContext context = scope.context();
     AdministeredPolicies inspection = store.inspection();
     TableName name = administeredName(context, create.table());
@@ -133,10 +134,7 @@ record RestrictionStatements(
       }
       rules.put(exempt, RestrictionRule.NONE);
     }
-    new RestrictionEditor(store, context.access().identity(), target)
-        .put(rules, create.replaces())
-        .forEach(scope.listener()::warn);
-    column.flatMap(rule::warningFor).ifPresent(scope.listener()::warn);
+    return () -> { new RestrictionEditor(store, context.access().identity(), target) .put(rules, create.replaces()) .forEach(scope.listener()::warn); column.flatMap(rule::warningFor).ifPresent(scope.listener()::warn); };
   }
 
   private static Column columnOf(TableSnapshot table, Identifier written) {

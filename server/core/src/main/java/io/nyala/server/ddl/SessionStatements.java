@@ -45,6 +45,7 @@ record SessionStatements(
     table
         .section(DATABASES)
         .on(UseDatabase.class, "USE", "use default")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .handlerRequires(ANY, DatabaseObject.class)
         .handle((context, use) -> compileUse(context, use.database().name()));
@@ -70,10 +71,12 @@ record SessionStatements(
         .handle((context, show) -> showSetting(context.session().settings(), show.key()));
     session
         .on(SetSetting.class, "SET key=value", "set hive.exec.parallel=true")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .handleInScope(SessionStatements::compileSet);
     session
         .on(ResetSettings.class, "RESET", "reset")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .handle(
             (context, reset) ->
@@ -85,6 +88,7 @@ record SessionStatements(
   private void addJars(Section session) {
     session
         .on(AddJars.class, "ADD JAR", "add jar hdfs://nyala/f.jar")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .requires(TEMPUDFADMIN, new GlobalObject())
         .handlerRequires(READ, UrlObject.class)
@@ -99,6 +103,7 @@ record SessionStatements(
                     rows -> context.session().temporaryFunctions().jars().forEach(rows::add)));
     session
         .on(DeleteJars.class, "DELETE JAR", "delete jar hdfs://nyala/f.jar")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .handle(SessionStatements::deleteJars);
   }

@@ -35,4 +35,9 @@ public record UserFunctions(
             .map(jar -> new FunctionResource(jar, jarDigests.digest(jar)))
             .toList());
   }
+
+  /** Returns these services with the workers of a rehearsal. */
+  public UserFunctions forRehearsal(boolean loadsJars) {
+    return new UserFunctions(store, jarDigests, new RehearsalWorkers(workers, loadsJars));
+  }
 }

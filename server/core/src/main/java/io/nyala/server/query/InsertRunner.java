@@ -43,6 +43,7 @@ import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.OutputCompression;
+import io.nyala.storage.sink.HdfsBatchSinkFactory;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.write.TableWrite;
 import io.nyala.storage.write.WriteProtocol;
@@ -459,5 +460,46 @@ record InsertRunner(
           ByteBuffer.wrap(
               Arrays.copyOfRange(bytes.data(), start, start + bytes.lengths()[position])));
     }
+  }
+
+  /**
+   * Plans a write, and makes the checks that precede its run. Begins no write and takes no lock.
+   */
+  void rehearse(WriteTarget target, WriteSource source) {
+    TableSnapshot table = target.table();
+    WriteProtocol protocol = writeRunner.protocolOf(table);
+    if (protocol == WriteProtocol.UNSUPPORTED) {
+      throw table.unsupported("Writing rows");
+    }
+    WriteSpec spec = protocol.describe(target, source.snapshot());
+    if (table.has(TableCapability.HIVE_PARTITIONS)) {
+      HdfsBatchSinkFactory.requireWritable(
+          new WriteSpec(
+              table.name(),
+              "",
+              "",
+              table.storage(),
+              table.columns(),
+              "",
+              List.of(),
+              spec.buckets(),
+              source.settings().writeParameters(table.storage(), table.parameters()),
+              1,
+              false,
+              StatisticsSpec.NONE,
+              Optional.empty(),
+              spec.details()));
+    }
+    PlannedQuery planned =
+        plans
+            .planWrite(
+                source.analysis(),
+                spec,
+                bytesPerWriter(source.settings()),
+                source.context(),
+                source.settings(),
+                new CancellationToken())
+            .planned();
+    plans.rehearse(planned, source.analysis().grantedAccess(), source.scope());
   }
 }

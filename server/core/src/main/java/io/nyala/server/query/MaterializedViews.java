@@ -192,18 +192,24 @@ final class MaterializedViews {
             analysis.sources().tables(),
             mayChangeSources);
     String hdfsUser = source.snapshot().hdfsUser(storageTable.name());
-    return writes.createAndFill(
-        storageTable,
-        rollbacks.create(hdfsUser, source.queryId()),
-        () -> store.create(storageTable, definition, create.definition().ifNotExists(), hdfsUser),
-        cancellation ->
-            recordBuild(
-                storageTable.name(),
-                definition.expandedText(),
-                analysis.sources(),
-                source,
-                cancellation),
-        source);
+    return writes
+        .createAndFill(
+            storageTable,
+            rollbacks.create(hdfsUser, source.queryId()),
+            () ->
+                store.create(storageTable, definition, create.definition().ifNotExists(), hdfsUser),
+            cancellation ->
+                recordBuild(
+                    storageTable.name(),
+                    definition.expandedText(),
+                    analysis.sources(),
+                    source,
+                    cancellation),
+            source)
+        .rehearsedAs(
+            () ->
+                writes.rehearseCreation(
+                    storageTable, () -> store.create(storageTable, definition, false, ""), source));
   }
 
   private CompiledStatement compileRebuild(

@@ -50,7 +50,11 @@ record PlannerContextFactory(UserFunctions functions, Clock clock, RandomGenerat
             context.snapshot(),
             context.accessControl(),
             new StatementFunctions(
-                functions,
+                context
+                    .session()
+                    .rehearsal()
+                    .map(mode -> functions.forRehearsal(mode.loadsFunctions()))
+                    .orElse(functions),
                 context.session().temporaryFunctions(),
                 context.session().definitions()::macro,
                 context.access()));

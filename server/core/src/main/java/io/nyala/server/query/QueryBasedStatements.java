@@ -129,7 +129,7 @@ final class QueryBasedStatements {
             remoteAccess,
             catalogStatements.changeCompiler().storageLimits());
     this.insertRunner = new InsertRunner(writeRunner, fileMerges, plans, runner, clock);
-    this.writes = new WriteStatements(planner, catalog, writeRunner, insertRunner);
+    this.writes = new WriteStatements(planner, catalog, editor, writeRunner, insertRunner);
     this.statisticsStatements =
         new StatisticsStatements(
             insertRunner, plans, editors.statisticsWriter(), editors.acidStatisticsWriter());
@@ -504,15 +504,23 @@ final class QueryBasedStatements {
     }
     NewTable table = WriteStatements.prepareToFill(newTable.get(), source, editor);
     String hdfsUser = context.hdfsUser(table.name());
-    return writes.createAndFill(
-        table,
-        commits.rollbacks().create(hdfsUser, source.queryId()),
-        () -> editor.asUser(hdfsUser).createTable(table, create.table().ifNotExists()),
-        unused ->
-            catalogStatements
-                .tableStatements()
-                .registerIfTemporary(context, create.table().name(), table.name()),
-        source);
+    return writes
+        .createAndFill(
+            table,
+            commits.rollbacks().create(hdfsUser, source.queryId()),
+            () -> editor.asUser(hdfsUser).createTable(table, create.table().ifNotExists()),
+            unused ->
+                catalogStatements
+                    .tableStatements()
+                    .registerIfTemporary(context, create.table().name(), table.name()),
+            source)
+        .rehearsedAs(
+            () -> {
+              writes.rehearseCreation(table, () -> editor.createTable(table, false), source);
+              catalogStatements
+                  .tableStatements()
+                  .registerIfTemporary(context, create.table().name(), table.name());
+            });
   }
 
   /** Describes a table that does not exist yet. The parameters identify its kind. */

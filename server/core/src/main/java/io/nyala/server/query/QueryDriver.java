@@ -33,6 +33,7 @@ import io.nyala.server.query.correction.CorrectedRun;
 import io.nyala.server.query.correction.QueryPlanning;
 import io.nyala.server.query.execution.QueryRunner;
 import io.nyala.server.query.measure.MeasuringStatement;
+import io.nyala.server.rehearsal.StatementRehearsal;
 import io.nyala.server.result.PromisedOrder;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
@@ -73,6 +74,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -280,6 +282,19 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     String database = session.currentDatabase();
     Map<String, String> settings = session.settings().explicitSettings();
     QuerySnapshot snapshot = openSnapshot(session);
+    UnaryOperator<NyalaException> redact =
+        error ->
+            planner.redactError(
+                error,
+                plannerContexts.createContext(
+                    newScope(session, queryId, text, snapshot, listener).context()));
+    if (session.rehearsal().isPresent()) {
+      return new StatementRehearsal(session.rehearsal().get(), snapshot, listener)
+          .rehearse(
+              text,
+              quiet -> compiler.apply(newScope(session, queryId, text, snapshot, quiet)),
+              redact);
+    }
     AtomicReference<QuerySnapshot> latestSnapshot = new AtomicReference<>(snapshot);
     AtomicInteger replans = new AtomicInteger();
     long earlierChange = session.latestTableChange();
@@ -348,11 +363,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
           latestSnapshot.get().endReadTransaction();
           afterRemovals.values().forEach(Runnable::run);
         },
-        error ->
-            planner.redactError(
-                error,
-                plannerContexts.createContext(
-                    newScope(session, queryId, text, snapshot, listener).context())));
+        redact);
   }
 
   /**
@@ -442,7 +453,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
             fileServices.hdfs().asUser(fileServices.hdfs().effectiveUser(session.identity().user()))
                 ::findBelow,
             listener.workload().map(StatementWorkload::poolShare).orElse(PoolShare.NONE));
-    return new StatementScope(context, snapshot, listener);
+    return new StatementScope(StatementRehearsal.adapt(context), snapshot, listener);
   }
 
   /**
@@ -599,7 +610,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
         compile(
             prepare.text().withNulls(),
             new StatementScope(scope.context(), scope.snapshot(), ExecutionListener.NONE));
-    return CatalogStatementFactory.action(
+    return CatalogStatementFactory.rehearsableAction(
         () -> scope.context().session().definitions().addPrepared(prepare.name(), prepare.text()));
   }
 
@@ -643,8 +654,10 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
           planned.warnings().forEach(scope.listener()::warn);
           return newSelectStatement(entry.withPlan(planned), planning, key, scope);
         };
-    if (!draft.dependsOnTableSizes()) {
-      return cacheAndCompile.apply(provisional);
+    if (!draft.dependsOnTableSizes() || session.rehearsal().isPresent()) {
+      return cacheAndCompile
+          .apply(provisional)
+          .rehearsedAs(() -> plans.rehearse(provisional, access, scope));
     }
     return new MeasuringStatement(
         newSelectStatement(entry, planning, key, scope),

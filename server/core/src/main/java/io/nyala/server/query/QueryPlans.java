@@ -35,6 +35,7 @@ import io.nyala.server.statement.SessionSettings;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.PartitionId;
+import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.cost.CostMeter;
@@ -49,6 +50,8 @@ import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.workload.PoolShare;
+import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.plain.PinnedPlainTables;
 import io.nyala.storage.snapshot.PrunableScan;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.ScanRequest;
@@ -463,5 +466,32 @@ final class QueryPlans {
                     && scan.table().snapshotId() == table.snapshotId())
         .map(scan -> findScanSpec(planned, scan.nodeId()))
         .toList();
+  }
+
+  /**
+   * Makes the checks that precede the run of a plan, but lists no file. Partitions that policies
+   * hide from the user are not examined.
+   */
+  void rehearse(PlannedQuery planned, GrantedAccess access, StatementScope scope) {
+    planned.warnings().forEach(scope.listener()::warn);
+    Set<Integer> hiddenNodes = ReadSummary.hiddenPlanNodeIds(planned, access);
+    for (PlannedScan scan : planned.scans()) {
+      TableSnapshot table = scan.table();
+      if (hiddenNodes.contains(scan.nodeId()) || scan.remoteSelect().isPresent()) {
+        continue;
+      }
+
+      if (table.has(TableCapability.HIVE_PARTITIONS)) {
+        scope.snapshot().partitions(table, scan.partitions()).stream()
+            .map(PartitionSnapshot::storage)
+            .distinct()
+            .map(
+                storage ->
+                    table.has(TableCapability.METASTORE_TRANSACTIONS)
+                        ? StorageFormats.withRealFileKind(storage)
+                        : storage)
+            .forEach(storage -> PinnedPlainTables.requireReadable(table, storage));
+      }
+    }
   }
 }

@@ -61,6 +61,8 @@ final class UploadingStatement implements CompiledStatement {
     return context
         .session()
         .upload()
+        // The client of a rehearsal sends no files.
+        .or(() -> context.session().rehearsal().map(unused -> new StatementUpload()))
         .orElseThrow(
             () ->
                 new NyalaException(

@@ -21,6 +21,7 @@ import io.nyala.server.write.WriteRunner.TargetFill;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -36,6 +37,7 @@ import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.partition.PartitionValues;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
@@ -51,7 +53,11 @@ import java.util.function.Supplier;
 
 /** Creates the executable statements that write the rows of queries. */
 record WriteStatements(
-    Planner planner, Catalog catalog, WriteRunner writeRunner, InsertRunner runner) {
+    Planner planner,
+    Catalog catalog,
+    CatalogEditor editor,
+    WriteRunner writeRunner,
+    InsertRunner runner) {
 
   /** The work of a statement that writes. {@code run} returns the number of rows written. */
   interface WriteAction {
@@ -132,15 +138,35 @@ record WriteStatements(
 
   private CompiledStatement compile(List<PlannedWrite> writes, Runnable afterCommit) {
     return retryableStatement(
-        runner.privilegeCheck(writes.stream().flatMap(PlannedWrite::sources).toList()),
-        writeRunner.maxAttempts(writes.get(0).target().table()),
-        (cancellation, commitPoint) -> {
-          List<PlannedWrite> needed = writes.stream().filter(write -> !isSkipped(write)).toList();
-          needed.forEach(this::requireEmptyIfImmutable);
-          long rows = needed.isEmpty() ? 0 : runner.write(needed, cancellation, commitPoint);
-          afterCommit.run();
-          return rows;
-        });
+            runner.privilegeCheck(writes.stream().flatMap(PlannedWrite::sources).toList()),
+            writeRunner.maxAttempts(writes.get(0).target().table()),
+            (cancellation, commitPoint) -> {
+              List<PlannedWrite> needed =
+                  writes.stream().filter(write -> !isSkipped(write)).toList();
+              needed.forEach(this::requireEmptyIfImmutable);
+              long rows = needed.isEmpty() ? 0 : runner.write(needed, cancellation, commitPoint);
+              afterCommit.run();
+              return rows;
+            })
+        .rehearsedAs(() -> rehearse(writes));
+  }
+
+  private void rehearse(List<PlannedWrite> writes) {
+    List<WriteTarget> targets = writes.stream().map(PlannedWrite::target).toList();
+    writeRunner.requireWritableTogether(targets, writeRunner.protocolOf(targets.get(0).table()));
+    writes.forEach(write -> runner.rehearse(write.target(), write.source()));
+    for (WriteTarget target : targets) {
+      TableSnapshot table = target.table();
+      if (table.has(TableCapability.HIVE_PARTITIONS)
+          && table.isPartitioned()
+          && target.staticPartition().size() == table.partitionColumns().size()) {
+        var partition =
+            new CatalogEditor.NewPartition(
+                target.staticPartition().stream().map(PartitionValues::format).toList(),
+                Optional.empty());
+        editor.addPartitions(table, List.of(partition), true);
+      }
+    }
   }
 
   /** Returns whether an INSERT says IF NOT EXISTS, and its partition exists. */
@@ -240,34 +266,35 @@ record WriteStatements(
     WriteTarget target = new WriteTarget(draft, source.queryId(), Mode.APPEND);
     WriteProtocol protocol = writeRunner.protocolOf(draft);
     return retryableStatement(
-        runner.privilegeCheck(List.of(source)),
-        (cancellation, commitPoint) -> {
-          TargetFill fill =
-              new TargetFill(
-                  target,
-                  open -> {
-                    long rows =
-                        runner.fill(open, new PlannedWrite(target, source), 0, cancellation);
-                    commitPoint.markPassed(); // a failed creation is never repeated
-                    return rows;
-                  });
-          try {
-            return writeRunner
-                .run(
-                    fill,
-                    () ->
-                        protocol.beginCreation(
-                            target, table, partitioning, source.snapshot(), cancellation),
-                    new Attempt(source.scope(), cancellation, commitPoint))
-                .rows()
-                .count();
-          } catch (NyalaException e) {
-            if (ifNotExists && e.code() == ErrorCode.TABLE_EXISTS) {
-              return 0;
-            }
-            throw e;
-          }
-        });
+            runner.privilegeCheck(List.of(source)),
+            (cancellation, commitPoint) -> {
+              TargetFill fill =
+                  new TargetFill(
+                      target,
+                      open -> {
+                        long rows =
+                            runner.fill(open, new PlannedWrite(target, source), 0, cancellation);
+                        commitPoint.markPassed(); // a failed creation is never repeated
+                        return rows;
+                      });
+              try {
+                return writeRunner
+                    .run(
+                        fill,
+                        () ->
+                            protocol.beginCreation(
+                                target, table, partitioning, source.snapshot(), cancellation),
+                        new Attempt(source.scope(), cancellation, commitPoint))
+                    .rows()
+                    .count();
+              } catch (NyalaException e) {
+                if (ifNotExists && e.code() == ErrorCode.TABLE_EXISTS) {
+                  return 0;
+                }
+                throw e;
+              }
+            })
+        .rehearsedAs(() -> editor.createStandIn(table));
   }
 
   /** Checks that a new Hive table can be filled, and returns it with its inherited tags. */
@@ -420,5 +447,18 @@ record WriteStatements(
         return privilegeCheck;
       }
     };
+  }
+
+  /** Adds a table to the overlay of a rehearsal, and plans the query that would fill it. */
+  void rehearseCreation(NewTable newTable, Supplier<Boolean> create, WriteSource source) {
+    if (create.get()) {
+      try {
+        TableSnapshot table = loadCreatedTable(newTable.name());
+        runner.rehearse(new WriteTarget(table, source.queryId(), Mode.APPEND), source);
+      } catch (NyalaException e) {
+        editor.dropKeepingFiles(newTable.name());
+        throw e;
+      }
+    }
   }
 }

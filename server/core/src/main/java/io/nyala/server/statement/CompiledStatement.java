@@ -1,6 +1,7 @@
 package io.nyala.server.statement;
 
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import java.util.Optional;
 
 /** A statement that is ready to run once. */
@@ -60,5 +61,24 @@ public interface CompiledStatement {
    */
   default int maxAttempts() {
     return DEFAULT_ATTEMPTS;
+  }
+
+  /**
+   * Declares what happens in place of this statement in a rehearsal, where no statement is run. A
+   * statement without this declaration is only compiled there. Outside a rehearsal, returns this.
+   *
+   * @param effect may change the session, and the catalog through its editors, which then write to
+   *     the {@link CatalogOverlay}. It must change no file, take no lock and use no other thread
+   */
+  default CompiledStatement rehearsedAs(Runnable effect) {
+    return CatalogOverlay.isActive() ? new Rehearsed(schema(), effect) : this;
+  }
+
+  /** A statement of a rehearsal. Running it does nothing, and returns no rows. */
+  record Rehearsed(Optional<ResultSchema> schema, Runnable effect) implements CompiledStatement {
+    @Override
+    public long run(ResultConsumer consumer, CancellationToken cancellation) {
+      return schema.isPresent() ? -1 : 0;
+    }
   }
 }

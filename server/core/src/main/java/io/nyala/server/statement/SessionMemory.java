@@ -29,12 +29,12 @@ public final class SessionMemory {
   }
 
   /** Creates the empty reservation of one session. */
-  Reservation newReservation() {
+  public Reservation newReservation() {
     return new Reservation();
   }
 
   /** The share of the limit that one session uses. It is released when the session closes. */
-  final class Reservation {
+  public final class Reservation {
     @GuardedBy("this")
     private long reservedCharacters;
 
@@ -47,7 +47,7 @@ public final class SessionMemory {
      * @param characters number of characters to reserve; a negative number releases characters
      * @throws NyalaException QUEUE_FULL if all sessions together would exceed the limit
      */
-    synchronized void adjustBy(long characters) {
+    public synchronized void adjustBy(long characters) {
       if (closed) {
         return; // close() has already released the whole reservation
       }
@@ -63,7 +63,7 @@ public final class SessionMemory {
       reservedCharacters += characters;
     }
 
-    synchronized void close() {
+    public synchronized void close() {
       usedCharacters.addAndGet(-reservedCharacters);
       reservedCharacters = 0;
       closed = true;

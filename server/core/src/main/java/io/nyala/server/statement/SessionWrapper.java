@@ -85,4 +85,9 @@ public interface SessionWrapper extends StatementSession {
   default PlannerContext withStatementInputTables(PlannerContext context) {
     return session().withStatementInputTables(context);
   }
+
+  @Override
+  default Optional<Rehearsal> rehearsal() {
+    return session().rehearsal();
+  }
 }

@@ -13,6 +13,7 @@ import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.spi.session.CancellationToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,6 +31,7 @@ public final class StatementEntry<S extends Statement>
     extends AbstractStatementEntry<S, StatementEntry<S>> {
   private final List<BiConsumer<StatementContext, S>> privilegeChecks = new ArrayList<>();
   private @Nullable StatementHandler<S> handler;
+  private boolean runsInRehearsal;
 
   StatementEntry(StatementRegistry table, StatementSection section, Class<S> type) {
     super(table, section, type);
@@ -87,7 +89,21 @@ public final class StatementEntry<S extends Statement>
   CompiledStatement compile(StatementScope scope, Statement statement) {
     S typed = type().cast(statement);
     privilegeChecks.forEach(check -> check.accept(scope.context(), typed));
-    return Objects.requireNonNull(handler).compile(scope, typed);
+    CompiledStatement compiled = Objects.requireNonNull(handler).compile(scope, typed);
+    return runsInRehearsal
+        ? compiled.rehearsedAs(
+            () -> {
+              long unused = compiled.run(ResultConsumer.DISCARDING, new CancellationToken());
+            })
+        : compiled;
+  }
+
+  /**
+   * Declares that the whole statement is a valid effect for {@link CompiledStatement#rehearsedAs}.
+   */
+  public StatementEntry<S> runsInRehearsal() {
+    runsInRehearsal = true;
+    return this;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.nyala.server.function.TemporaryFunctions;
 import io.nyala.server.upload.StatementUpload;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -72,10 +73,26 @@ public interface StatementSession {
   }
 
   /**
-   * Returns whether the session has temporary tables or macros. If so, the same SQL text may have a
-   * different meaning in the user's other sessions.
+   * Returns whether the session has temporary tables, macros or an overlay. If so, the same SQL
+   * text may have a different meaning in the user's other sessions.
    */
   default boolean hasTemporaryTablesOrMacros() {
-    return !temporaryTables().isEmpty() || !definitions().macros().isEmpty();
+    return rehearsal().isPresent()
+        || !temporaryTables().isEmpty()
+        || !definitions().macros().isEmpty();
+  }
+
+  /** Returns the state of the rehearsal; empty if the session runs its statements. */
+  Optional<Rehearsal> rehearsal();
+
+  /**
+   * The state of a session that authorizes and compiles its statements, but runs none.
+   *
+   * @param loadsFunctions whether the classes of users' functions are loaded and asked for their
+   *     types
+   */
+  record Rehearsal(CatalogOverlay overlay, boolean loadsFunctions) {
+    /** The key with which a client opens a rehearsal. It is no setting, so SET cannot change it. */
+    public static final String KEY = "nyala.session.rehearsal";
   }
 }

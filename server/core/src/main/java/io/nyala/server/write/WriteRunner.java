@@ -169,7 +169,8 @@ public final class WriteRunner {
     }
   }
 
-  private void requireWritableTogether(List<WriteTarget> targets, WriteProtocol protocol) {
+  /** Throws NOT_SUPPORTED if one statement cannot write all of the targets. */
+  public void requireWritableTogether(List<WriteTarget> targets, WriteProtocol protocol) {
     if (targets.size() > 1
         && (protocol.severalTargets() == SeveralTargets.REFUSED
             || targets.stream().anyMatch(target -> protocolOf(target.table()) != protocol))) {

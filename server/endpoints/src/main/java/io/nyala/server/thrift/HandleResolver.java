@@ -92,7 +92,8 @@ final class HandleResolver {
     if (isRequested || isHiveDriver) {
       session.callOrder().advanceTo(CallOrder.FIRST);
     }
-    if (isHttp() || isRequested) {
+    // Another coordinator would continue a rehearsal as a session that runs its statements.
+    if ((isHttp() || isRequested) && session.rehearsal().isEmpty()) {
       takeover.ifPresent(shared -> shared.share(session));
       bindToConnection(session);
     }

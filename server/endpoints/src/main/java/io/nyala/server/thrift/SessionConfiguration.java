@@ -2,6 +2,7 @@ package io.nyala.server.thrift;
 
 import io.nyala.server.metadata.MetadataService;
 import io.nyala.server.session.Session;
+import io.nyala.server.statement.StatementSession.Rehearsal;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.util.List;
@@ -94,6 +95,17 @@ final class SessionConfiguration {
   }
 
   private static void applySetting(Session session, String key, String value) {
+    if (key.equals(Rehearsal.KEY)) {
+      if (!value.equals("true") && !value.equals("load-functions")) {
+        throw new NyalaException(
+            ErrorCode.INVALID_SETTING,
+            "The value of "
+                + key
+                + " must be true or load-functions. Leave the key out to run statements");
+      }
+      session.beginRehearsal(value.equals("load-functions"));
+      return;
+    }
     if (key.startsWith("hive.server2.")) {
       // Ignore these keys. Drivers copy their own connection settings into the configuration, and
       // the server does not need them.

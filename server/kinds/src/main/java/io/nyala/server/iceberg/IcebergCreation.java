@@ -255,17 +255,18 @@ record IcebergCreation(
       List<PartitionTransform> partitioning,
       boolean ifNotExists) {
     return CatalogStatementFactory.cancellableAction(
-        cancellation -> {
-          try {
-            icebergCatalog.create(
-                IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation),
-                table,
-                partitioning);
-          } catch (NyalaException e) {
-            if (!ifNotExists || e.code() != ErrorCode.TABLE_EXISTS) {
-              throw e;
-            }
-          }
-        });
+            cancellation -> {
+              try {
+                icebergCatalog.create(
+                    IcebergChangeCompiler.createIcebergCaller(context, table.name(), cancellation),
+                    table,
+                    partitioning);
+              } catch (NyalaException e) {
+                if (!ifNotExists || e.code() != ErrorCode.TABLE_EXISTS) {
+                  throw e;
+                }
+              }
+            })
+        .rehearsedAs(() -> catalogEditor.createStandIn(table));
   }
 }

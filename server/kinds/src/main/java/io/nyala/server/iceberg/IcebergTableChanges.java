@@ -94,20 +94,22 @@ record IcebergTableChanges(
                           target,
                           tags)));
     }
-    return metastoreChanges.withExclusiveLock(
-        context,
-        table,
-        () -> {
-          editor.addColumnTags(table.name(), context.user(), tags);
-          metastoreChanges.renameWithinLimit(
-              context,
-              table,
-              target,
-              () ->
-                  editor.renameWithoutMovingDirectory(
-                      table.name(), target, context.user(), Optional.empty()));
-        },
-        target);
+    return metastoreChanges
+        .withExclusiveLock(
+            context,
+            table,
+            () -> {
+              editor.addColumnTags(table.name(), context.user(), tags);
+              metastoreChanges.renameWithinLimit(
+                  context,
+                  table,
+                  target,
+                  () ->
+                      editor.renameWithoutMovingDirectory(
+                          table.name(), target, context.user(), Optional.empty()));
+            },
+            target)
+        .rehearsedAs(() -> editor.rename(table.name(), target, context.user()));
   }
 
   CompiledStatement compileSetProperties(

@@ -703,7 +703,7 @@ public final class Operation {
                 queryId,
                 session.identity(),
                 session.currentDatabase(),
-                statement,
+                session.rehearsal().isPresent() ? "/* rehearsal */ " + statement : statement,
                 startedAtMillis(),
                 workload(),
                 new LiveOperation(this, settings)));

@@ -11,6 +11,7 @@ import io.nyala.server.statement.TemporaryTables;
 import io.nyala.server.workload.pool.PoolRequest;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -53,6 +54,8 @@ public final class Session implements StatementSession {
   private volatile String currentDatabase = "default";
   private volatile Instant lastUsedAt;
   private volatile boolean closed;
+  private final SessionMemory.Reservation overlayMemory;
+  private volatile Optional<Rehearsal> rehearsal = Optional.empty();
   private volatile @Nullable SessionSharing sharing;
 
   Session(
@@ -63,6 +66,7 @@ public final class Session implements StatementSession {
       Clock clock) {
     this.settings = new SessionSettings(sessionMemory);
     this.macrosAndPreparedStatements = new SessionDefinitions(sessionMemory);
+    this.overlayMemory = sessionMemory.newReservation();
     this.id = requireNonNull(id);
     this.identity = new AtomicReference<>(requireNonNull(identity));
     this.connectionId = connectionId;
@@ -85,6 +89,17 @@ public final class Session implements StatementSession {
             clock);
     session.useDatabase(database);
     return session;
+  }
+
+  /** Makes the session a rehearsal until it ends. Call this method before the first statement. */
+  public void beginRehearsal(boolean loadsFunctions) {
+    rehearsal =
+        Optional.of(new Rehearsal(new CatalogOverlay(overlayMemory::adjustBy), loadsFunctions));
+  }
+
+  @Override
+  public Optional<Rehearsal> rehearsal() {
+    return rehearsal;
   }
 
   public HandleId id() {
@@ -362,6 +377,7 @@ public final class Session implements StatementSession {
   void markClosed() {
     closed = true;
     settings.close();
+    overlayMemory.close();
     macrosAndPreparedStatements.close();
   }
 }

@@ -2,6 +2,7 @@ package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.model.Constraint;
@@ -49,6 +50,15 @@ public final class ConstraintStore {
 
   /** Adds a constraint. The metastore validates the constraint's name and columns. */
   public void add(TableName table, Constraint constraint) {
+    if (CatalogOverlay.isActive()) {
+      List<Constraint> all = new ArrayList<>(constraintsOf(table));
+      all.add(
+          constraint.name().isEmpty()
+              ? constraint.withName("constraint_" + all.size())
+              : constraint);
+      router.overlay().orElseThrow().setConstraints(table, all);
+      return;
+    }
     if (TemporaryMetastore.isTemporary(table)) {
       router.temporaryTables().addConstraint(table, constraint);
       return;
@@ -81,6 +91,15 @@ public final class ConstraintStore {
   }
 
   public void drop(TableName table, String name) {
+    if (CatalogOverlay.isActive()) {
+      router
+          .overlay()
+          .orElseThrow()
+          .setConstraints(
+              table,
+              constraintsOf(table).stream().filter(each -> !each.name().equals(name)).toList());
+      return;
+    }
     if (TemporaryMetastore.isTemporary(table)) {
       router.temporaryTables().dropConstraint(table, name);
       return;
@@ -211,6 +230,13 @@ public final class ConstraintStore {
 
   /** Returns all constraints of a table, ordered by kind, then by name. */
   public List<Constraint> constraintsOf(TableName table) {
+    return router
+        .overlay()
+        .map(overlay -> overlay.constraints(table, this::storedConstraintsOf))
+        .orElseGet(() -> storedConstraintsOf(table));
+  }
+
+  private List<Constraint> storedConstraintsOf(TableName table) {
     if (TemporaryMetastore.isTemporary(table)) {
       return router.temporaryTables().constraints(table);
     }
@@ -280,14 +306,15 @@ public final class ConstraintStore {
   }
 
   private SQLAllTableConstraints fetchConstraints(TableName table) {
-    return router.callIdempotent(
-        table,
-        "get the constraints of " + table,
-        c ->
-            c.get_all_table_constraints(
-                    new AllTableConstraintsRequest(
-                        table.database(), table.table(), DEFAULT_CATALOG))
-                .getAllTableConstraints());
+    return router
+        .client()
+        .callIdempotent(
+            "get the constraints of " + table,
+            c ->
+                c.get_all_table_constraints(
+                        new AllTableConstraintsRequest(
+                            table.database(), table.table(), DEFAULT_CATALOG))
+                    .getAllTableConstraints());
   }
 
   /**
@@ -295,7 +322,7 @@ public final class ConstraintStore {
    * not included.
    */
   public List<TableName> tablesReferencing(TableName parent) {
-    if (!router.isInMetastore(parent)) {
+    if (!router.isInMetastore(parent) || CatalogOverlay.isActive()) {
       return List.of();
     }
     ForeignKeysRequest request =

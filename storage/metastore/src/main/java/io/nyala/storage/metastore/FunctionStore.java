@@ -5,6 +5,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.CatalogWalk;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
@@ -14,6 +15,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.hadoop.hive.metastore.api.AlreadyExistsException;
 import org.apache.hadoop.hive.metastore.api.Function;
 import org.apache.hadoop.hive.metastore.api.FunctionType;
@@ -31,22 +33,31 @@ import org.apache.thrift.TException;
 public final class FunctionStore {
   private static final long MILLIS_PER_SECOND = 1000;
 
+  private final CatalogRouter router;
   private final MetastoreClient client;
   private final ExternalCatalogs externalCatalogs;
   private final InstantSource clock;
 
   public FunctionStore(CatalogRouter router, InstantSource clock) {
+    this.router = router;
     this.client = router.client();
     this.externalCatalogs = router.externalCatalogs();
     this.clock = clock;
   }
 
   public Optional<StoredFunction> find(String database, String name) {
+    return CatalogOverlay.ofThread()
+        .map(overlay -> overlay.function(new TableName(database, name), () -> load(database, name)))
+        .orElseGet(() -> load(database, name))
+        .map(FunctionStore::toStoredFunction);
+  }
+
+  private Optional<Function> load(String database, String name) {
     return client.callIdempotent(
         "get function " + database + "." + name,
         c -> {
           try {
-            return Optional.of(toStoredFunction(c.get_function(database, name)));
+            return Optional.of(c.get_function(database, name));
           } catch (NoSuchObjectException e) {
             return Optional.empty();
           }
@@ -55,8 +66,13 @@ public final class FunctionStore {
 
   /** Returns the names of the functions of one database. */
   public List<String> namesIn(String database) {
-    return client.callIdempotent(
-        "list the functions of " + database, c -> c.get_functions(database, "*"));
+    Supplier<List<String>> stored =
+        () ->
+            client.callIdempotent(
+                "list the functions of " + database, c -> c.get_functions(database, "*"));
+    return CatalogOverlay.ofThread()
+        .map(overlay -> overlay.functionNames(database, stored))
+        .orElseGet(stored);
   }
 
   /** Returns the functions of all databases. */
@@ -95,7 +111,7 @@ public final class FunctionStore {
     function.setCatName("hive");
     TableName name = new TableName(newFunction.database(), newFunction.name());
     try {
-      client.changeExactlyOnce(
+      router.changeExactlyOnce(
           "create function " + name,
           ChangeStep.of(
               ChangeStep.Kind.FUNCTION_CREATED, name, newFunction.owner(), newFunction.className()),
@@ -115,7 +131,7 @@ public final class FunctionStore {
   /** Drops a function. Returns false if it does not exist. */
   public boolean drop(String database, String name) {
     try {
-      client.changeExactlyOnce(
+      router.changeExactlyOnce(
           "drop function " + database + "." + name,
           ChangeStep.of(ChangeStep.Kind.FUNCTION_DROPPED, new TableName(database, name)),
           MetastoreCall.of(c -> c.drop_function(database, name)));

@@ -11,6 +11,7 @@ import io.nyala.storage.cache.MetadataCache;
 import io.nyala.storage.config.CatalogCacheConfig;
 import io.nyala.storage.config.CatalogCacheConfig.CacheShare;
 import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.client.MetastoreClient;
@@ -268,7 +269,9 @@ public final class MetastoreCatalog implements AutoCloseable {
    * metastore.
    */
   public <T> T runExpectingEvent(TableName name, Supplier<T> change) {
-    return router.isInMetastore(name) ? eventFollower.runExpectingEvent(change) : change.get();
+    return !CatalogOverlay.isActive() && router.isInMetastore(name)
+        ? eventFollower.runExpectingEvent(change)
+        : change.get();
   }
 
   /**
@@ -293,6 +296,9 @@ public final class MetastoreCatalog implements AutoCloseable {
 
   /** Removes a table from the cache, so that the next look-up asks the metastore. */
   public void invalidate(TableName name) {
+    if (CatalogOverlay.isActive()) {
+      return; // a rehearsal changes no stored table
+    }
     tableListings.onTableChanged(name);
     synchronized (cacheLock) {
       loadTokens.remove(name);
@@ -302,6 +308,9 @@ public final class MetastoreCatalog implements AutoCloseable {
 
   /** Removes a database and its tables from the cache. */
   public void invalidateDatabase(String name) {
+    if (CatalogOverlay.isActive()) {
+      return;
+    }
     String database = name.toLowerCase(Locale.ROOT);
     owners.invalidate(database);
     tableListings.invalidate(database);
@@ -350,6 +359,12 @@ public final class MetastoreCatalog implements AutoCloseable {
       return defined.map(
           table ->
               new CachedTable(this, MetastoreObjects.forDisplay(table), table, System.nanoTime()));
+    }
+    if (CatalogOverlay.isActive()) {
+      // The entries of a rehearsal load their parts through its overlay, so they are never shared.
+      return CatalogOverlay.ofThread()
+          .orElseThrow()
+          .loadedTable(name, CachedTable.class, () -> loadCacheEntry(name, null));
     }
     CachedTable cached = tables.get(name);
     if (cached != null && isFresh(cached)) {
@@ -413,7 +428,9 @@ public final class MetastoreCatalog implements AutoCloseable {
       return defined.get().parameters();
     }
     CachedTable cached = tables.get(name);
-    if (cached != null && cached.loadedNanos() - earliestLoadNanos >= 0) {
+    if (cached != null
+        && cached.loadedNanos() - earliestLoadNanos >= 0
+        && !CatalogOverlay.isActive()) {
       return cached.snapshot().parameters();
     }
     Table table = loadTable(name);
@@ -566,7 +583,10 @@ public final class MetastoreCatalog implements AutoCloseable {
 
   /** Returns the names of all tables and views of a database, sorted. */
   public List<String> tableNames(String database) {
-    return router.sourceOf(database).tableNames(database);
+    return router
+        .overlay()
+        .map(overlay -> overlay.tableNames(database))
+        .orElseGet(() -> router.sourceOf(database).tableNames(database));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.TableName;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.model.TableSummary;
 import java.util.Map;
@@ -42,6 +43,12 @@ public final class OwnerLookup {
   public boolean ownsDatabase(String user, String database) {
     if (catalog.externalCatalogs().containsDatabase(database)) {
       return false;
+    }
+    if (CatalogOverlay.isActive()) {
+      return catalog
+          .database(database)
+          .filter(info -> info.ownerType().equals("USER") && info.owner().equals(user))
+          .isPresent();
     }
     CachedOwner entry = ownersByDatabase.get(database);
     if (entry == null || !freshness.isCurrent(entry.loadedNanos())) {

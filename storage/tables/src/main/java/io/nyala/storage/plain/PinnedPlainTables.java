@@ -141,7 +141,8 @@ public class PinnedPlainTables implements PinnedTables {
     return partition.withStorage(storage.withSerdeProperties(properties));
   }
 
-  protected static void requireReadable(TableSnapshot table, StorageFormat storage) {
+  /** Throws NOT_SUPPORTED if files of a table cannot be read in a format. */
+  public static void requireReadable(TableSnapshot table, StorageFormat storage) {
     if (storage.kind() == StorageFormat.Kind.UNSUPPORTED
         || table.has(TableCapability.ROW_CHANGES) && storage.kind() != StorageFormat.Kind.ORC) {
       throw new NyalaException(

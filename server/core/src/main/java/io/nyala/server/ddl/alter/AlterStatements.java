@@ -436,7 +436,7 @@ public final class AlterStatements {
       StatementContext context, TableSnapshot table, List<PartitionKey> partition, SetOwner set) {
     context.authorizeOwnerChange(StatementContext.tableObject(table.name()));
     externalCatalogs.requireInMetastore(table.name().database(), "ALTER TABLE … SET OWNER");
-    return changeCompiler.compileMetadataChange(
+    return changeCompiler.compileDefinitionChange(
         context,
         table,
         () ->

@@ -165,7 +165,7 @@ public final class ColumnChanges {
       TableSnapshot table,
       List<String> names,
       Consumer<StorageDescriptorEditor> edit) {
-    return changeCompiler.compileMetadataChange(
+    return changeCompiler.compileDefinitionChange(
         context,
         table,
         () ->
@@ -255,7 +255,7 @@ public final class ColumnChanges {
     Map<String, Set<String>> tags =
         inheritedTags(context.accessControl().tagPolicies(), table, columns);
     new PolicyPreservation(context, table).checkColumnsByPosition(columns, tags);
-    return changeCompiler.compileMetadataChange(
+    return changeCompiler.compileDefinitionChange(
         context,
         table,
         () -> {

@@ -44,7 +44,7 @@ record PartitionColumnChange(
     TableClauses.requirePartitionColumnType(newColumn);
     new PolicyPreservation(context, table).checkColumnChange(oldColumn, newColumn, Map.of());
     columns.set(index, newColumn);
-    return changeCompiler.withExclusiveLock(
+    return changeCompiler.compileLockedDefinitionChange(
         context,
         table,
         () -> {

@@ -94,7 +94,7 @@ public final class PropertyChanges {
 
   private CompiledStatement compileChange(
       StatementContext context, TableSnapshot table, Map<String, @Nullable String> changes) {
-    return changeCompiler.compileMetadataChange(
+    return changeCompiler.compileDefinitionChange(
         context,
         table,
         () ->

@@ -167,7 +167,7 @@ record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler c
       StorageFormat current = partition.map(PartitionSnapshot::storage).orElse(table.storage());
       Consumer<StorageDescriptorEditor> edit = storageEdit.prepare(context, table, current, change);
       List<String> names = partition.map(PartitionSnapshot::name).stream().toList();
-      return changeCompiler.withExclusiveLock(
+      return changeCompiler.compileLockedDefinitionChange(
           context,
           table,
           () ->
@@ -257,7 +257,7 @@ record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler c
    */
   private CompiledStatement compileBucketChange(
       StatementContext context, TableSnapshot table, Optional<BucketSpec> buckets) {
-    return changeCompiler.withExclusiveLock(
+    return changeCompiler.compileLockedDefinitionChange(
         context,
         table,
         () -> {

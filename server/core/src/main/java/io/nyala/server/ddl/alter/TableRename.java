@@ -83,25 +83,31 @@ public final class TableRename {
               + " first");
     }
     new PolicyPreservation(context, table).checkMove(target, table.parameters(), tags);
-    return changeCompiler.withExclusiveLock(
-        context,
-        table,
-        lockId -> {
-          directoryMoves.requireMovable(table);
-          editor.addColumnTags(table.name(), context.user(), tags);
-          changeCompiler.renameWithinLimit(
-              context,
-              table,
-              target,
-              () -> {
-                if (isImpersonated || needsDirectoryMoveByNyala(table)) {
-                  directoryMovingRename.rename(context, table.name(), target, lockId);
-                } else {
-                  editor.rename(table.name(), target, context.user());
-                }
-              });
-        },
-        target);
+    return changeCompiler
+        .withExclusiveLock(
+            context,
+            table,
+            lockId -> {
+              directoryMoves.requireMovable(table);
+              editor.addColumnTags(table.name(), context.user(), tags);
+              changeCompiler.renameWithinLimit(
+                  context,
+                  table,
+                  target,
+                  () -> {
+                    if (isImpersonated || needsDirectoryMoveByNyala(table)) {
+                      directoryMovingRename.rename(context, table.name(), target, lockId);
+                    } else {
+                      editor.rename(table.name(), target, context.user());
+                    }
+                  });
+            },
+            target)
+        .rehearsedAs(
+            () -> {
+              editor.addColumnTags(table.name(), context.user(), tags);
+              editor.rename(table.name(), target, context.user());
+            });
   }
 
   /**
@@ -151,7 +157,7 @@ public final class TableRename {
               + " - temporary table already exists with the same name");
     }
     TableName newGeneratedName = new TableName(table.name().database(), target.table());
-    return changeCompiler.withExclusiveLock(
+    return changeCompiler.compileLockedDefinitionChange(
         context,
         table,
         () -> {

@@ -88,8 +88,13 @@ record TransactionalConversion(
       throw notConvertibleError(
           table, "an existing table can become a full ACID table, but not an insert-only table");
     }
-    return changeCompiler.withExclusiveLock(
-        context, table, () -> convert(context, table, properties));
+    return changeCompiler
+        .withExclusiveLock(context, table, () -> convert(context, table, properties))
+        .rehearsedAs(
+            () -> {
+              requireFullAcidFormat(table);
+              tableEditor.makeTransactional(table.name(), context.user(), properties);
+            });
   }
 
   private void convert(
@@ -108,12 +113,7 @@ record TransactionalConversion(
               + " it transactional");
     }
     directoryMoves.requireNoPendingChange(table);
-    boolean isSorted = table.buckets().filter(spec -> !spec.sortColumns().isEmpty()).isPresent();
-    TransactionalTypeChooser.whyNotFullAcid(table.name(), table.storage(), isSorted)
-        .ifPresent(
-            obstacle -> {
-              throw DdlErrors.failed(obstacle);
-            });
+    requireFullAcidFormat(table);
     String hdfsUser = context.hdfsUser(table.name());
     HdfsAccess hdfs = serviceHdfs.asUser(hdfsUser);
     QuerySnapshot snapshot = catalog.openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
@@ -194,5 +194,14 @@ record TransactionalConversion(
             + " cannot be converted to a transactional table: "
             + reason
             + ". Copy its rows with CREATE TRANSACTIONAL TABLE AS");
+  }
+
+  private static void requireFullAcidFormat(TableSnapshot table) {
+    boolean isSorted = table.buckets().filter(spec -> !spec.sortColumns().isEmpty()).isPresent();
+    TransactionalTypeChooser.whyNotFullAcid(table.name(), table.storage(), isSorted)
+        .ifPresent(
+            obstacle -> {
+              throw DdlErrors.failed(obstacle);
+            });
   }
 }

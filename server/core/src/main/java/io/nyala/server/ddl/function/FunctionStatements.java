@@ -72,6 +72,7 @@ public record FunctionStatements(
             "CREATE FUNCTION",
             "create function f as 'org.example.F' using jar 'hdfs://nyala/f.jar'")
         .form("CREATE TEMPORARY FUNCTION", "create temporary function f as 'org.example.F'")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .handlerRequires(CREATE, FunctionObject.class)
         .handlerRequires(TEMPUDFADMIN, GlobalObject.class)
@@ -79,6 +80,7 @@ public record FunctionStatements(
         .handle(this::compileCreate);
     section
         .on(DropFunction.class, "DROP FUNCTION", "drop function f")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .handlerRequires(DROP, FunctionObject.class)
         .handle(this::compileDrop);
@@ -88,6 +90,7 @@ public record FunctionStatements(
         .handle((context, reload) -> CatalogStatementFactory.noOp());
     section
         .on(CreateMacro.class, "CREATE TEMPORARY MACRO", "create temporary macro f(x int) x + 1")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .handle(
             (context, create) -> {
@@ -96,6 +99,7 @@ public record FunctionStatements(
             });
     section
         .on(DropMacro.class, "DROP TEMPORARY MACRO", "drop temporary macro f")
+        .runsInRehearsal()
         .allowUnderImpersonation()
         .handle(FunctionStatements::compileDropMacro);
   }
@@ -160,7 +164,11 @@ public record FunctionStatements(
   private void requireLoadableClass(
       StatementContext context, StoredFunction storedFunction, CancellationToken cancellation) {
     try {
-      fetchDocumentation(context, userFunctions.pinToCurrentJars(storedFunction), cancellation);
+      UserFunction function = userFunctions.pinToCurrentJars(storedFunction);
+      if (function.resources().isEmpty()
+          || context.session().rehearsal().map(mode -> mode.loadsFunctions()).orElse(true)) {
+        fetchDocumentation(context, function, cancellation);
+      }
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.USER_FUNCTION_FAILED || e.code() == ErrorCode.STORAGE_ERROR) {
         throw ddlError("Unable to load UDF class: " + e.getMessage(), e);

@@ -69,7 +69,7 @@ public record PartitionMoves(
     context.requireOnAllColumns(AccessAction.SELECT, table);
     Map<String, Set<String>> missingTags = TagPreservation.missingTags(context, location, table);
     String partition = PartitionSpecs.changedPartition(context, table, keys, "set location");
-    return changeCompiler.withExclusiveLock(
+    return changeCompiler.compileLockedDefinitionChange(
         context,
         table,
         () ->
@@ -116,27 +116,30 @@ public record PartitionMoves(
     }
     HdfsAccess userHdfs = hdfs.asUser(context.hdfsUser(table.name()));
     requireNoMoveByMetastore(userHdfs, table);
-    return changeCompiler.withExclusiveLock(
-        context,
-        table,
-        lockId -> {
-          directoryMoves.requireMovable(table);
-          if (!userHdfs.user().isEmpty()) {
-            // Check again, because the table may have changed since the statement was compiled.
-            requireNoMoveByMetastore(
-                userHdfs, TableChangeCompiler.reloadTable(catalog.metastore(), table.name()));
-          }
-          DirectoryMove move =
-              new DirectoryMove(
-                  context.access().queryId(),
-                  lockId,
-                  userHdfs.user(),
-                  table.name(),
-                  table.name(),
-                  userHdfs.qualify(partition.location()).toString(),
-                  userHdfs.qualify(table.location() + "/" + target).toString());
-          renamePartitionAndDirectory(userHdfs, table, partition, values, move);
-        });
+    return changeCompiler
+        .withExclusiveLock(
+            context,
+            table,
+            lockId -> {
+              directoryMoves.requireMovable(table);
+              if (!userHdfs.user().isEmpty()) {
+                // Check again, because the table may have changed since the statement was compiled.
+                requireNoMoveByMetastore(
+                    userHdfs, TableChangeCompiler.reloadTable(catalog.metastore(), table.name()));
+              }
+              DirectoryMove move =
+                  new DirectoryMove(
+                      context.access().queryId(),
+                      lockId,
+                      userHdfs.user(),
+                      table.name(),
+                      table.name(),
+                      userHdfs.qualify(partition.location()).toString(),
+                      userHdfs.qualify(table.location() + "/" + target).toString());
+              renamePartitionAndDirectory(userHdfs, table, partition, values, move);
+            })
+        .rehearsedAs(
+            () -> tableEditor.renamePartition(table, partition, values, partition.location()));
   }
 
   /**

@@ -151,24 +151,26 @@ public final class PartitionStatements {
       location.ifPresent(
           path -> missingTagsPerLocation.add(TagPreservation.missingTags(pathChecks, path, table)));
     }
-    return changeCompiler.withSharedLock(
-        context,
-        table,
-        currentTable -> {
-          directoryMoves.requireNoPendingMove(table.name());
-          missingTagsPerLocation.forEach(
-              each -> tableEditor.addColumnTags(table.name(), context.user(), each));
-          changeCompiler
-              .storageLimits()
-              .adopt(
-                  context,
-                  table.name(),
-                  () -> added.stream().flatMap(each -> each.location().stream()).toList(),
-                  () ->
-                      catalogEditor
-                          .asUser(context.hdfsUser(table.name()))
-                          .addPartitions(currentTable, added, statement.ifNotExists()));
-        });
+    return changeCompiler
+        .withSharedLock(
+            context,
+            table,
+            currentTable -> {
+              directoryMoves.requireNoPendingMove(table.name());
+              missingTagsPerLocation.forEach(
+                  each -> tableEditor.addColumnTags(table.name(), context.user(), each));
+              changeCompiler
+                  .storageLimits()
+                  .adopt(
+                      context,
+                      table.name(),
+                      () -> added.stream().flatMap(each -> each.location().stream()).toList(),
+                      () ->
+                          catalogEditor
+                              .asUser(context.hdfsUser(table.name()))
+                              .addPartitions(currentTable, added, statement.ifNotExists()));
+            })
+        .rehearsedAs(() -> catalogEditor.addPartitions(table, added, statement.ifNotExists()));
   }
 
   private CompiledStatement compileDropPartitions(
@@ -177,40 +179,53 @@ public final class PartitionStatements {
         statement.partitions().stream()
             .map(conditions -> PartitionSpecs.conditionFilter(table, conditions))
             .toList();
-    return changeCompiler.withPartitionRemovalLock(
-        context,
-        table,
-        currentTable -> {
-          // If another statement is moving a partition's directory, the drop would miss that
-          // partition's files.
-          directoryMoves.requireNoPendingMove(table.name());
-          Set<String> names = new TreeSet<>();
-          for (Predicate<PartitionId> clauseFilter : clauseFilters) {
-            List<String> matched =
-                context.snapshot().partitionIds(table).stream()
-                    .filter(clauseFilter)
-                    .map(PartitionId::name)
-                    .toList();
-            if (matched.isEmpty() && DdlErrors.failsForMissing(context, statement.ifExists())) {
-              throw HiveErrors.semanticError(
-                  ErrorCode.INVALID_PARTITION,
-                  "Partition not found in "
-                      + table.name()
-                      + ". Check the values, or add IF EXISTS");
-            }
-            names.addAll(matched);
-          }
-          if (CatalogEditor.isManagedOrPurged(currentTable)) {
-            foreignDirectories.requireUntracked(
-                context.hdfsUser(table.name()),
-                currentTable,
-                context
-                    .snapshot()
-                    .partitionsWhere(table, partition -> names.contains(partition.name())));
-          }
-          catalogEditor
-              .asUser(context.hdfsUser(table.name()))
-              .dropPartitions(currentTable, List.copyOf(names));
-        });
+    return changeCompiler
+        .withPartitionRemovalLock(
+            context,
+            table,
+            currentTable -> {
+              // If another statement is moving a partition's directory, the drop would miss that
+              // partition's files.
+              directoryMoves.requireNoPendingMove(table.name());
+              Set<String> names = matchingPartitions(context, table, statement, clauseFilters);
+              if (CatalogEditor.isManagedOrPurged(currentTable)) {
+                foreignDirectories.requireUntracked(
+                    context.hdfsUser(table.name()),
+                    currentTable,
+                    context
+                        .snapshot()
+                        .partitionsWhere(table, partition -> names.contains(partition.name())));
+              }
+              catalogEditor
+                  .asUser(context.hdfsUser(table.name()))
+                  .dropPartitions(currentTable, List.copyOf(names));
+            })
+        .rehearsedAs(
+            () ->
+                catalogEditor.dropPartitions(
+                    table,
+                    List.copyOf(matchingPartitions(context, table, statement, clauseFilters))));
+  }
+
+  private static Set<String> matchingPartitions(
+      StatementContext context,
+      TableSnapshot table,
+      DropPartitions statement,
+      List<Predicate<PartitionId>> clauseFilters) {
+    Set<String> names = new TreeSet<>();
+    for (Predicate<PartitionId> clauseFilter : clauseFilters) {
+      List<String> matched =
+          context.snapshot().partitionIds(table).stream()
+              .filter(clauseFilter)
+              .map(PartitionId::name)
+              .toList();
+      if (matched.isEmpty() && DdlErrors.failsForMissing(context, statement.ifExists())) {
+        throw HiveErrors.semanticError(
+            ErrorCode.INVALID_PARTITION,
+            "Partition not found in " + table.name() + ". Check the values, or add IF EXISTS");
+      }
+      names.addAll(matched);
+    }
+    return names;
   }
 }

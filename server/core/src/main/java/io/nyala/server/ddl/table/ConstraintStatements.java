@@ -34,7 +34,7 @@ public record ConstraintStatements(
         throw invalidObjectError("Parent column not found: " + column);
       }
     }
-    return changeCompiler.compileMetadataChange(
+    return changeCompiler.compileDefinitionChange(
         context, table, () -> addToMetastore(table.name(), constraint));
   }
 
@@ -147,7 +147,7 @@ public record ConstraintStatements(
   }
 
   public CompiledStatement compileDrop(StatementContext context, TableSnapshot table, String name) {
-    return changeCompiler.compileMetadataChange(
+    return changeCompiler.compileDefinitionChange(
         context,
         table,
         () -> {

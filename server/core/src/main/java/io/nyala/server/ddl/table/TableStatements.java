@@ -262,10 +262,17 @@ public final class TableStatements {
           }
         };
     return CatalogStatementFactory.action(
-        () ->
-            changeCompiler
-                .storageLimits()
-                .adopt(context, name, () -> table.location().stream().toList(), store));
+            () ->
+                changeCompiler
+                    .storageLimits()
+                    .adopt(context, name, () -> table.location().stream().toList(), store))
+        .rehearsedAs(
+            () -> {
+              if (editor.createTable(table, ifNotExists)) {
+                constraints.forEach(constraint -> constraintStore.add(name, constraint));
+                registerIfTemporary(context, writtenName, name);
+              }
+            });
   }
 
   /** Registers a fully created temporary table with its session. Does nothing for other tables. */
@@ -711,18 +718,27 @@ public final class TableStatements {
   public CompiledStatement dropFromMetastore(
       StatementContext context, TableSnapshot table, boolean purge) {
     TableName name = table.name();
-    return changeCompiler.withExclusiveLock(
-        context,
-        table,
-        () -> {
-          if (CatalogEditor.isManagedOrPurged(table)) {
-            catalog.listings().foreignDirectories().requireDeletable(context.hdfsUser(name), table);
-          }
-          Runnable deleteMarks = tableMarks.prepareDeletion(name);
-          editorFor(context, name).dropTable(name, purge);
-          deleteMarks.run();
-          context.session().temporaryTables().remove(name);
-        });
+    return changeCompiler
+        .withExclusiveLock(
+            context,
+            table,
+            () -> {
+              if (CatalogEditor.isManagedOrPurged(table)) {
+                catalog
+                    .listings()
+                    .foreignDirectories()
+                    .requireDeletable(context.hdfsUser(name), table);
+              }
+              Runnable deleteMarks = tableMarks.prepareDeletion(name);
+              editorFor(context, name).dropTable(name, purge);
+              deleteMarks.run();
+              context.session().temporaryTables().remove(name);
+            })
+        .rehearsedAs(
+            () -> {
+              editor.dropKeepingFiles(name);
+              context.session().temporaryTables().remove(name);
+            });
   }
 
   private CompiledStatement compileRefresh(StatementContext context, RefreshTable refresh) {

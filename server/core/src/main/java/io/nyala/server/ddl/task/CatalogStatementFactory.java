@@ -75,4 +75,12 @@ public final class CatalogStatementFactory {
       }
     };
   }
+
+  /**
+   * Like {@link #action}, for an action that is a valid effect for {@link
+   * CompiledStatement#rehearsedAs}.
+   */
+  public static CompiledStatement rehearsableAction(Runnable action) {
+    return action(action).rehearsedAs(action);
+  }
 }

@@ -16,6 +16,7 @@ import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.MetastoreLocks;
 import io.nyala.storage.metastore.MetastoreTransactions;
 import io.nyala.storage.metastore.TableLock;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.service.CommitServices;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
@@ -60,7 +61,7 @@ public final class TableChangeCompiler {
   }
 
   public StorageLimits storageLimits() {
-    return storageLimits;
+    return CatalogOverlay.isActive() ? StorageLimits.NONE : storageLimits;
   }
 
   /** Runs a rename, if the table's files fit within the storage limit of its new database. */
@@ -282,5 +283,17 @@ public final class TableChangeCompiler {
           name,
           e.getMessage());
     }
+  }
+
+  /** Like {@link #compileMetadataChange}, for a change that a rehearsal applies to its overlay. */
+  public CompiledStatement compileDefinitionChange(
+      StatementContext context, TableSnapshot table, Runnable change) {
+    return compileMetadataChange(context, table, change).rehearsedAs(change);
+  }
+
+  /** Like {@link #compileDefinitionChange}, but always takes an exclusive lock. */
+  public CompiledStatement compileLockedDefinitionChange(
+      StatementContext context, TableSnapshot table, Runnable change, TableName... otherTables) {
+    return withExclusiveLock(context, table, change, otherTables).rehearsedAs(change);
   }
 }

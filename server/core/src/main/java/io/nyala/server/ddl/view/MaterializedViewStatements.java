@@ -133,7 +133,7 @@ public record MaterializedViewStatements(
               + (view.get().isView() ? "view" : "base table")
               + " with DROP MATERIALIZED VIEW");
     }
-    return changeCompiler.withExclusiveLock(
+    return changeCompiler.compileLockedDefinitionChange(
         context, view.get(), () -> editor.asUser(context.hdfsUser(name)).dropTable(name, false));
   }
 

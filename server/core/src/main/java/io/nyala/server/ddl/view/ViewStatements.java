@@ -62,7 +62,7 @@ public final class ViewStatements {
     Map<String, String> parameters = withoutSparkDefinition(statement.properties());
     parameters.putAll(analysis.settings());
     statement.comment().ifPresent(comment -> parameters.put("comment", comment));
-    return CatalogStatementFactory.action(
+    return CatalogStatementFactory.rehearsableAction(
         () ->
             editor.createView(
                 name,
@@ -89,7 +89,7 @@ public final class ViewStatements {
     Map<String, String> parameters = withoutSparkDefinition(view.parameters());
     parameters.keySet().removeIf(key -> SessionSetting.find(key).isPresent());
     parameters.putAll(analysis.settings());
-    return CatalogStatementFactory.action(
+    return CatalogStatementFactory.rehearsableAction(
         () ->
             editor.createView(
                 name,
@@ -158,6 +158,6 @@ public final class ViewStatements {
     if (!view.get().isView()) {
       throw DdlErrors.failed("Cannot drop a base table with DROP VIEW. Use DROP TABLE");
     }
-    return CatalogStatementFactory.action(() -> editor.dropTable(name, false));
+    return CatalogStatementFactory.rehearsableAction(() -> editor.dropTable(name, false));
   }
 }

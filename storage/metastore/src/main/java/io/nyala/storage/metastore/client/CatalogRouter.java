@@ -63,6 +63,21 @@ public final class CatalogRouter {
    * metastore for a table of a remote database.
    */
   public CatalogSource sourceByName(TableName table) {
+    return overlayOf(table).orElseGet(() -> storedSourceByName(table));
+  }
+
+  /** Returns the catalog as the rehearsal on this thread sees it; empty outside a rehearsal. */
+  public Optional<OverlayMetastore> overlay() {
+    return CatalogOverlay.ofThread().map(overlay -> new OverlayMetastore(overlay, this));
+  }
+
+  private Optional<CatalogSource> overlayOf(TableName table) {
+    return CatalogOverlay.ofThread()
+        .filter(overlay -> overlay.covers(table))
+        .map(overlay -> new OverlayMetastore(overlay, this));
+  }
+
+  private CatalogSource storedSourceByName(TableName table) {
     if (externalCatalogs.containsDatabase(table.database())) {
       return externalCatalogs;
     }
@@ -74,7 +89,12 @@ public final class CatalogRouter {
 
   /** Returns the source of a table. May ask the metastore whether the database is remote. */
   public CatalogSource sourceOf(TableName table) {
-    CatalogSource source = sourceByName(table);
+    return overlayOf(table).orElseGet(() -> storedSourceOf(table));
+  }
+
+  /** Like {@link #sourceOf(TableName)}, but ignores the overlay of a rehearsal. */
+  CatalogSource storedSourceOf(TableName table) {
+    CatalogSource source = storedSourceByName(table);
     return source != metastore || SystemDatabase.isSystemDatabase(table.database())
         ? source
         : remoteDatabases.sourceOf(table.database()).orElse(metastore);
@@ -87,7 +107,7 @@ public final class CatalogRouter {
 
   /** Returns whether the metastore stores a table, or would store it if it existed. */
   public boolean isInMetastore(TableName table) {
-    return sourceOf(table) == metastore;
+    return storedSourceOf(table) == metastore;
   }
 
   /**
@@ -107,6 +127,10 @@ public final class CatalogRouter {
    * under a different name is ignored.
    */
   public Optional<DatabaseInfo> database(String name) {
+    return overlay().map(overlay -> overlay.database(name)).orElseGet(() -> storedDatabase(name));
+  }
+
+  Optional<DatabaseInfo> storedDatabase(String name) {
     return (externalCatalogs.containsDatabase(name) ? externalCatalogs : metastore).database(name);
   }
 
@@ -133,6 +157,9 @@ public final class CatalogRouter {
    */
   public <T> T callAtMostOnce(
       TableName table, String description, ChangeStep step, MetastoreCall<T> call) {
+    if (CatalogOverlay.isActive()) {
+      return overlay().orElseThrow().run(description, call);
+    }
     CatalogSource source = sourceOf(table);
     return source == metastore
         ? client.sendChange(description, step, call)
@@ -143,11 +170,21 @@ public final class CatalogRouter {
   public void changeExactlyOnce(
       TableName table, String description, ChangeStep step, MetastoreCall<?> call) {
     CatalogSource source = sourceOf(table);
-    if (source == metastore) {
-      client.changeExactlyOnce(description, step, call);
+    if (source == metastore || CatalogOverlay.isActive()) {
+      changeExactlyOnce(description, step, call);
     } else {
       Object unused = changeOutsideMetastore(source, table, description, call);
     }
+  }
+
+  /** Changes the metastore, or in a rehearsal its overlay. */
+  public void changeExactlyOnce(String description, ChangeStep step, MetastoreCall<?> call) {
+    overlay()
+        .ifPresentOrElse(
+            overlay -> {
+              Object unused = overlay.run(description, call);
+            },
+            () -> client.changeExactlyOnce(description, step, call));
   }
 
   private <T> T changeOutsideMetastore(

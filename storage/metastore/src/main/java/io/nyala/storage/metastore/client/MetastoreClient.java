@@ -107,6 +107,7 @@ public final class MetastoreClient implements AutoCloseable {
    * changes that were made during the wait.
    */
   <T> T replaceIdempotently(String description, MetastoreCall<T> call) {
+    refuseInRehearsal();
     return run(description, call, null, waitForHangingServer());
   }
 
@@ -255,7 +256,13 @@ public final class MetastoreClient implements AutoCloseable {
    * lock does not count as a change.
    */
   public LockResponse requestLock(String description, LockRequest request) {
+    refuseInRehearsal();
     return run(description, c -> c.lock(request), c -> true);
+  }
+
+  /** Guards the calls that change the metastore without passing the {@link ChangeGate}. */
+  private static void refuseInRehearsal() {
+    CatalogOverlay.ofThread().ifPresent(gate -> gate.recordAndAuthorize(ChangeStep.UNTRACEABLE));
   }
 
   /**

@@ -16,6 +16,7 @@ import io.nyala.storage.hdfs.HiddenDirectory;
 import io.nyala.storage.metastore.CachedTable;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.CatalogChangeTracer;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
@@ -156,6 +157,31 @@ public final class CatalogEditor {
   }
 
   /**
+   * Adds to the overlay of a rehearsal a transactional table with the columns of a table whose
+   * definition would be in files, such as an Iceberg table.
+   */
+  public void createStandIn(NewTable newTable) {
+    CatalogOverlay overlay = CatalogOverlay.ofThread().orElseThrow();
+    Table table =
+        MetastoreObjects.toMetastoreTable(
+            newTable,
+            TableKind.MANAGED_TABLE,
+            new HashMap<>(
+                Map.of(
+                    "transactional",
+                    "true",
+                    "transactional_properties",
+                    "default",
+                    "bucketing_version",
+                    "2")));
+    StorageDescriptor storage = StorageFormats.toStorageDescriptor(StorageFormats.orc(Map.of()));
+    storage.setCols(table.getSd().getCols());
+    table.setSd(storage);
+    createInMetastore(table, false);
+    overlay.markInexact(newTable.name());
+  }
+
+  /**
    * Creates a table and its directory. With impersonation, Nyala creates the directory as the user;
    * otherwise the metastore creates it.
    */
@@ -251,12 +277,14 @@ public final class CatalogEditor {
     view.setViewExpandedText(expandedText);
     if (replace) {
       Table replaced = catalog.loadTable(name);
-      client.changeExactlyOnce(
-          "replace view " + name,
-          replaced == null
-              ? ChangeStep.UNTRACEABLE
-              : CatalogChangeTracer.stampAlteredTable(replaced, view),
-          MetastoreCall.of(c -> c.alter_table(name.database(), name.table(), view)));
+      catalog
+          .router()
+          .changeExactlyOnce(
+              "replace view " + name,
+              replaced == null
+                  ? ChangeStep.UNTRACEABLE
+                  : CatalogChangeTracer.stampAlteredTable(replaced, view),
+              MetastoreCall.of(c -> c.alter_table(name.database(), name.table(), view)));
     } else {
       createInMetastore(view, false);
     }
@@ -323,7 +351,7 @@ public final class CatalogEditor {
    * steps. After a failure, no single lookup can then tell whether the whole change was made.
    */
   private static void recordMultiStepChangeIf(boolean hasSeveralSteps) {
-    if (hasSeveralSteps) {
+    if (hasSeveralSteps && !CatalogOverlay.isActive()) {
       ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
     }
   }

@@ -8,6 +8,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.model.DatabaseInfo;
@@ -89,7 +90,7 @@ public final class DatabaseEditor {
    */
   public void create(DatabaseInfo info) {
     catalog.router().remoteDatabases().invalidate(info.name());
-    if (catalog.externalCatalogs().containsDatabase(info.name())) {
+    if (catalog.externalCatalogs().containsDatabase(info.name()) && !CatalogOverlay.isActive()) {
       catalog.externalCatalogs().createDatabase(info);
       return;
     }
@@ -126,11 +127,13 @@ public final class DatabaseEditor {
       database.setConnector_name(info.connector());
       database.setRemote_dbname(info.remoteName());
     }
-    client.changeExactlyOnce(
-        "create database " + info.name(),
-        ChangeStep.of(
-            ChangeStep.Kind.DATABASE_CREATED, new TableName(info.name(), ""), info.owner()),
-        MetastoreCall.of(c -> c.create_database(database)));
+    catalog
+        .router()
+        .changeExactlyOnce(
+            "create database " + info.name(),
+            ChangeStep.of(
+                ChangeStep.Kind.DATABASE_CREATED, new TableName(info.name(), ""), info.owner()),
+            MetastoreCall.of(c -> c.create_database(database)));
     return true;
   }
 
@@ -144,6 +147,15 @@ public final class DatabaseEditor {
    *     Iceberg REST catalog would be deleted
    */
   public void drop(String name, boolean cascade) {
+    if (CatalogOverlay.isActive()) {
+      catalog
+          .router()
+          .changeExactlyOnce(
+              "drop database " + name,
+              ChangeStep.UNTRACEABLE,
+              MetastoreCall.of(c -> c.drop_database(name, false, cascade)));
+      return;
+    }
     if (catalog.externalCatalogs().containsDatabase(name)) {
       catalog.externalCatalogs().dropDatabase(name);
       return;
@@ -169,10 +181,12 @@ public final class DatabaseEditor {
     } else if (cascade) {
       dropManagedTables(tables);
     }
-    client.changeExactlyOnce(
-        "drop database " + name,
-        ChangeStep.of(ChangeStep.Kind.DATABASE_DROPPED, new TableName(name, "")),
-        MetastoreCall.of(c -> c.drop_database(name, !nyalaHandlesFiles, cascade)));
+    catalog
+        .router()
+        .changeExactlyOnce(
+            "drop database " + name,
+            ChangeStep.of(ChangeStep.Kind.DATABASE_DROPPED, new TableName(name, "")),
+            MetastoreCall.of(c -> c.drop_database(name, !nyalaHandlesFiles, cascade)));
     tables.forEach(table -> catalog.invalidate(table.name()));
     catalog.invalidateDatabase(name);
     if (nyalaHandlesFiles) {
@@ -236,22 +250,24 @@ public final class DatabaseEditor {
   public void alter(DatabaseInfo info) {
     catalog.externalCatalogs().requireInMetastore(info.name(), "ALTER DATABASE");
     try {
-      client.changeExactlyOnce(
-          "alter database " + info.name(),
-          ChangeStep.REPEATABLE,
-          c -> {
-            Database database = c.get_database(info.name());
-            database.setDescription(info.comment());
-            database.setLocationUri(info.location());
-            if (!info.managedLocation().isEmpty()) {
-              database.setManagedLocationUri(info.managedLocation());
-            }
-            database.setOwnerName(info.owner());
-            database.setOwnerType(PrincipalType.valueOf(info.ownerType()));
-            database.setParameters(new HashMap<>(info.parameters()));
-            c.alter_database(info.name(), database);
-            return true;
-          });
+      catalog
+          .router()
+          .changeExactlyOnce(
+              "alter database " + info.name(),
+              ChangeStep.REPEATABLE,
+              c -> {
+                Database database = c.get_database(info.name());
+                database.setDescription(info.comment());
+                database.setLocationUri(info.location());
+                if (!info.managedLocation().isEmpty()) {
+                  database.setManagedLocationUri(info.managedLocation());
+                }
+                database.setOwnerName(info.owner());
+                database.setOwnerType(PrincipalType.valueOf(info.ownerType()));
+                database.setParameters(new HashMap<>(info.parameters()));
+                c.alter_database(info.name(), database);
+                return true;
+              });
     } finally {
       catalog.invalidateDatabase(info.name());
     }

@@ -6,6 +6,7 @@ import io.nyala.storage.hdfs.DirectorySummary;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.HdfsPermissionCheck;
 import io.nyala.storage.hdfs.HiddenDirectory;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.statistics.StatisticsStore;
 import java.io.IOException;
@@ -60,7 +61,8 @@ final class TableDirectories {
    * impersonation is off.
    */
   boolean areDirectoriesManagedByMetastore() {
-    return !hdfs.isImpersonating();
+    // A rehearsal must leave all directories alone, and its overlay does.
+    return !hdfs.isImpersonating() || CatalogOverlay.isActive();
   }
 
   /**

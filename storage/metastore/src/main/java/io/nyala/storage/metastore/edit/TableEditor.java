@@ -18,6 +18,7 @@ import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.CatalogChangeTracer;
+import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
@@ -424,6 +425,9 @@ public final class TableEditor {
    * (ObjectStore.verifyStatsChangeCtx).
    */
   private void removePartitionAccuracyMarks(TableName name) {
+    if (CatalogOverlay.isActive()) {
+      return; // the overlay would have to copy all partitions
+    }
     List<String> names = catalog.partitionNames(name);
     for (int from = 0; from < names.size(); from += CatalogEditor.PARTITIONS_PER_CALL) {
       List<String> batch =
@@ -450,7 +454,9 @@ public final class TableEditor {
   public void makeTransactional(
       TableName name, String user, Map<String, ? extends @Nullable String> changes) {
     // The conversion takes two dependent metastore changes.
-    ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
+    if (!CatalogOverlay.isActive()) {
+      ChangeGate.current().recordAndAuthorize(ChangeStep.UNTRACEABLE);
+    }
     alterTable(
         name,
         user,
