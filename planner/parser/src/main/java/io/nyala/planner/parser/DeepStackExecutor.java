@@ -1,8 +1,8 @@
 package io.nyala.planner.parser;
 
-import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.ChangeGate;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -41,8 +41,9 @@ public final class DeepStackExecutor {
    */
   public static <T> T call(String name, Callable<T> task) {
     // The gate of a rehearsal decides which catalog the task sees.
-ChangeGate gate = ChangeGate.current();
-FutureTask<T> future = new FutureTask<>(() -> gate.callAsCurrentGate(() -> callWithThreadName(name, task)));
+    ChangeGate gate = ChangeGate.current();
+    FutureTask<T> future =
+        new FutureTask<>(() -> gate.callAsCurrentGate(() -> callWithThreadName(name, task)));
     if (Thread.currentThread() instanceof Worker) {
       future.run();
     } else if (!HANDOFF_QUEUE.offer(future)) {

@@ -57,7 +57,12 @@ record RestrictionStatements(
             "create row filter on table t to role r using (a > 1)")
         .allowUnderImpersonation()
         .handleInScope(
-            (scope, create) -> CatalogStatementFactory.action(() -> prepareCreation(scope, create).run()).rehearsedAs(() -> { Runnable unused = prepareCreation(scope, create); }));
+            (scope, create) ->
+                CatalogStatementFactory.action(() -> prepareCreation(scope, create).run())
+                    .rehearsedAs(
+                        () -> {
+                          Runnable unused = prepareCreation(scope, create);
+                        }));
     section
         .on(DropRestriction.class, "DROP MASK", "drop mask on table t (b) from group g")
         .form("DROP ROW FILTER", "drop row filter if exists on table t")
@@ -106,7 +111,7 @@ record RestrictionStatements(
   }
 
   /** Authorizes and validates a mask or row filter, and returns the step that stores it. */
-private Runnable prepareCreation(StatementScope scope, CreateRestriction create) {
+  private Runnable prepareCreation(StatementScope scope, CreateRestriction create) {
     StatementContext context = scope.context();
     AdministeredPolicies inspection = store.inspection();
     TableName name = administeredName(context, create.table());
@@ -134,7 +139,12 @@ private Runnable prepareCreation(StatementScope scope, CreateRestriction create)
       }
       rules.put(exempt, RestrictionRule.NONE);
     }
-    return () -> { new RestrictionEditor(store, context.access().identity(), target) .put(rules, create.replaces()) .forEach(scope.listener()::warn); column.flatMap(rule::warningFor).ifPresent(scope.listener()::warn); };
+    return () -> {
+      new RestrictionEditor(store, context.access().identity(), target)
+          .put(rules, create.replaces())
+          .forEach(scope.listener()::warn);
+      column.flatMap(rule::warningFor).ifPresent(scope.listener()::warn);
+    };
   }
 
   private static Column columnOf(TableSnapshot table, Identifier written) {
