@@ -57,6 +57,11 @@ public final class AdministeredPolicies {
     return store.requirePolicyEngine().policySet();
   }
 
+  /** Returns the ids of the policies with a macro or condition that cannot be evaluated. */
+  public List<Long> partlyEvaluablePolicyIds() {
+    return store.requirePolicyEngine().partlyEvaluablePolicyIds();
+  }
+
   /** Returns the security zone of an object, or an empty string. */
   public String zoneOf(SecurableObject object) {
     return store.requirePolicyEngine().zoneOf(object);

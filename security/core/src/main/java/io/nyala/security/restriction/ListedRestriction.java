@@ -62,6 +62,36 @@ public record ListedRestriction(
     return rows;
   }
 
+  /**
+   * Returns a warning for each policy of any type that the user may read, that may apply in a
+   * database, and that cannot be evaluated as it is written.
+   */
+  public static List<String> warnings(
+      AdministeredPolicies inspection, UserIdentity user, SecurableObject object) {
+    List<Long> ids = inspection.partlyEvaluablePolicyIds();
+    if (ids.isEmpty()) {
+      return List.of();
+    }
+    LongPredicate isReadable = inspection.readableBy(user, Optional.of(object)).orElse(id -> false);
+    String database = ((InDatabase) object).database();
+    return inspection.policies().allPolicies().stream()
+        .filter(policy -> ids.contains(policy.getId()) && isReadable.test(policy.getId()))
+        .filter(
+            policy ->
+                PolicyJson.allResourcesOf(policy).stream()
+                    .anyMatch(
+                        levels ->
+                            !levels.containsKey("database")
+                                || RestrictionTarget.matches(levels, "database", database)))
+        .map(
+            policy ->
+                "Policy "
+                    + policy.getId()
+                    + " has a condition or macro that cannot be evaluated, so such items grant nothing"
+                    + " and always restrict. Use only conditions on IP addresses and the supported macros")
+        .toList();
+  }
+
   private static void add(
       List<ListedRestriction> rows,
       RangerPolicy policy,

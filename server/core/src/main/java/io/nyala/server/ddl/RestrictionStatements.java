@@ -72,7 +72,7 @@ record RestrictionStatements(
         .on(ShowRestrictions.class, "SHOW MASKS", "show masks on table t")
         .form("SHOW ROW FILTERS", "show row filters on database default")
         .allowUnderImpersonation()
-        .handle(this::compileShow);
+        .handleInScope(this::compileShow);
     section
         .on(ShowAccess.class, "SHOW ACCESS", "show access on table t for user x")
         .allowUnderImpersonation()
@@ -172,7 +172,7 @@ record RestrictionStatements(
         .forEach(scope.listener()::warn);
   }
 
-  private CompiledStatement compileShow(StatementContext context, ShowRestrictions show) {
+  private CompiledStatement compileShow(StatementScope scope, ShowRestrictions show) {
     return CatalogStatementFactory.rows(
         AccessStatements.resultSchema(
             "database",
@@ -184,10 +184,11 @@ record RestrictionStatements(
             "expression",
             "policy_id:bigint",
             "editor"),
-        rows -> list(context, show, rows));
+        rows -> list(scope, show, rows));
   }
 
-  private void list(StatementContext context, ShowRestrictions show, TextRows rows) {
+  private void list(StatementScope scope, ShowRestrictions show, TextRows rows) {
+    StatementContext context = scope.context();
     SecurableObject object;
     Target target = show.target().orElse(null);
     if (target instanceof Target.OnTable table) {
@@ -205,6 +206,10 @@ record RestrictionStatements(
             store.inspection(), context.access().identity(), object, show.listsMasks());
     if (listed.isEmpty()) {
       AccessStatements.requireExisting(context, object);
+    }
+    if (object instanceof DatabaseObject) {
+      ListedRestriction.warnings(store.inspection(), context.access().identity(), object)
+          .forEach(scope.listener()::warn);
     }
     for (ListedRestriction each : listed) {
       rows.add(

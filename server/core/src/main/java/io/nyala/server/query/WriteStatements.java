@@ -294,7 +294,8 @@ record WriteStatements(
                 throw e;
               }
             })
-        .rehearsedAs(() -> editor.createStandIn(table));
+        .rehearsedAs(
+            () -> catalog.metastore().router().overlay().orElseThrow().createStandIn(table));
   }
 
   /** Checks that a new Hive table can be filled, and returns it with its inherited tags. */

@@ -267,6 +267,7 @@ record IcebergCreation(
                 }
               }
             })
-        .rehearsedAs(() -> catalogEditor.createStandIn(table));
+        .rehearsedAs(
+            () -> catalog.metastore().router().overlay().orElseThrow().createStandIn(table));
   }
 }

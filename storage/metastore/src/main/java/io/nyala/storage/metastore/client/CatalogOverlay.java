@@ -207,7 +207,7 @@ public final class CatalogOverlay extends ChangeGate {
    */
   synchronized void reserve(Object key, Object value) {
     int size = ENTRY_CHARACTERS + key.toString().length() + value.toString().length();
-    long added = size - sizes.getOrDefault(key, 0);
+    long added = (long) size - sizes.getOrDefault(key, 0);
     if (added > 0 && characters + added > MAX_CHARACTERS) {
       throw notJudgedError(
           "the definitions of this session exceed "

@@ -1,15 +1,19 @@
 package io.nyala.storage.metastore.client;
 
+import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.metastore.model.Constraint;
 import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.model.MetastoreObjects;
+import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.ProcessorCapabilities;
+import io.nyala.storage.metastore.model.StorageFormats;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.hadoop.hive.metastore.ColumnType;
@@ -32,6 +36,7 @@ import org.apache.hadoop.hive.metastore.api.InvalidOperationException;
 import org.apache.hadoop.hive.metastore.api.NoSuchObjectException;
 import org.apache.hadoop.hive.metastore.api.Partition;
 import org.apache.hadoop.hive.metastore.api.PartitionsStatsResult;
+import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.hadoop.hive.metastore.api.TableStatsResult;
 import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
@@ -122,6 +127,31 @@ public final class OverlayMetastore implements CatalogSource {
               table.constraints = Optional.of(List.copyOf(constraints));
               return true;
             });
+  }
+
+  /**
+   * Adds a transactional table with the columns of a table whose definition would be in files, such
+   * as an Iceberg table.
+   */
+  public void createStandIn(NewTable newTable) {
+    Table table =
+        MetastoreObjects.toMetastoreTable(
+            newTable,
+            TableKind.MANAGED_TABLE,
+            new HashMap<>(
+                Map.of(
+                    "transactional",
+                    "true",
+                    "transactional_properties",
+                    "default",
+                    "bucketing_version",
+                    "2")));
+    StorageDescriptor storage = StorageFormats.toStorageDescriptor(StorageFormats.orc(Map.of()));
+    storage.setCols(table.getSd().getCols());
+    table.setSd(storage);
+    boolean unused =
+        run("create table " + newTable.name(), MetastoreCall.of(c -> c.create_table(table)));
+    overlay.markInexact(newTable.name());
   }
 
   private @Nullable Object answer(String method, Object[] arguments) throws TException {

@@ -157,31 +157,6 @@ public final class CatalogEditor {
   }
 
   /**
-   * Adds to the overlay of a rehearsal a transactional table with the columns of a table whose
-   * definition would be in files, such as an Iceberg table.
-   */
-  public void createStandIn(NewTable newTable) {
-    CatalogOverlay overlay = CatalogOverlay.ofThread().orElseThrow();
-    Table table =
-        MetastoreObjects.toMetastoreTable(
-            newTable,
-            TableKind.MANAGED_TABLE,
-            new HashMap<>(
-                Map.of(
-                    "transactional",
-                    "true",
-                    "transactional_properties",
-                    "default",
-                    "bucketing_version",
-                    "2")));
-    StorageDescriptor storage = StorageFormats.toStorageDescriptor(StorageFormats.orc(Map.of()));
-    storage.setCols(table.getSd().getCols());
-    table.setSd(storage);
-    createInMetastore(table, false);
-    overlay.markInexact(newTable.name());
-  }
-
-  /**
    * Creates a table and its directory. With impersonation, Nyala creates the directory as the user;
    * otherwise the metastore creates it.
    */
