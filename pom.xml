@@ -113,6 +113,7 @@
     <orc.version>2.3.1</orc.version>
     <!-- newer than what ORC brings, which has CVE-2025-67721 -->
     <aircompressor.version>2.0.3</aircompressor.version>
+    <univocity.version>2.9.1</univocity.version>
     <brotli.version>0.1.2</brotli.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- ORC and Parquet each bring one -->
@@ -255,6 +256,7 @@
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
       <dependency><groupId>org.codehaus.janino</groupId><artifactId>janino</artifactId><version>${janino.version}</version></dependency>
       <dependency><groupId>org.codehaus.janino</groupId><artifactId>commons-compiler</artifactId><version>${janino.version}</version></dependency>
+      <dependency><groupId>com.univocity</groupId><artifactId>univocity-parsers</artifactId><version>${univocity.version}</version></dependency>
       <dependency><groupId>org.brotli</groupId><artifactId>dec</artifactId><version>${brotli.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
