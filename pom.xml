@@ -64,6 +64,7 @@
     <oracle-driver.version>23.26.4.0.0</oracle-driver.version>
     <cyclonedx.version>12.2.0</cyclonedx.version>
     <hive.client.version>4.1.0</hive.client.version>
+    <hive.contrib.version>3.1.3</hive.contrib.version>
     <hive.server.version>4.0.1</hive.server.version>
     <hive.storage-api.version>4.1.0</hive.storage-api.version>
     <!-- what the sandbox's Hadoop and Hive daemons bring, on class paths of their own -->

@@ -12,6 +12,9 @@
   <dependencies>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-spi</artifactId></dependency>
     <dependency><groupId>org.codehaus.janino</groupId><artifactId>janino</artifactId></dependency>
+    <!-- scripts call their methods with reflect -->
+    <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></dependency>
+    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.apache.hive</groupId><artifactId>hive-storage-api</artifactId><scope>test</scope></dependency>
   </dependencies>

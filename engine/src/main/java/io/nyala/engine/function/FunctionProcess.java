@@ -2,6 +2,8 @@ package io.nyala.engine.function;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.function.FunctionResource;
+import io.nyala.spi.function.ResourceKind;
 import io.nyala.spi.function.WorkerMessage;
 import io.nyala.spi.function.WorkerMessage.Kind;
 import io.nyala.spi.process.DaemonThreads;
@@ -25,6 +27,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,15 +70,19 @@ final class FunctionProcess {
   }
 
   /**
-   * Starts a worker process with the given jars and waits until it is ready.
+   * Starts a worker process with the given jars and files, and waits until it is ready.
    *
    * @throws NyalaException USER_FUNCTION_FAILED with the worker's output if it does not start
    */
-  static FunctionProcess start(FunctionProcessConfig config, List<byte[]> jars) {
+  static FunctionProcess start(
+      FunctionProcessConfig config,
+      List<FunctionResource> resources,
+      Function<FunctionResource, byte[]> reader) {
+    boolean hasFiles = resources.stream().anyMatch(resource -> resource.kind() != ResourceKind.JAR);
     FunctionProcessCommand command = new FunctionProcessCommand(config);
     FunctionProcess worker;
     try {
-      worker = new FunctionProcess(command, config, command.start(jars.size()));
+      worker = new FunctionProcess(command, config, command.start(resources.size(), hasFiles));
     } catch (IOException e) {
       throw userFunctionError(
           "Cannot start a worker process for user-defined functions: " + e.getMessage(), e);
@@ -87,8 +94,13 @@ final class FunctionProcess {
         new DataOutputStream(
             new BufferedOutputStream(worker.process.getOutputStream(), BUFFER_BYTES));
     try {
-      for (byte[] jar : jars) {
-        new WorkerMessage(Kind.JAR, 0, ByteBuffer.wrap(jar)).write(out);
+      for (FunctionResource resource : resources) {
+        byte[] content = reader.apply(resource);
+        WireWriter header = new WireWriter();
+        header.writeEnum(resource.kind());
+        header.writeString(resource.name());
+        WorkerMessage.of(Kind.RESOURCE, 0, header).write(out);
+        new WorkerMessage(Kind.RESOURCE, 0, ByteBuffer.wrap(content)).write(out);
       }
       WireReader ready =
           new WireReader(WorkerMessage.read(in, WorkerMessage.MAX_REPLY_BYTES).body());
@@ -99,6 +111,9 @@ final class FunctionProcess {
           worker.pid,
           config.osUser().isEmpty() ? " as the server's own user" : " as " + config.osUser(),
           restricted ? "" : ", without a Java security manager");
+    } catch (NyalaException e) {
+      worker.kill(e);
+      throw e;
     } catch (IOException e) {
       worker.kill(
           userFunctionError("The worker process was stopped because it failed to start", e));

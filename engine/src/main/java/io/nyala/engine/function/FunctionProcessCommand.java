@@ -5,7 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Builds and runs the commands that start and kill a worker process for user-defined functions. The
@@ -13,6 +16,8 @@ import java.util.stream.Stream;
  * with an empty environment. The worker writes no core dumps, and no debugger can attach to it.
  */
 final class FunctionProcessCommand {
+  private static final Logger LOG = LoggerFactory.getLogger(FunctionProcessCommand.class);
+
   /** Address space, in KiB, that the Java virtual machine needs beyond its heap. */
   private static final long NON_HEAP_KILOBYTES = 1_500_000;
 
@@ -24,14 +29,33 @@ final class FunctionProcessCommand {
     this.config = config;
   }
 
-  Process start(int jarCount) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(commandLine(jarCount));
+  /**
+   * Starts a worker.
+   *
+   * @param hasFiles whether the worker needs a private working directory. The directory is removed
+   *     when the worker ends
+   */
+  Process start(int resourceCount, boolean hasFiles) throws IOException {
+    String directory = hasFiles ? "/tmp/nyala-udf-" + UUID.randomUUID() : "";
+    ProcessBuilder builder = new ProcessBuilder(commandLine(resourceCount, directory));
     builder.environment().clear();
     builder
         .environment()
         .put("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
     builder.directory(Path.of("/").toFile());
-    return builder.start();
+    Process process = builder.start();
+    if (hasFiles) {
+      var unused = process.onExit().thenRun(() -> removeDirectory(directory));
+    }
+    return process;
+  }
+
+  private void removeDirectory(String directory) {
+    try {
+      runAsWorkerUser("rm", "-rf", directory);
+    } catch (IOException e) {
+      LOG.warn("Cannot remove {}: {}", directory, e.getMessage());
+    }
   }
 
   /**
@@ -40,20 +64,24 @@ final class FunctionProcessCommand {
    */
   void kill(long pid) throws IOException {
     if (!config.switchUserCommand().isEmpty()) {
-      List<String> words = new ArrayList<>(config.switchUserCommand());
-      words.addAll(List.of("kill", "-KILL", Long.toString(pid)));
-      ProcessBuilder builder = new ProcessBuilder(words);
-      builder.environment().clear();
-      builder
-          .environment()
-          .put("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
-      builder.redirectErrorStream(true);
-      builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
-      builder.start().getOutputStream().close();
+      runAsWorkerUser("kill", "-KILL", Long.toString(pid));
     }
   }
 
-  private List<String> commandLine(int jarCount) throws IOException {
+  private void runAsWorkerUser(String... command) throws IOException {
+    List<String> words = new ArrayList<>(config.switchUserCommand());
+    words.addAll(List.of(command));
+    ProcessBuilder builder = new ProcessBuilder(words);
+    builder.environment().clear();
+    builder
+        .environment()
+        .put("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
+    builder.redirectErrorStream(true);
+    builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    builder.start().getOutputStream().close();
+  }
+
+  private List<String> commandLine(int resourceCount, String directory) throws IOException {
     long kilobytes = config.memoryMegabytes() * 1024L + NON_HEAP_KILOBYTES;
     List<String> words = new ArrayList<>(config.switchUserCommand());
     words.addAll(
@@ -62,7 +90,9 @@ final class FunctionProcessCommand {
             "-c",
             "ulimit -c 0; ulimit -n 256; ulimit -v "
                 + kilobytes
-                + "; umask 077; export MALLOC_ARENA_MAX=2 LC_ALL=C.UTF-8; exec \"$@\"",
+                + "; umask 077; export MALLOC_ARENA_MAX=2 LC_ALL=C.UTF-8; "
+                + (directory.isEmpty() ? "" : "mkdir " + directory + " && cd " + directory + " && ")
+                + "exec \"$@\"",
             "sh",
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx" + config.memoryMegabytes() + "m",
@@ -87,7 +117,8 @@ final class FunctionProcessCommand {
       words.add("-Djava.security.manager=allow");
     }
     words.addAll(
-        List.of("-cp", classPath(), "io.nyala.udf.worker.WorkerMain", Integer.toString(jarCount)));
+        List.of(
+            "-cp", classPath(), "io.nyala.udf.worker.WorkerMain", Integer.toString(resourceCount)));
     return words;
   }
 

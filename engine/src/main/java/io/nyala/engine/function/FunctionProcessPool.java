@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -206,7 +207,8 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
           }
           worker =
               CompletableFuture.supplyAsync(
-                  () -> FunctionProcess.start(config, readJars(resources)), startupThreads);
+                  () -> FunctionProcess.start(config, resources, this::readResource),
+                  startupThreads);
         }
         lease = new WorkerLease(key, worker);
         leases.put(key, lease);
@@ -275,31 +277,28 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
     lease.killWorker();
   }
 
-  private List<byte[]> readJars(List<FunctionResource> resources) {
-    List<byte[]> contents = new ArrayList<>();
-    for (FunctionResource resource : resources) {
-      byte[] content = readJar(resource.uri());
-      if (!Sha256.hex(content).equals(resource.digest())) {
-        throw FunctionProcess.userFunctionError(
-            "The jar " + resource.uri() + " has changed since the query began; run the query again",
-            null);
-      }
-      contents.add(content);
+  private byte[] readResource(FunctionResource resource) {
+    String description =
+        "The " + resource.kind().name().toLowerCase(Locale.ROOT) + " " + resource.uri();
+    byte[] content = read(resource.uri(), description);
+    if (!Sha256.hex(content).equals(resource.digest())) {
+      throw FunctionProcess.userFunctionError(
+          description + " has changed since the query began; run the query again", null);
     }
-    return contents;
+    return content;
   }
 
-  private byte[] readJar(String uri) {
+  private byte[] read(String uri, String description) {
     try (InputStream in = jarSource.open(uri)) {
       byte[] content = in.readNBytes(MAX_JAR_BYTES + 1);
       if (content.length > MAX_JAR_BYTES) {
         throw FunctionProcess.userFunctionError(
-            "The jar " + uri + " is larger than the limit of " + MAX_JAR_BYTES + " bytes", null);
+            description + " is larger than the limit of " + MAX_JAR_BYTES + " bytes", null);
       }
       return content;
     } catch (IOException e) {
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-      throw FunctionProcess.userFunctionError("The jar " + uri + " cannot be read: " + reason, e);
+      throw FunctionProcess.userFunctionError(description + " cannot be read: " + reason, e);
     }
   }
 

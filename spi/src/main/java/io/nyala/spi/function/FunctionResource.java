@@ -3,13 +3,14 @@ package io.nyala.spi.function;
 import static java.util.Objects.requireNonNull;
 
 /**
- * A jar file with the classes of user-defined functions. The digest identifies the expected content
- * of the jar: a process rejects the jar if the file at the URI has a different digest.
+ * A jar, file or archive of a user-defined function. The digest identifies the expected content of
+ * the jar: a process rejects the jar if the file at the URI has a different digest.
  *
  * @param uri the jar's complete URI, including scheme and authority
  * @param digest SHA-256 of the file, 64 lower-case hex digits
+ * @param name the name of a file or archive in the function's working directory
  */
-public record FunctionResource(String uri, String digest) {
+public record FunctionResource(String uri, String digest, ResourceKind kind, String name) {
   public FunctionResource {
     requireNonNull(uri);
     if (!digest.matches("[0-9a-f]{64}")) {
@@ -17,5 +18,10 @@ public record FunctionResource(String uri, String digest) {
           "The digest of a jar must be 64 lower-case hexadecimal digits (SHA-256), but is "
               + digest);
     }
+  }
+
+  /** Describes a jar. */
+  public FunctionResource(String uri, String digest) {
+    this(uri, digest, ResourceKind.JAR, "");
   }
 }

@@ -34,8 +34,11 @@ public record WorkerMessage(Kind kind, int evaluationId, ByteBuffer body) {
    * same kind.
    */
   public enum Kind {
-    /** Sends a jar to the worker. The request holds the bytes of the jar; the reply is empty. */
-    JAR,
+    /**
+     * Sends a jar, file or archive to the worker. One message holds its {@link ResourceKind} and
+     * its name, and the next one its bytes. There is no reply.
+     */
+    RESOURCE,
     /**
      * Sent by the worker when it is ready. The body holds the process id and whether the worker
      * could install the security restrictions for user code.

@@ -1,6 +1,7 @@
 package io.nyala.spi.plan;
 
 import io.nyala.spi.function.FunctionResource;
+import io.nyala.spi.function.ResourceKind;
 import io.nyala.spi.function.UserFunction;
 import io.nyala.spi.function.UserFunctionCall;
 import io.nyala.spi.function.UserFunctionKind;
@@ -47,6 +48,8 @@ public final class UserFunctionCodec {
         (w, resource) -> {
           w.writeString(resource.uri());
           w.writeString(resource.digest());
+          w.writeEnum(resource.kind());
+          w.writeString(resource.name());
         });
   }
 
@@ -54,7 +57,13 @@ public final class UserFunctionCodec {
     return new UserFunction(
         in.readString(),
         in.readString(),
-        in.readList(r -> new FunctionResource(r.readString(), r.readString())));
+        in.readList(
+            r ->
+                new FunctionResource(
+                    r.readString(),
+                    r.readString(),
+                    r.readEnum(ResourceKind.values()),
+                    r.readString())));
   }
 
   public static void writeDocumentation(WireWriter out, Documentation documentation) {

@@ -28,6 +28,8 @@ import io.nyala.storage.hdfs.TemporaryDirectories;
 import io.nyala.storage.iceberg.rest.RestCatalogs;
 import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.load.UploadDirectories;
+import io.nyala.storage.local.LocalDirectories;
+import io.nyala.storage.local.LocalFileCopies;
 import io.nyala.storage.merge.SmallFileMerger;
 import io.nyala.storage.metastore.AbandonedLockSweeper;
 import io.nyala.storage.metastore.ConstraintStore;
@@ -237,6 +239,12 @@ public final class CoordinatorStorage implements AutoCloseable {
         new FileServices(
             hdfs,
             locations,
+            new LocalDirectories(config.localDirectories()),
+            new LocalFileCopies(
+                hdfs,
+                new Path(commitLog.directory(), "local"),
+                coordinator,
+                InstantSource.system()),
             new SourceFiles(hdfs, commitLog, parallel),
             new UploadDirectories(hdfs, commitLog.directory(), coordinator, config),
             new SmallFileMerger(catalog, writeTransactions, hdfs, config),

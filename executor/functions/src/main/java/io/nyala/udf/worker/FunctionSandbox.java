@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Restricts what user-defined functions may do in the worker process that runs them. "Library" here
  * means the Java runtime and the jars on the worker's own class path, such as Hive's. Functions may
- * read the files of the library. Functions may not access other files, open sockets, start
- * processes or end the JVM.
+ * read the files of the library and of their {@link WorkingDirectory}. Functions may not access
+ * other files, open sockets, start processes or end the JVM.
  *
  * <p>Java's security manager enforces these restrictions. It is available only before Java 24.
  *
@@ -68,9 +68,10 @@ final class FunctionSandbox {
    *
    * @return false if this Java version has no security manager
    */
-  static boolean install() {
+  static boolean install(boolean hasFiles) {
     try {
-      Policy.setPolicy(new LibraryPolicy(System.getProperty("java.class.path").split(":", -1)));
+      Policy.setPolicy(
+          new LibraryPolicy(System.getProperty("java.class.path").split(":", -1), hasFiles));
       System.setSecurityManager(new SecurityManager());
       return true;
     } catch (UnsupportedOperationException e) {
@@ -99,7 +100,13 @@ final class FunctionSandbox {
     private final Set<String> libraryPaths;
     private final Permissions readableFiles = new Permissions();
 
-    LibraryPolicy(String[] classPath) {
+    LibraryPolicy(String[] classPath, boolean hasFiles) {
+      if (hasFiles) {
+        String directory = System.getProperty("user.dir");
+        for (String name : new String[] {".", "-", directory, directory + "/-"}) {
+          readableFiles.add(new FilePermission(name, "read"));
+        }
+      }
       libraryPaths = new java.util.HashSet<>();
       for (String entry : classPath) {
         String path = new java.io.File(entry).getAbsolutePath();

@@ -60,13 +60,27 @@ final class HiveFunctionLoader {
   private static Object instantiate(ClassLoader loader, String className)
       throws UDFArgumentException {
     try {
-      return Class.forName(className, true, loader).getDeclaredConstructor().newInstance();
+      return findClass(loader, className).getDeclaredConstructor().newInstance();
     } catch (ClassNotFoundException e) {
       throw new UDFArgumentException("none of the function's jars contains the class " + className);
     } catch (ReflectiveOperationException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new UDFArgumentException(
           "cannot create an instance of the class " + className + ": " + cause);
+    }
+  }
+
+  /** Hive has taken over two libraries of functions under other package names. */
+  private static Class<?> findClass(ClassLoader loader, String className)
+      throws ClassNotFoundException {
+    try {
+      return Class.forName(className, true, loader);
+    } catch (ClassNotFoundException e) {
+      String nameInHive =
+          className
+              .replaceFirst("^com\\.esri\\.hadoop\\.hive\\.", "org.apache.hadoop.hive.ql.udf.esri.")
+              .replaceFirst("^org\\.apache\\.datasketches\\.hive\\.", "org.apache.hive.$0");
+      return Class.forName(nameInHive, true, loader);
     }
   }
 

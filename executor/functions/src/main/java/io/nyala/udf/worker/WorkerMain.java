@@ -1,10 +1,13 @@
 package io.nyala.udf.worker;
 
+import io.nyala.spi.function.ResourceKind;
 import io.nyala.spi.function.WorkerMessage;
 import io.nyala.spi.function.WorkerMessage.Kind;
+import io.nyala.spi.wire.WireReader;
 import io.nyala.spi.wire.WireWriter;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -13,21 +16,22 @@ import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.hive.serde2.typeinfo.TypeInfoUtils;
 
 /**
  * The main class of a worker process, which runs user-defined functions for the server. The worker
- * first reads the content of the functions' jars from the standard input. The only command-line
- * argument is the number of these jars. The worker then processes the server's messages until the
+ * first reads the content of the functions' jars and files from the standard input. The only
+ * command-line argument is their number. The worker then processes the server's messages until the
  * input ends. The thread that reads the input never runs users' code. The process therefore exits
  * when its input ends, even if a function hangs.
  */
@@ -55,24 +59,27 @@ public final class WorkerMain {
     System.setIn(InputStream.nullInputStream());
     System.setOut(System.err);
     int status = 0;
+    WorkingDirectory files = new WorkingDirectory();
     try {
-      new WorkerMain(in, new ReplySender(out)).processMessages(Integer.parseInt(arguments[0]));
+      new WorkerMain(in, new ReplySender(out))
+          .processMessages(Integer.parseInt(arguments[0]), files);
     } catch (EOFException e) {
       status = 0;
     } catch (IOException | RuntimeException | LinkageError e) {
       System.err.println("worker: " + e);
       status = 1;
     }
+    files.remove();
     Runtime.getRuntime().halt(status);
   }
 
-  private void processMessages(int jarCount) throws IOException {
+  private void processMessages(int resourceCount, WorkingDirectory files) throws IOException {
     requireReadableClassPath();
-    ClassLoader classes = loadJars(jarCount);
+    ClassLoader classes = loadResources(resourceCount, files);
     // This call is made only to initialize Hive's logging. The initialization reads files, which
     // FunctionSandbox forbids once it is installed.
     TypeInfoUtils.getTypeInfoFromTypeString("int");
-    boolean restricted = FunctionSandbox.install();
+    boolean restricted = FunctionSandbox.install(files.hasFiles());
     WireWriter ready = new WireWriter();
     ready.writeSignedLong(ProcessHandle.current().pid());
     ready.writeBoolean(restricted);
@@ -123,23 +130,34 @@ public final class WorkerMain {
 
   /**
    * Copies the jars from the standard input to temporary files and returns a class loader for them.
-   * The files are deleted as soon as the class loader has opened them.
+   * The files are deleted as soon as the class loader has opened them. Other resources go to the
+   * working directory.
    */
-  private ClassLoader loadJars(int jarCount) throws IOException {
-    Path[] files = new Path[jarCount];
-    URL[] urls = new URL[jarCount];
-    for (int i = 0; i < jarCount; i++) {
-      ByteBuffer jar = WorkerMessage.read(in, WorkerMessage.MAX_REQUEST_BYTES).body();
-      files[i] = Files.createTempFile("nyala-udf", ".jar");
-      try (FileChannel file = FileChannel.open(files[i], StandardOpenOption.WRITE)) {
-        while (jar.hasRemaining()) {
-          file.write(jar);
+  private ClassLoader loadResources(int count, WorkingDirectory directory) throws IOException {
+    List<Path> files = new ArrayList<>();
+    List<URL> urls = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      WireReader header =
+          new WireReader(WorkerMessage.read(in, WorkerMessage.MAX_REQUEST_BYTES).body());
+      ResourceKind kind = header.readEnum(ResourceKind.values());
+      ByteBuffer bytes = WorkerMessage.read(in, WorkerMessage.MAX_REQUEST_BYTES).body();
+      InputStream content =
+          new ByteArrayInputStream(
+              bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+      if (kind == ResourceKind.JAR) {
+        Path file = Files.createTempFile("nyala-udf", ".jar");
+        try (OutputStream out = Files.newOutputStream(file)) {
+          content.transferTo(out);
         }
+        files.add(file);
+        urls.add(file.toUri().toURL());
+      } else {
+        directory.add(kind, header.readString(), content);
       }
-      urls[i] = files[i].toUri().toURL();
     }
     URLClassLoader loader =
-        new URLClassLoader("functions", urls, WorkerMain.class.getClassLoader());
+        new URLClassLoader(
+            "functions", urls.toArray(URL[]::new), WorkerMain.class.getClassLoader());
     // Look up a resource that does not exist. This forces the class loader to open all jars. An
     // open jar stays readable after its file is deleted.
     loader.findResource("io/nyala/no-such-resource");

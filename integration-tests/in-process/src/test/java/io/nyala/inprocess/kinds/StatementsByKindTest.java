@@ -68,7 +68,8 @@ final class StatementsByKindTest {
           CreateRole DropRole RoleGrant SetRole ShowRoles ShowCurrentRoles ShowPrincipals
           ShowRoleGrant CreateDatabase CreateRemoteDatabase AlterDatabase SetDatabaseProperties
           SetDatabaseOwner SetDatabaseLocation DropDatabase UseDatabase KillQuery ShowSettings
-          ShowSetting SetSetting ResetSettings AddJars ListJars DeleteJars CreateConnector
+          ShowSetting SetSetting ResetSettings AddResources ListResources DeleteResources
+          CreateConnector
           DropConnector DescribeConnector ShowConnectors CreateFunction DropFunction ReloadFunctions
           CreateMacro DropMacro AbortTransactions ShowCatalogs ShowDatabases ShowTables ShowViews
           ShowMaterializedViews ShowCreateDatabase DescribeDatabase ShowFunctions DescribeFunction

@@ -56,7 +56,6 @@ import io.nyala.storage.commit.WriteTransaction;
 import io.nyala.storage.commit.WriteTransactionService;
 import io.nyala.storage.commit.log.DirectoryMove;
 import io.nyala.storage.config.StorageConfig;
-import io.nyala.storage.hdfs.FileDigests;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.IoPools;
 import io.nyala.storage.iceberg.table.IcebergFormat;
@@ -144,12 +143,16 @@ public final class LocalServer implements AutoCloseable {
    * @param databases that there are
    */
   public LocalServer(Path directory, List<String> databases) throws TException {
-    this(directory, databases, "file", LocalFiles.class, false);
+    this(directory, databases, "file", LocalFiles.class, false, Map.of(), 0);
   }
 
   /** A server that acts for users in a file system which knows them. */
   public static LocalServer ofUsers(Path directory) throws TException {
-    return new LocalServer(directory, List.of("default"), "users", UserFiles.class, false);
+    return ofUsers(directory, Map.of());
+  }
+
+  public static LocalServer ofUsers(Path directory, Map<String, String> keys) throws TException {
+    return new LocalServer(directory, List.of("default"), "users", UserFiles.class, false, keys, 0);
   }
 
   /** A server with further keys of nyala-site.xml or of Hadoop's site files. */
@@ -166,7 +169,8 @@ public final class LocalServer implements AutoCloseable {
 
   /** A server whose statements wait for each other. */
   public static LocalServer withLocks(Path directory) throws TException {
-    return new LocalServer(directory, List.of("default"), "file", LocalFiles.class, true);
+    return new LocalServer(
+        directory, List.of("default"), "file", LocalFiles.class, true, Map.of(), 0);
   }
 
   /** A server that uses a real metastore. Its own metastore in memory stays unused. */
@@ -179,16 +183,6 @@ public final class LocalServer implements AutoCloseable {
         true,
         Map.of("hive.metastore.uris", uri),
         0);
-  }
-
-  private LocalServer(
-      Path directory,
-      List<String> databases,
-      String scheme,
-      Class<? extends LocalFiles> files,
-      boolean locks)
-      throws TException {
-    this(directory, databases, scheme, files, locks, Map.of(), 0);
   }
 
   /**
@@ -382,8 +376,7 @@ public final class LocalServer implements AutoCloseable {
   public QueryDriver driver(AccessControl policies, QueryRunner runner) {
     FunctionRegistry functions = BuiltInFunctions.registry();
     UserFunctions userFunctions =
-        new UserFunctions(
-            storage.functions(), new FileDigests(storage.hdfs()), UserFunctionWorkers.DISABLED);
+        new UserFunctions(storage.functions(), storage.files(), UserFunctionWorkers.DISABLED);
     CatalogStatements statements =
         new CatalogStatements(
             storage.catalog(),

@@ -35,6 +35,11 @@ final class NoUserFunctions implements UserFunctionCatalog {
   }
 
   @Override
+  public UserFunction withSessionFiles(UserFunction function) {
+    return function;
+  }
+
+  @Override
   public UserFunctionKind kindOf(UserFunction function) {
     throw new IllegalStateException(
         "Cannot look up the function "

@@ -37,6 +37,9 @@ public interface UserFunctionCatalog {
    */
   Optional<UserFunction> findPermanent(String database, String name);
 
+  /** Returns a permanent function that also gets the files and archives of the session. */
+  UserFunction withSessionFiles(UserFunction function);
+
   /**
    * Returns whether the function's Java class implements a scalar, an aggregate or a table
    * function. The first time that a statement asks about a function, this method sends a request to

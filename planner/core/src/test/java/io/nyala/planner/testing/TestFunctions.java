@@ -61,6 +61,11 @@ public final class TestFunctions implements UserFunctionCatalog {
   }
 
   @Override
+  public UserFunction withSessionFiles(UserFunction function) {
+    return function;
+  }
+
+  @Override
   public UserFunctionKind kindOf(UserFunction function) {
     return switch (function.name()) {
       case "default.total" -> UserFunctionKind.AGGREGATE;

@@ -3,6 +3,7 @@ package io.nyala.planner.parser;
 import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.RemoteTableKind;
+import io.nyala.spi.function.ResourceLocation;
 import io.nyala.spi.type.DataType;
 import java.util.List;
 import java.util.Map;
@@ -333,12 +334,13 @@ public sealed interface DefinitionStatement extends Statement {
    *
    * @param name the name in lower case, qualified with a database if the statement names one:
    *     {@code db.f} or {@code f}
-   * @param jars the locations in USING JAR, as written
+   * @param resources the jars, files and archives after USING, as written
    */
-  record CreateFunction(String name, boolean temporary, String className, List<String> jars)
+  record CreateFunction(
+      String name, boolean temporary, String className, List<ResourceLocation> resources)
       implements DefinitionStatement {
     public CreateFunction {
-      jars = List.copyOf(jars);
+      resources = List.copyOf(resources);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.nyala.planner.parser;
 
+import io.nyala.spi.function.ResourceKind;
 import java.util.List;
 
 /**
@@ -51,28 +52,24 @@ public sealed interface SessionStatement extends Statement {
    */
   record ShowSettings(boolean all) implements SessionStatement {}
 
-  /**
-   * {@code ADD JAR}: adds jars to the session. CREATE FUNCTION can then load a function's class
-   * from these jars.
-   *
-   * @param jars the locations as written
-   */
-  record AddJars(List<String> jars) implements SessionStatement {
-    public AddJars {
-      jars = List.copyOf(jars);
+  /** {@code ADD JAR}, {@code ADD FILE} and {@code ADD ARCHIVE}, for user-defined functions. */
+  record AddResources(ResourceKind kind, List<String> locations) implements SessionStatement {
+    public AddResources {
+      locations = List.copyOf(locations);
     }
   }
 
-  record ListJars() implements SessionStatement {}
+  /** {@code LIST JARS}, {@code LIST FILES} and {@code LIST ARCHIVES}. */
+  record ListResources(ResourceKind kind) implements SessionStatement {}
 
   /**
-   * {@code DELETE JAR}.
+   * {@code DELETE JAR}, {@code DELETE FILE} and {@code DELETE ARCHIVE}.
    *
-   * @param jars the locations as written; empty for all jars
+   * @param locations empty to remove all resources of the kind
    */
-  record DeleteJars(List<String> jars) implements SessionStatement {
-    public DeleteJars {
-      jars = List.copyOf(jars);
+  record DeleteResources(ResourceKind kind, List<String> locations) implements SessionStatement {
+    public DeleteResources {
+      locations = List.copyOf(locations);
     }
   }
 

@@ -92,7 +92,6 @@ import io.nyala.storage.compaction.CompactionConfig;
 import io.nyala.storage.compaction.CompactionWorkers;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.cost.CountingRpcEngine;
-import io.nyala.storage.hdfs.FileDigests;
 import io.nyala.storage.metastore.OwnerLookup;
 import io.nyala.transport.sasl.ServicePrincipal;
 import java.io.IOException;
@@ -289,8 +288,7 @@ public final class Coordinator implements AutoCloseable {
             storage.catalog().metastore(), storage.connectors(), accessControl);
     FunctionRegistry functions = BuiltInFunctions.registry();
     UserFunctions userFunctions =
-        new UserFunctions(
-            storage.functions(), new FileDigests(storage.hdfs()), createFunctionWorkers(storage));
+        new UserFunctions(storage.functions(), storage.files(), createFunctionWorkers(storage));
     MonitoringAccess monitoringAccess =
         new MonitoringAccess(
             accessControl, Pools.from(configuration).administrators(), policies.audit(), tenants);

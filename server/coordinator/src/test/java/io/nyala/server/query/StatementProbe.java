@@ -58,7 +58,6 @@ import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.config.FileSystemConfig;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.FileFormat;
-import io.nyala.storage.hdfs.FileDigests;
 import io.nyala.storage.hdfs.Locations;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -213,8 +212,7 @@ final class StatementProbe implements AutoCloseable {
 
   private QueryDriver driverWithoutSchedules(TestAccessControl policies) {
     UserFunctions functions =
-        new UserFunctions(
-            storage.functions(), new FileDigests(storage.hdfs()), UserFunctionWorkers.DISABLED);
+        new UserFunctions(storage.functions(), storage.files(), UserFunctionWorkers.DISABLED);
     CatalogStatements statements =
         new CatalogStatements(
             storage.catalog(),

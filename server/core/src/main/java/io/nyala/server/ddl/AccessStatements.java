@@ -50,6 +50,7 @@ import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.TagPolicies;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.type.DataType;
+import io.nyala.storage.local.LocalDirectories;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -399,6 +400,9 @@ public final class AccessStatements {
    */
   private SecurableObject securableObject(
       StatementContext context, Target target, boolean acceptsDropped) {
+    if (target instanceof Target.OnUrl url && context.locations().isLocal(url.url())) {
+      return new UrlObject(LocalDirectories.normalizeUrl(url.url()));
+    }
     if (target instanceof Target.OnUrl url) {
       return new UrlObject(
           REMOTE_URL_PREFIXES.stream().anyMatch(url.url()::startsWith)

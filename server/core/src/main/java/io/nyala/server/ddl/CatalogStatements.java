@@ -4,7 +4,8 @@ import io.nyala.security.audit.AuditLog;
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.server.ddl.alter.AlterStatements;
 import io.nyala.server.ddl.function.FunctionStatements;
-import io.nyala.server.ddl.function.JarAccessCheck;
+import io.nyala.server.ddl.function.ResourceAccess;
+import io.nyala.server.ddl.function.ResourceStatements;
 import io.nyala.server.ddl.inspect.InspectionStatements;
 import io.nyala.server.ddl.partition.PartitionStatements;
 import io.nyala.server.ddl.table.TableStatements;
@@ -70,11 +71,12 @@ public final class CatalogStatements {
 
     this.accessStatements = accessStatements;
     CatalogEditor editor = editors.catalogEditor();
-    JarAccessCheck jars = new JarAccessCheck(fileServices.hdfs());
+    ResourceAccess resources = new ResourceAccess(fileServices);
     SiteDefaults defaults = new SiteDefaults(fileServices.hdfs().configuration()::get);
     this.sessionStatements =
-        new SessionStatements(jars, new KillStatement(runningQueries, audit), defaults);
-    this.functionStatements = new FunctionStatements(builtInFunctions, userFunctions, jars);
+        new SessionStatements(
+            new ResourceStatements(resources), new KillStatement(runningQueries, audit), defaults);
+    this.functionStatements = new FunctionStatements(builtInFunctions, userFunctions, resources);
     this.inspectionStatements =
         new InspectionStatements(
             catalog,

@@ -4,20 +4,15 @@ import static io.nyala.server.statement.StatementSection.ADMINISTRATION;
 import static io.nyala.server.statement.StatementSection.DATABASES;
 import static io.nyala.server.statement.StatementSection.SESSION;
 import static io.nyala.spi.security.AccessAction.ANY;
-import static io.nyala.spi.security.AccessAction.READ;
 import static io.nyala.spi.security.AccessAction.SERVICEADMIN;
-import static io.nyala.spi.security.AccessAction.TEMPUDFADMIN;
 
-import io.nyala.planner.parser.SessionStatement.AddJars;
-import io.nyala.planner.parser.SessionStatement.DeleteJars;
 import io.nyala.planner.parser.SessionStatement.KillQuery;
-import io.nyala.planner.parser.SessionStatement.ListJars;
 import io.nyala.planner.parser.SessionStatement.ResetSettings;
 import io.nyala.planner.parser.SessionStatement.SetSetting;
 import io.nyala.planner.parser.SessionStatement.ShowSetting;
 import io.nyala.planner.parser.SessionStatement.ShowSettings;
 import io.nyala.planner.parser.SessionStatement.UseDatabase;
-import io.nyala.server.ddl.function.JarAccessCheck;
+import io.nyala.server.ddl.function.ResourceStatements;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
@@ -29,17 +24,14 @@ import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
-import io.nyala.spi.security.SecurableObject.GlobalObject;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
-import io.nyala.spi.security.SecurableObject.UrlObject;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Compiles USE, SET, RESET, ADD JAR, LIST JARS, DELETE JAR and KILL QUERY. */
+/** Compiles USE, SET, RESET and KILL QUERY. */
 record SessionStatements(
-    JarAccessCheck jarAccess, KillStatement killStatement, SiteDefaults siteDefaults) {
+    ResourceStatements resources, KillStatement killStatement, SiteDefaults siteDefaults) {
 
   void addTo(StatementRegistry table) {
     table
@@ -51,7 +43,7 @@ record SessionStatements(
         .handle((context, use) -> compileUse(context, use.database().name()));
     Section session = table.section(SESSION);
     registerSettingStatements(session);
-    addJars(session);
+    resources.addTo(session);
     table
         .section(ADMINISTRATION)
         .on(KillQuery.class, "KILL QUERY", "kill query 'q'")
@@ -84,30 +76,6 @@ record SessionStatements(
                     () -> context.session().settings().reset(reset.keys())));
   }
 
-  /** Registers the handlers of ADD JAR, LIST JARS and DELETE JAR. */
-  private void addJars(Section session) {
-    session
-        .on(AddJars.class, "ADD JAR", "add jar hdfs://nyala/f.jar")
-        .runsInRehearsal()
-        .allowUnderImpersonation()
-        .requires(TEMPUDFADMIN, new GlobalObject())
-        .handlerRequires(READ, UrlObject.class)
-        .handle(this::addJars);
-    session
-        .on(ListJars.class, "LIST JARS", "list jars")
-        .allowUnderImpersonation()
-        .handle(
-            (context, list) ->
-                CatalogStatementFactory.rows(
-                    TextRows.stringSchema("resource"),
-                    rows -> context.session().temporaryFunctions().jars().forEach(rows::add)));
-    session
-        .on(DeleteJars.class, "DELETE JAR", "delete jar hdfs://nyala/f.jar")
-        .runsInRehearsal()
-        .allowUnderImpersonation()
-        .handle(SessionStatements::deleteJars);
-  }
-
   private static CompiledStatement compileSet(StatementScope scope, SetSetting set) {
     return CatalogStatementFactory.action(
         () -> {
@@ -119,20 +87,6 @@ record SessionStatements(
   private static CompiledStatement compileUse(StatementContext context, String database) {
     context.requireUsableDatabase(database);
     return CatalogStatementFactory.action(() -> context.session().useDatabase(database));
-  }
-
-  /** Compiles ADD JAR. */
-  private CompiledStatement addJars(StatementContext context, AddJars add) {
-    List<String> jars =
-        add.jars().stream().map(jar -> jarAccess.requireReadable(context, jar)).toList();
-    return CatalogStatementFactory.action(
-        () -> context.session().temporaryFunctions().addJars(jars));
-  }
-
-  private static CompiledStatement deleteJars(StatementContext context, DeleteJars delete) {
-    List<String> jars = delete.jars().stream().map(context.locations()::normalize).toList();
-    return CatalogStatementFactory.action(
-        () -> context.session().temporaryFunctions().removeJars(jars));
   }
 
   /**

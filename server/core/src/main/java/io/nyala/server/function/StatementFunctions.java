@@ -30,6 +30,7 @@ public final class StatementFunctions implements UserFunctionCatalog {
   private final TemporaryFunctions temporaryFunctions;
   private final Function<String, Optional<Macro>> macroLookup;
   private final AccessContext access;
+  private final PinnedResources resources;
   private final Map<String, Optional<UserFunction>> resolvedFunctions = new HashMap<>();
 
   /**
@@ -41,7 +42,9 @@ public final class StatementFunctions implements UserFunctionCatalog {
       UserFunctions userFunctions,
       TemporaryFunctions temporaryFunctions,
       Function<String, Optional<Macro>> macroLookup,
-      AccessContext access) {
+      AccessContext access,
+      PinnedResources.FileChecks fileChecks) {
+    this.resources = userFunctions.forStatement(fileChecks);
     this.macroLookup = macroLookup;
     this.userFunctions = userFunctions;
     this.temporaryFunctions = temporaryFunctions;
@@ -51,7 +54,7 @@ public final class StatementFunctions implements UserFunctionCatalog {
   @Override
   public Optional<UserFunction> findTemporary(String name) {
     return resolvedFunctions.computeIfAbsent(
-        name, n -> temporaryFunctions.find(n).map(userFunctions::pinToCurrentJars));
+        name, n -> temporaryFunctions.find(n).map(resources::pin).map(this::withSessionFiles));
   }
 
   @Override
@@ -68,8 +71,12 @@ public final class StatementFunctions implements UserFunctionCatalog {
   public Optional<UserFunction> findPermanent(String database, String name) {
     return resolvedFunctions.computeIfAbsent(
         database + "." + name,
-        qualifiedName ->
-            userFunctions.store().find(database, name).map(userFunctions::pinToCurrentJars));
+        qualifiedName -> userFunctions.store().find(database, name).map(resources::pin));
+  }
+
+  @Override
+  public UserFunction withSessionFiles(UserFunction function) {
+    return resources.withSessionFiles(function, temporaryFunctions.files());
   }
 
   @Override

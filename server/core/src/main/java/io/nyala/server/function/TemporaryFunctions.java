@@ -2,53 +2,61 @@ package io.nyala.server.function;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.function.ResourceKind;
+import io.nyala.spi.function.ResourceLocation;
 import io.nyala.storage.metastore.StoredFunction;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 
 /**
- * Holds the functions and jars that one session has added with CREATE TEMPORARY FUNCTION and ADD
- * JAR. Thread-safe.
+ * Holds the functions, jars and files that one session has added with CREATE TEMPORARY FUNCTION and
+ * ADD JAR. Thread-safe.
  */
 public final class TemporaryFunctions {
-  private static final int MAX_JARS = 100;
+  private static final int MAX_RESOURCES = 100;
 
-  private final CopyOnWriteArrayList<String> jars = new CopyOnWriteArrayList<>();
+  private volatile List<ResourceLocation> resources = List.of();
   private final Map<String, StoredFunction> functionsByName = new ConcurrentSkipListMap<>();
 
   /**
-   * Adds jars to the session. Functions that the session creates afterwards have these jars on
-   * their class path.
+   * Adds jars, files and archives. Functions that the session creates afterwards have the jars on
+   * their class path. A file or archive replaces an earlier one of the same name.
    */
-  public void addJars(List<String> locations) {
-    List<String> newJars = locations.stream().filter(jars::addIfAbsent).toList();
-    if (jars.size() > MAX_JARS) {
-      jars.removeAll(newJars);
+  public synchronized void addResources(List<ResourceLocation> added) {
+    Set<ResourceLocation> all = new LinkedHashSet<>(resources);
+    for (ResourceLocation resource : added) {
+      if (resource.kind() != ResourceKind.JAR) {
+        all.removeIf(old -> old.kind() != ResourceKind.JAR && old.name().equals(resource.name()));
+      }
+      all.add(resource);
+    }
+    if (all.size() > MAX_RESOURCES) {
       throw new NyalaException(
           ErrorCode.INVALID_SETTING,
-          "A session can have at most " + MAX_JARS + " jars; remove some with DELETE JAR");
+          "A session can have at most "
+              + MAX_RESOURCES
+              + " jars, files and archives; remove some with DELETE JAR");
     }
+    resources = List.copyOf(all);
   }
 
-  /** Returns the jars in the order in which they were added. */
-  public List<String> jars() {
-    return List.copyOf(jars);
+  public synchronized void removeResources(Predicate<ResourceLocation> isRemoved) {
+    resources = resources.stream().filter(isRemoved.negate()).toList();
   }
 
-  /**
-   * Removes jars.
-   *
-   * @param locations the jars to remove; an empty list removes all jars
-   */
-  public void removeJars(List<String> locations) {
-    if (locations.isEmpty()) {
-      jars.clear();
-    } else {
-      jars.removeAll(locations);
-    }
+  /** Returns the resources of one kind in the order in which they were added. */
+  public List<ResourceLocation> resources(ResourceKind kind) {
+    return resources.stream().filter(resource -> resource.kind() == kind).toList();
+  }
+
+  /** Returns the files and the archives. */
+  public List<ResourceLocation> files() {
+    return resources.stream().filter(resource -> resource.kind() != ResourceKind.JAR).toList();
   }
 
   /** Adds a function. Replaces a function of the same name. */

@@ -1,6 +1,7 @@
 package io.nyala.server.query;
 
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.server.ddl.function.ResourceAccess;
 import io.nyala.server.function.StatementFunctions;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.statement.SessionSettings;
@@ -57,7 +58,8 @@ record PlannerContextFactory(UserFunctions functions, Clock clock, RandomGenerat
                     .orElse(functions),
                 context.session().temporaryFunctions(),
                 context.session().definitions()::macro,
-                context.access()));
+                context.access(),
+                ResourceAccess.fileChecks(context)));
     return context.session().withStatementInputTables(plannerContext);
   }
 }

@@ -357,7 +357,7 @@ public record StatementContext(
    *
    * @throws NyalaException ACCESS_DENIED, with a message that names only the location
    */
-  private void requireOnOverlappingTables(AccessAction action, String location) {
+  public void requireOnOverlappingTables(AccessAction action, String location) {
     for (TableName name : overlappingTables.apply(location)) {
       try {
         Optional<TableSnapshot> table = snapshot.table(name);

@@ -3,6 +3,8 @@ package io.nyala.server.function;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.spi.function.ResourceKind;
+import io.nyala.spi.function.ResourceLocation;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -11,9 +13,16 @@ class TemporaryFunctionsTest {
   @Test
   void aRefusedAddJarKeepsTheJarsThatTheSessionHad() {
     TemporaryFunctions functions = new TemporaryFunctions();
-    functions.addJars(List.of("/0.jar"));
+    functions.addResources(jars(List.of("/0.jar")));
     List<String> tooMany = IntStream.rangeClosed(0, 100).mapToObj(i -> "/" + i + ".jar").toList();
-    assertThatThrownBy(() -> functions.addJars(tooMany)).hasMessageContaining("at most 100 jars");
-    assertThat(functions.jars()).containsExactly("/0.jar");
+    assertThatThrownBy(() -> functions.addResources(jars(tooMany)))
+        .hasMessageContaining("at most 100 jars");
+    assertThat(functions.resources(ResourceKind.JAR))
+        .map(ResourceLocation::text)
+        .containsExactly("/0.jar");
+  }
+
+  private static List<ResourceLocation> jars(List<String> paths) {
+    return paths.stream().map(path -> new ResourceLocation(ResourceKind.JAR, path)).toList();
   }
 }

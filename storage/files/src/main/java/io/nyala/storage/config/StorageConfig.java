@@ -30,6 +30,7 @@ public record StorageConfig(
     String auditDirectory,
     boolean conditionalIcebergCommits,
     List<String> sharedIcebergDirectories,
+    List<String> localDirectories,
     List<RestCatalogConfig> restCatalogs,
     ReadConfig read,
     WriteConfig write,
@@ -95,6 +96,12 @@ public record StorageConfig(
               + " own location. Whoever may write the metadata of any Iceberg table can read all"
               + " files in these directories.");
 
+  private static final ConfigKey<String> LOCAL_DIRECTORIES =
+      ConfigKey.string(
+          "nyala.local.directories",
+          "",
+          "Directories on the coordinator's disk, separated by commas, whose files statements such as ADD JAR may name. A user also needs the privilege on the file: URL. List no directory that holds keytabs or configuration files.");
+
   /**
    * Returns all keys, for generating the configuration reference and for validating {@code
    * nyala-site.xml}.
@@ -108,7 +115,8 @@ public record StorageConfig(
                 COMMIT_DIRECTORY,
                 AUDIT_DIRECTORY,
                 CONDITIONAL_ICEBERG_COMMITS,
-                SHARED_ICEBERG_DIRECTORIES));
+                SHARED_ICEBERG_DIRECTORIES,
+                LOCAL_DIRECTORIES));
     keys.addAll(ReadConfig.KEYS);
     keys.addAll(WriteConfig.KEYS);
     keys.addAll(CatalogCacheConfig.KEYS);
@@ -134,10 +142,8 @@ public record StorageConfig(
         site.get(COMMIT_DIRECTORY),
         site.get(AUDIT_DIRECTORY),
         site.get(CONDITIONAL_ICEBERG_COMMITS),
-        Stream.of(site.get(SHARED_ICEBERG_DIRECTORIES).split(",", -1))
-            .map(String::strip)
-            .filter(directory -> !directory.isEmpty())
-            .toList(),
+        directories(site.get(SHARED_ICEBERG_DIRECTORIES)),
+        directories(site.get(LOCAL_DIRECTORIES)),
         RestCatalogConfig.allFrom(site),
         ReadConfig.from(site),
         WriteConfig.from(site),
@@ -147,5 +153,12 @@ public record StorageConfig(
         UploadConfig.from(site),
         FileSystemConfig.from(site),
         RemoteConfig.from(site));
+  }
+
+  private static List<String> directories(String list) {
+    return Stream.of(list.split(",", -1))
+        .map(String::strip)
+        .filter(directory -> !directory.isEmpty())
+        .toList();
   }
 }

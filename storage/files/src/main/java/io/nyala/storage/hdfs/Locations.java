@@ -120,6 +120,12 @@ public final class Locations {
                 || fileSystems.isPermittedInStatements(path));
   }
 
+  /** Returns whether a location is a URL on the server's own disk, outside the cluster. */
+  public boolean isLocal(String location) {
+    return location.regionMatches(true, 0, "file:", 0, "file:".length())
+        && !"file".equals(fileSystems.defaultRoot().toUri().getScheme());
+  }
+
   public KnownFileSystems fileSystems() {
     return fileSystems;
   }

@@ -4,6 +4,8 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.function.ResourceKind;
+import io.nyala.spi.function.ResourceLocation;
 import io.nyala.spi.session.ChangeStep;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.CatalogRouter;
@@ -98,6 +100,9 @@ public final class FunctionStore {
     externalCatalogs.requireInMetastore(newFunction.database(), "CREATE FUNCTION");
     List<ResourceUri> resources = new ArrayList<>();
     newFunction.jars().forEach(jar -> resources.add(new ResourceUri(ResourceType.JAR, jar)));
+    for (ResourceLocation file : newFunction.files()) {
+      resources.add(new ResourceUri(ResourceType.valueOf(file.kind().name()), file.text()));
+    }
     Function function =
         new Function(
             newFunction.name(),
@@ -146,10 +151,15 @@ public final class FunctionStore {
 
   private static StoredFunction toStoredFunction(Function function) {
     List<String> jars = new ArrayList<>();
+    List<ResourceLocation> files = new ArrayList<>();
     if (function.getResourceUris() != null) {
       for (ResourceUri resource : function.getResourceUris()) {
         if (resource.getResourceType() == ResourceType.JAR) {
           jars.add(resource.getUri());
+        } else {
+          files.add(
+              new ResourceLocation(
+                  ResourceKind.valueOf(resource.getResourceType().name()), resource.getUri()));
         }
       }
     }
@@ -158,6 +168,7 @@ public final class FunctionStore {
         function.getFunctionName(),
         function.getClassName(),
         String.valueOf(function.getOwnerName()),
-        jars);
+        jars,
+        files);
   }
 }

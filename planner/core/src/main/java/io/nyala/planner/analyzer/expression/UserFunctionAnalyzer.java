@@ -87,7 +87,11 @@ final class UserFunctionAnalyzer {
           new Location(start.line(), start.column(), start.start(), start.start()),
           TextReplacements.quoteIdentifier(database) + ".");
     }
-    return function;
+    // The files of a session must not change the meaning of a view.
+    return analysisContext.authorizationMode() == AuthorizationMode.USER
+            && !analysisContext.isViewDefinition()
+        ? function.map(functionCatalog::withSessionFiles)
+        : function;
   }
 
   /** Returns whether the function is a scalar, aggregate or table function. */

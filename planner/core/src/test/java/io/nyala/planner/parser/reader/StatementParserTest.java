@@ -466,7 +466,6 @@ class StatementParserTest {
         "grant show_database on database d to user u",
         "start transaction",
         "dfs -ls /",
-        "add file /x",
         "explain show tables",
         "explain physical use d",
       })

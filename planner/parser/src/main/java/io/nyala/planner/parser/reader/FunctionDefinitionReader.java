@@ -6,6 +6,8 @@ import io.nyala.planner.grammar.hive.ASTNode;
 import io.nyala.planner.grammar.hive.HiveParser;
 import io.nyala.planner.parser.DefinitionStatement;
 import io.nyala.planner.parser.Macro;
+import io.nyala.spi.function.ResourceKind;
+import io.nyala.spi.function.ResourceLocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,24 +21,24 @@ final class FunctionDefinitionReader {
 
   static DefinitionStatement readCreateFunction(TreeReader tree, ASTNode node) {
     boolean temporary = false;
-    List<String> jars = new ArrayList<>();
+    List<ResourceLocation> resources = new ArrayList<>();
     for (ASTNode child : children(node).subList(2, node.getChildCount())) {
       if (child.getType() == HiveParser.TOK_TEMPORARY) {
         temporary = true;
       } else {
         for (ASTNode resource : children(child)) {
-          if (resource.child(0).getType() != HiveParser.TOK_JAR) {
-            throw tree.notSupported(
-                resource,
-                "USING FILE and USING ARCHIVE. Package the files in the function's jar, and"
-                    + " specify it with USING JAR");
-          }
-          jars.add(tree.stringValue(resource.child(1)));
+          ResourceKind kind =
+              switch (resource.child(0).getType()) {
+                case HiveParser.TOK_JAR -> ResourceKind.JAR;
+                case HiveParser.TOK_FILE -> ResourceKind.FILE;
+                default -> ResourceKind.ARCHIVE;
+              };
+          resources.add(new ResourceLocation(kind, tree.stringValue(resource.child(1))));
         }
       }
     }
     return new DefinitionStatement.CreateFunction(
-        readFunctionOrMacroName(node), temporary, tree.stringValue(node.child(1)), jars);
+        readFunctionOrMacroName(node), temporary, tree.stringValue(node.child(1)), resources);
   }
 
   static DefinitionStatement readDropFunction(TreeReader tree, ASTNode node) {

@@ -26,6 +26,7 @@ import io.nyala.planner.parser.token.ScriptSplitter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.function.ResourceKind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -266,20 +267,19 @@ public final class StatementParser {
         argumentText == null || argumentText.isBlank()
             ? List.of()
             : List.of(argumentText.strip().split("\\s+"));
-    if (!kind.startsWith("jar")) {
-      throw TreeReader.notSupported(
-          Location.NONE,
-          verb.toUpperCase(Locale.ROOT) + " for files and archives. Only jars are supported");
-    }
+    ResourceKind resources =
+        ResourceKind.valueOf(kind.replaceFirst("s$", "").toUpperCase(Locale.ROOT));
+    List<String> locations =
+        names.stream().map(name -> name.replaceFirst("^(['\"])(.*)\\1$", "$2")).toList();
     return switch (verb) {
       case "add" -> {
         if (names.isEmpty()) {
-          throw HiveErrors.syntaxError("ADD JAR needs the location of a jar");
+          throw HiveErrors.syntaxError("ADD " + resources + " needs a location");
         }
-        yield new SessionStatement.AddJars(names);
+        yield new SessionStatement.AddResources(resources, locations);
       }
-      case "delete" -> new SessionStatement.DeleteJars(names);
-      default -> new SessionStatement.ListJars();
+      case "delete" -> new SessionStatement.DeleteResources(resources, locations);
+      default -> new SessionStatement.ListResources(resources);
     };
   }
 

@@ -22,6 +22,7 @@ import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.ddl.task.ShowPattern;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.function.LibraryFunctions;
+import io.nyala.server.function.PinnedResources;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionDefinitions.MacroSource;
@@ -31,6 +32,8 @@ import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.function.ResourceKind;
+import io.nyala.spi.function.ResourceLocation;
 import io.nyala.spi.function.UserFunction;
 import io.nyala.spi.function.UserFunctionWorkers.Documentation;
 import io.nyala.spi.security.SecurableObject.FunctionObject;
@@ -47,7 +50,7 @@ import java.util.regex.Pattern;
 
 /** Compiles CREATE, DROP, SHOW and DESCRIBE FUNCTION, and the statements about macros. */
 public record FunctionStatements(
-    FunctionRegistry builtInFunctions, UserFunctions userFunctions, JarAccessCheck jarAccess) {
+    FunctionRegistry builtInFunctions, UserFunctions userFunctions, ResourceAccess resourceAccess) {
   private static final Pattern VALID_FUNCTION_NAME = Pattern.compile("[a-z0-9_]{1,128}");
 
   /** A database name and a function name. The database name is empty for a temporary function. */
@@ -113,11 +116,22 @@ public record FunctionStatements(
       name = QualifiedFunctionName.of(statement.name(), context.session().currentDatabase());
       context.require(CREATE, new FunctionObject(name.database, name.function));
     }
-    List<String> jars = new ArrayList<>();
-    boolean usesSessionJars = statement.temporary() && statement.jars().isEmpty();
-    for (String jar :
-        usesSessionJars ? context.session().temporaryFunctions().jars() : statement.jars()) {
-      jars.add(jarAccess.requireReadable(context, jar));
+    List<ResourceLocation> resources = new ArrayList<>();
+    statement
+        .resources()
+        .forEach(named -> resourceAccess.authorize(context, named).ifPresent(resources::add));
+    List<String> missingJars = new ArrayList<>();
+    if (statement.temporary()
+        && resources.stream().noneMatch(each -> each.kind() == ResourceKind.JAR)) {
+      for (ResourceLocation jar :
+          context.session().temporaryFunctions().resources(ResourceKind.JAR)) {
+        resourceAccess.recheck(context, jar);
+        if (resourceAccess.exists(context, jar.uri())) {
+          resources.add(jar);
+        } else {
+          missingJars.add(jar.uri());
+        }
+      }
     }
     if (!VALID_FUNCTION_NAME.matcher(name.function).matches()) {
       throw ddlError(
@@ -129,10 +143,18 @@ public record FunctionStatements(
     }
     StoredFunction storedFunction =
         new StoredFunction(
-            name.database, name.function, statement.className(), context.user(), jars);
+            name.database,
+            name.function,
+            statement.className(),
+            context.user(),
+            resources.stream()
+                .filter(each -> each.kind() == ResourceKind.JAR)
+                .map(ResourceLocation::uri)
+                .toList(),
+            resources.stream().filter(each -> each.kind() != ResourceKind.JAR).toList());
     return CatalogStatementFactory.cancellableAction(
         cancellation -> {
-          requireLoadableClass(context, storedFunction, cancellation);
+          requireLoadableClass(context, storedFunction, missingJars, cancellation);
           if (statement.temporary()) {
             context.session().temporaryFunctions().put(storedFunction);
           } else {
@@ -162,16 +184,28 @@ public record FunctionStatements(
    * this method requests the function's documentation and discards the result.
    */
   private void requireLoadableClass(
-      StatementContext context, StoredFunction storedFunction, CancellationToken cancellation) {
+      StatementContext context,
+      StoredFunction storedFunction,
+      List<String> missingJars,
+      CancellationToken cancellation) {
     try {
-      UserFunction function = userFunctions.pinToCurrentJars(storedFunction);
+      PinnedResources resources = userFunctions.forStatement(ResourceAccess.fileChecks(context));
+      UserFunction function =
+          resources.withSessionFiles(
+              resources.pin(storedFunction), context.session().temporaryFunctions().files());
       if (function.resources().isEmpty()
           || context.session().rehearsal().map(mode -> mode.loadsFunctions()).orElse(true)) {
         fetchDocumentation(context, function, cancellation);
       }
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.USER_FUNCTION_FAILED || e.code() == ErrorCode.STORAGE_ERROR) {
-        throw ddlError("Unable to load UDF class: " + e.getMessage(), e);
+        throw ddlError(
+            "Unable to load UDF class: "
+                + e.getMessage()
+                + (missingJars.isEmpty()
+                    ? ""
+                    : ". " + ResourceAccess.missingFileText(missingJars.get(0))),
+            e);
       }
       throw e;
     }
@@ -282,7 +316,9 @@ public record FunctionStatements(
           } else {
             describe(
                 context,
-                userFunctions.pinToCurrentJars(storedFunction.get()),
+                userFunctions
+                    .forStatement(ResourceAccess.fileChecks(context))
+                    .pin(storedFunction.get()),
                 storedFunction.get().database().isEmpty() ? "TEMPORARY" : "PERSISTENT",
                 statement.extended(),
                 rows);

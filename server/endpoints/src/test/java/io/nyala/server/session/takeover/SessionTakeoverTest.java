@@ -16,6 +16,8 @@ import io.nyala.server.session.Session;
 import io.nyala.server.store.SharedStore;
 import io.nyala.server.takeover.MovingClient;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.function.ResourceKind;
+import io.nyala.spi.function.ResourceLocation;
 import io.nyala.storage.metastore.StoredFunction;
 import java.io.IOException;
 import java.time.Duration;
@@ -67,7 +69,12 @@ final class SessionTakeoverTest {
     StoredFunction function = new StoredFunction("", "f", "a.B", "bob", List.of("hdfs://n/f.jar"));
     Session before = onlySession(pair.first);
     before.useRoles(Set.of("auditor"));
-    before.temporaryFunctions().addJars(List.of("hdfs://n/f.jar", "hdfs://n/a.jar"));
+    before
+        .temporaryFunctions()
+        .addResources(
+            List.of(
+                new ResourceLocation(ResourceKind.JAR, "hdfs://n/f.jar"),
+                new ResourceLocation(ResourceKind.JAR, "hdfs://n/a.jar")));
     before.temporaryFunctions().put(function);
     client.run("use sales");
     client.run("set x=1");
@@ -83,7 +90,8 @@ final class SessionTakeoverTest {
     assertThat(after.identity().realUser()).isEqualTo("hue");
     assertThat(after.identity().activeRoles()).containsExactly("auditor");
     assertThat(after.clientInfo()).isEqualTo(Map.of("ApplicationName", "report"));
-    assertThat(after.temporaryFunctions().jars())
+    assertThat(after.temporaryFunctions().resources(ResourceKind.JAR))
+        .map(ResourceLocation::text)
         .containsExactly("hdfs://n/f.jar", "hdfs://n/a.jar");
     assertThat(after.temporaryFunctions().find("f")).contains(function);
     assertThat(pair.second.logins).hasSize(1);

@@ -9,8 +9,12 @@ import io.nyala.server.session.takeover.SessionRecord.Contents;
 import io.nyala.server.session.takeover.SessionState.ExportedTable;
 import io.nyala.server.statement.SessionDefinitions.MacroSource;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.function.ResourceKind;
+import io.nyala.spi.function.ResourceLocation;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.storage.metastore.StoredFunction;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -118,6 +122,7 @@ final class SessionCodec {
       out.writeLong(changed.latest());
       out.writeLong(changed.forgottenUpTo());
       writeMap(out, changed.numbers(), SessionCodec::writeName, DataOutputStream::writeLong);
+      writeAdditions(out, state);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -126,24 +131,83 @@ final class SessionCodec {
 
   static SessionState decodeState(byte[] bytes) {
     try (DataInputStream in =
-        new DataInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes)))) {
-      return new SessionState(
-          readString(in),
-          Set.copyOf(readStrings(in)),
-          readMap(in, SessionCodec::readString, SessionCodec::readString),
-          readMap(in, SessionCodec::readString, SessionCodec::readString),
-          readStrings(in),
-          readAll(in, SessionCodec::readFunction),
-          readMap(in, SessionCodec::readString, SessionCodec::readMacro),
-          readMap(in, SessionCodec::readString, stream -> new PreparedText(readStrings(stream))),
-          readMap(in, SessionCodec::readName, SessionCodec::readTable),
-          new ChangedTables(
-              in.readLong(),
-              in.readLong(),
-              readMap(in, SessionCodec::readName, DataInputStream::readLong)));
+        new DataInputStream(
+            new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes))))) {
+      SessionState state =
+          new SessionState(
+              readString(in),
+              Set.copyOf(readStrings(in)),
+              readMap(in, SessionCodec::readString, SessionCodec::readString),
+              readMap(in, SessionCodec::readString, SessionCodec::readString),
+              readStrings(in),
+              List.of(),
+              readAll(in, SessionCodec::readFunction),
+              readMap(in, SessionCodec::readString, SessionCodec::readMacro),
+              readMap(
+                  in, SessionCodec::readString, stream -> new PreparedText(readStrings(stream))),
+              readMap(in, SessionCodec::readName, SessionCodec::readTable),
+              new ChangedTables(
+                  in.readLong(),
+                  in.readLong(),
+                  readMap(in, SessionCodec::readName, DataInputStream::readLong)));
+      return in.read() < 0 ? state : readAdditions(in, state);
     } catch (IOException e) {
       throw TakeoverErrors.unknownFormat();
     }
+  }
+
+  /** Writes the files and the dialects of macros. Older versions neither read nor write them. */
+  private static void writeAdditions(DataOutputStream out, SessionState state) throws IOException {
+    out.writeByte(1);
+    writeAll(out, state.files(), SessionCodec::writeFile);
+    for (StoredFunction function : state.functions()) {
+      writeAll(out, function.files(), SessionCodec::writeFile);
+    }
+    writeMap(
+        out,
+        state.macros(),
+        SessionCodec::writeString,
+        (stream, macro) -> writeString(stream, macro.settings().dialect().name()));
+  }
+
+  private static SessionState readAdditions(DataInputStream in, SessionState state)
+      throws IOException {
+    List<ResourceLocation> files = readAll(in, SessionCodec::readFile);
+    List<StoredFunction> functions = new ArrayList<>();
+    for (StoredFunction function : state.functions()) {
+      functions.add(function.withFiles(readAll(in, SessionCodec::readFile)));
+    }
+    Map<String, String> dialects = readMap(in, SessionCodec::readString, SessionCodec::readString);
+    Map<String, MacroSource> macros = new HashMap<>(state.macros());
+    macros.replaceAll(
+        (name, macro) ->
+            new MacroSource(
+                macro.text(),
+                new ParseSettings(
+                    macro.settings().doubleQuotedNames(),
+                    macro.settings().nullsLast(),
+                    SqlDialect.valueOf(dialects.get(name)))));
+    return new SessionState(
+        state.database(),
+        state.roles(),
+        state.settings(),
+        state.clientInfo(),
+        state.jars(),
+        files,
+        List.copyOf(functions),
+        Map.copyOf(macros),
+        state.preparedStatements(),
+        state.temporaryTables(),
+        state.changedTables());
+  }
+
+  private static void writeFile(DataOutputStream out, ResourceLocation file) throws IOException {
+    writeString(out, file.kind().name());
+    writeString(out, file.text());
+  }
+
+  private static ResourceLocation readFile(DataInputStream in) throws IOException {
+    return new ResourceLocation(ResourceKind.valueOf(readString(in)), readString(in));
   }
 
   private static void writeFunction(DataOutputStream out, StoredFunction function)

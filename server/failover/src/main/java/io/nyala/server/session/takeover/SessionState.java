@@ -9,6 +9,8 @@ import io.nyala.server.session.Session;
 import io.nyala.server.statement.SessionDefinitions;
 import io.nyala.server.statement.SessionDefinitions.MacroSource;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.function.ResourceKind;
+import io.nyala.spi.function.ResourceLocation;
 import io.nyala.storage.metastore.StoredFunction;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -30,6 +32,7 @@ record SessionState(
     Map<String, String> settings,
     Map<String, String> clientInfo,
     List<String> jars,
+    List<ResourceLocation> files,
     List<StoredFunction> functions,
     Map<String, MacroSource> macros,
     Map<String, PreparedText> preparedStatements,
@@ -55,7 +58,8 @@ record SessionState(
         session.identity().activeRoles(),
         Map.copyOf(session.settings().explicitSettings()),
         Map.copyOf(session.clientInfo()),
-        functions.jars(),
+        functions.resources(ResourceKind.JAR).stream().map(ResourceLocation::text).toList(),
+        functions.files(),
         functions.names().stream().flatMap(name -> functions.find(name).stream()).toList(),
         session.definitions().macroSources(),
         session.definitions().preparedStatements(),
@@ -84,8 +88,12 @@ record SessionState(
     }
     session.clientInfo().keySet().retainAll(clientInfo.keySet());
     session.clientInfo().putAll(clientInfo);
-    session.temporaryFunctions().removeJars(List.of());
-    session.temporaryFunctions().addJars(jars);
+    session.temporaryFunctions().removeResources(resource -> true);
+    session
+        .temporaryFunctions()
+        .addResources(
+            jars.stream().map(jar -> new ResourceLocation(ResourceKind.JAR, jar)).toList());
+    session.temporaryFunctions().addResources(files);
     old.functions.forEach(function -> session.temporaryFunctions().remove(function.name()));
     functions.forEach(session.temporaryFunctions()::put);
     applyDefinitions(old, session.definitions(), planner);

@@ -9,7 +9,10 @@ import io.nyala.server.session.ChangedTables;
 import io.nyala.server.statement.SessionDefinitions.MacroSource;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.function.ResourceKind;
+import io.nyala.spi.function.ResourceLocation;
 import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.storage.metastore.StoredFunction;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -44,6 +47,7 @@ class SessionFormatTest {
           Map.of("k", "ä"),
           Map.of("ApplicationName", "report"),
           List.of("hdfs:///f.jar"),
+          List.of(),
           List.of(new StoredFunction("", "f", "com.example.F", "alice", List.of("hdfs:///f.jar"))),
           Map.of(
               "m", new MacroSource("create temporary macro m() 1", new ParseSettings(true, false))),
@@ -75,6 +79,26 @@ class SessionFormatTest {
     byte[] extended = SessionCodec.encode(record.withLatestCall(7));
     assertThat(extended).startsWith(FORMAT_1);
     assertThat(SessionCodec.decode(extended).latestCall()).isEqualTo(7);
+  }
+
+  @Test
+  void keepsFilesAndTheDialectOfMacros() {
+    List<ResourceLocation> files =
+        List.of(new ResourceLocation(ResourceKind.ARCHIVE, "hdfs:///a.zip#a"));
+    SessionState state =
+        new SessionState(
+            "sales",
+            Set.of(),
+            Map.of(),
+            Map.of(),
+            List.of(),
+            files,
+            List.of(STATE.functions().get(0).withFiles(files)),
+            Map.of("m", new MacroSource("text", new ParseSettings(false, true, SqlDialect.IMPALA))),
+            Map.of(),
+            Map.of(),
+            STATE.changedTables());
+    assertThat(SessionCodec.decodeState(SessionCodec.encodeState(state))).isEqualTo(state);
   }
 
   @Test
