@@ -118,7 +118,7 @@ public final class PolicyEnforcement implements AutoCloseable {
             configuration.get(SecurityKeys.POLICY_SERVICE),
             audit,
             subqueryRules),
-        new PolicyPageLinks(admin, configuration.get(SecurityKeys.POLICY_ADMIN_URL)),
+        new PolicyPageLinks(admin),
         evaluations);
   }
 

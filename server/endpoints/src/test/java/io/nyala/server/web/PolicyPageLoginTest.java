@@ -77,7 +77,7 @@ class PolicyPageLoginTest {
 
   private static TestWebServer webServer(String url, Duration lifetime) throws Exception {
     PolicyAdminClient client = new PolicyAdminClient(url, coordinator, Optional.empty());
-    return new TestWebServer(new PolicyPageLinks(client, url), lifetime);
+    return new TestWebServer(new PolicyPageLinks(client), lifetime);
   }
 
   @AfterAll
@@ -272,7 +272,7 @@ class PolicyPageLoginTest {
     try {
       String url = "http://localhost:" + ranger.getAddress().getPort();
       PolicyPageLinks links =
-          new PolicyPageLinks(new PolicyAdminClient(url, coordinator, Optional.empty()), url);
+          new PolicyPageLinks(new PolicyAdminClient(url, coordinator, Optional.empty()));
       assertThat(links.createLink(new PolicyPageLinks.WebLogin("hue", "hue", "", 1)))
           .isEqualTo(url + "/");
     } finally {

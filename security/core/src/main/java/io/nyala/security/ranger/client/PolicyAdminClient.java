@@ -1,5 +1,7 @@
 package io.nyala.security.ranger.client;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nyala.security.kerberos.KerberosLogin;
@@ -25,8 +27,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends requests to the REST interface of the server that stores policies (Nyala's policy admin or
  * a Ranger Admin), authenticated as the process's Kerberos principal. If the server refuses a
- * request, the thrown exception contains the server's message. Thread-safe.
+ * request, the thrown exception contains the server's message. If several servers are configured, a
+ * request that is safe to repeat tries each in turn. Thread-safe.
  */
 public final class PolicyAdminClient {
   /** Path at which Nyala's policy admin issues and closes the ids of changes. */
@@ -63,7 +66,7 @@ public final class PolicyAdminClient {
   private static final int SERVICE_UNAVAILABLE = 503;
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
-  private final URI baseUri;
+  private final PolicyAdminUrls urls;
   private final AuthorizationHeaders authorization;
   private final HttpClient client;
   private final Duration retryDuration;
@@ -85,25 +88,28 @@ public final class PolicyAdminClient {
    */
   public PolicyAdminClient(String url, KerberosLogin login, Optional<SSLContext> sslContext) {
     this(
-        URI.create(url.endsWith("/") ? url.substring(0, url.length() - 1) : url),
+        PolicyAdminUrls.parse(url),
         host -> SpnegoToken.authorizationHeader(login, host),
         newHttpClient(sslContext),
         Duration.ZERO);
   }
 
   PolicyAdminClient(
-      URI baseUri, AuthorizationHeaders authorization, HttpClient client, Duration retryDuration) {
-    this(baseUri, authorization, client, retryDuration, Optional.empty());
+      PolicyAdminUrls urls,
+      AuthorizationHeaders authorization,
+      HttpClient client,
+      Duration retryDuration) {
+    this(urls, authorization, client, retryDuration, Optional.empty());
   }
 
   private PolicyAdminClient(
-      URI baseUri,
+      PolicyAdminUrls urls,
       AuthorizationHeaders authorization,
       HttpClient client,
       Duration retryDuration,
       Optional<UserIdentity> actingUser) {
     this.actingUser = actingUser;
-    this.baseUri = baseUri;
+    this.urls = urls;
     this.authorization = authorization;
     this.client = client;
     this.retryDuration = retryDuration;
@@ -123,12 +129,27 @@ public final class PolicyAdminClient {
    * succeed although the server restarts.
    */
   public PolicyAdminClient withRetryDuration(Duration duration) {
-    return new PolicyAdminClient(baseUri, authorization, client, duration, actingUser);
+    return new PolicyAdminClient(urls, authorization, client, duration, actingUser);
   }
 
   /** Returns a client whose requests name a user in Ranger's query parameter {@code doAs}. */
   PolicyAdminClient onBehalfOf(UserIdentity user) {
-    return new PolicyAdminClient(baseUri, authorization, client, retryDuration, Optional.of(user));
+    return new PolicyAdminClient(urls, authorization, client, retryDuration, Optional.of(user));
+  }
+
+  /** Returns the URL of the server that answered last. */
+  URI url() {
+    return urls.current();
+  }
+
+  boolean hasSeveralServers() {
+    return urls.inOrder().size() > 1;
+  }
+
+  /** Returns a client that only calls the server that answered last. */
+  PolicyAdminClient withoutFailover() {
+    return new PolicyAdminClient(
+        new PolicyAdminUrls(List.of(url())), authorization, client, retryDuration, actingUser);
   }
 
   /**
@@ -141,6 +162,11 @@ public final class PolicyAdminClient {
 
   /** Marks an error with HTTP status 409. */
   private static final class VersionConflict extends Exception {
+    private static final long serialVersionUID = 1;
+  }
+
+  /** Marks an error with a status from 500 on, for a request that changes nothing. */
+  private static final class ServerFailure extends Exception {
     private static final long serialVersionUID = 1;
   }
 
@@ -165,8 +191,8 @@ public final class PolicyAdminClient {
     return retryUntil(
         deadline,
         method,
-        () -> {
-          HttpRequest request = newRequest(method, path, body).build();
+        server -> {
+          HttpRequest request = newRequest(server, method, path, body).build();
           if (isChange) {
             passGate(Optional.empty(), /* isLast= */ true);
           }
@@ -210,8 +236,8 @@ public final class PolicyAdminClient {
       retryUntil(
           deadline,
           method,
-          () -> {
-            change.attempt();
+          server -> {
+            change.attempt(server);
             return true;
           });
     } catch (NyalaException e) {
@@ -245,9 +271,9 @@ public final class PolicyAdminClient {
       this.deadline = deadline;
     }
 
-    void attempt() throws Exception {
-      Optional<String> id = requestChangeId();
-      HttpRequest.Builder request = newRequest(method, path, body);
+    void attempt(URI server) throws Exception {
+      Optional<String> id = requestChangeId(server);
+      HttpRequest.Builder request = newRequest(server, method, path, body);
       id.ifPresent(value -> request.header(CHANGE_ID_HEADER, value));
       // Keep this call outside of the try block. After a takeover it throws OUTCOME_UNKNOWN,
       // which the catch block would mistake for a lost answer and retry.
@@ -269,7 +295,7 @@ public final class PolicyAdminClient {
     /** Throws {@code lostAnswer} if the id stays open. The change must not be repeated then. */
     private RequestOutcome closeAfterLostAnswer(String id, NyalaException lostAnswer) {
       try {
-        return retryUntil(deadline, method, () -> requestClose(id, TIMEOUT));
+        return retryUntil(deadline, method, server -> requestClose(server, id, TIMEOUT));
       } catch (NyalaException e) {
         lostAnswer.addSuppressed(e);
         throw lostAnswer;
@@ -286,39 +312,71 @@ public final class PolicyAdminClient {
    */
   public RequestOutcome closeChangeId(String id) {
     return retryUntil(
-        /* deadline= */ System.nanoTime(), "DELETE", () -> requestClose(id, SHORT_TIMEOUT));
+        /* deadline= */ System.nanoTime(),
+        "DELETE",
+        server -> requestClose(server, id, SHORT_TIMEOUT));
   }
 
-  private RequestOutcome requestClose(String id, Duration timeout) throws Exception {
-    JsonNode answer = callChangeIds("DELETE", CHANGE_IDS_PATH + "/" + urlEncode(id), timeout);
+  private RequestOutcome requestClose(URI server, String id, Duration timeout) throws Exception {
+    JsonNode answer =
+        callChangeIds(server, "DELETE", CHANGE_IDS_PATH + "/" + urlEncode(id), timeout);
     return RequestOutcome.valueOf(answer.path("outcome").asText());
   }
 
   /** Returns empty if the server issues no ids, as a Ranger Admin or an older policy admin. */
-  private Optional<String> requestChangeId() throws Exception {
+  private Optional<String> requestChangeId(URI server) throws Exception {
     try {
       return Optional.ofNullable(
-          callChangeIds("POST", CHANGE_IDS_PATH, TIMEOUT).path("changeId").textValue());
+          callChangeIds(server, "POST", CHANGE_IDS_PATH, TIMEOUT).path("changeId").textValue());
     } catch (JsonProcessingException e) {
       return Optional.empty(); // The server answers unknown paths with a web page.
     } catch (NyalaException e) {
-      if (e.code() == ErrorCode.POLICY_UNAVAILABLE) {
+      if (e.code() == ErrorCode.POLICY_UNAVAILABLE
+          || (e.getCause() instanceof ServerFailure && hasSeveralServers())) {
         throw e;
       }
       return Optional.empty();
     }
   }
 
-  private JsonNode callChangeIds(String method, String path, Duration timeout) throws Exception {
-    return send(newRequest(method, path, null).timeout(timeout).build(), /* isChange= */ false);
+  private JsonNode callChangeIds(URI server, String method, String path, Duration timeout)
+      throws Exception {
+    return send(
+        newRequest(server, method, path, null).timeout(timeout).build(), /* isChange= */ false);
+  }
+
+  /** One attempt at one server. An IOException means that the attempt is safe to repeat. */
+  private interface Attempt<T> {
+    T callAt(URI server) throws Exception;
+  }
+
+  /** Returns the answer of the first server that is available. */
+  private <T> T tryEachServer(Attempt<T> attempt) throws Exception {
+    Exception failure = null;
+    for (URI server : urls.inOrder()) {
+      try {
+        T answer = attempt.callAt(server);
+        urls.recordAnswerOf(server);
+        return answer;
+      } catch (IOException | GSSException e) {
+        failure = failure == null || failure instanceof SSLHandshakeException ? e : failure;
+      } catch (NyalaException e) {
+        if (e.code() != ErrorCode.POLICY_UNAVAILABLE && !(e.getCause() instanceof ServerFailure)) {
+          urls.recordAnswerOf(server);
+          throw e;
+        }
+        failure = e;
+      }
+    }
+    throw requireNonNull(failure);
   }
 
   /** Repeats an attempt after POLICY_UNAVAILABLE, an IOException or a temporary Kerberos error. */
-  private static <T> T retryUntil(long deadline, String method, Callable<T> attempt) {
+  private <T> T retryUntil(long deadline, String method, Attempt<T> attempt) {
     try {
       while (true) {
         try {
-          return attempt.call();
+          return tryEachServer(attempt);
         } catch (GSSException e) {
           if (!SpnegoToken.isTemporaryFailure(e) || System.nanoTime() - deadline >= 0) {
             throw e;
@@ -346,8 +404,8 @@ public final class PolicyAdminClient {
     }
   }
 
-  private HttpRequest.Builder newRequest(String method, String path, @Nullable Object body)
-      throws Exception {
+  private HttpRequest.Builder newRequest(
+      URI baseUri, String method, String path, @Nullable Object body) throws Exception {
     BodyPublisher content =
         body == null
             ? BodyPublishers.noBody()
@@ -430,6 +488,9 @@ public final class PolicyAdminClient {
           "The policy admin failed during the change, so it may or may not have taken effect."
               + " Check with SHOW GRANT or SHOW ROLES. Cause: "
               + message);
+    }
+    if (response.statusCode() / 100 == 5) {
+      return new NyalaException(ErrorCode.DDL_FAILED, message, new ServerFailure());
     }
     if (response.statusCode() == CONFLICT) {
       return new NyalaException(ErrorCode.DDL_FAILED, message, new VersionConflict());

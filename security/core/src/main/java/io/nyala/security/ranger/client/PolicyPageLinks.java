@@ -24,16 +24,14 @@ public final class PolicyPageLinks {
       String user, String principal, String webInterface, long remainingMillis) {}
 
   private final PolicyAdminClient admin;
-  private final String adminUrl;
 
-  public PolicyPageLinks(PolicyAdminClient admin, String adminUrl) {
+  public PolicyPageLinks(PolicyAdminClient admin) {
     this.admin = admin;
-    this.adminUrl = adminUrl.replaceFirst("/$", "");
   }
 
   /** Returns the address of the policy page, which logs nobody in. */
   public String pageUrl() {
-    return adminUrl + "/";
+    return admin.url() + "/";
   }
 
   /**
@@ -45,7 +43,7 @@ public final class PolicyPageLinks {
   public String createLink(WebLogin login) {
     try {
       String path = admin.call("POST", LOGINS_PATH, login).path("path").asText();
-      return path.startsWith("/") ? adminUrl + path : pageUrl();
+      return path.startsWith("/") ? admin.url() + path : pageUrl();
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.POLICY_UNAVAILABLE) {
         throw new NyalaException(
@@ -53,7 +51,7 @@ public final class PolicyPageLinks {
             "The policy admin at " + pageUrl() + " is not available. Try again later.",
             e);
       }
-      LOG.info("{} issued no login link: {}", adminUrl, e.getMessage());
+      LOG.info("{} issued no login link: {}", admin.url(), e.getMessage());
       return pageUrl();
     }
   }
@@ -63,7 +61,7 @@ public final class PolicyPageLinks {
     try {
       admin.call("DELETE", LOGINS_PATH + "/" + PolicyAdminClient.urlEncode(user), null);
     } catch (NyalaException e) {
-      LOG.info("{} did not end the logins of {}: {}", adminUrl, user, e.getMessage());
+      LOG.info("{} did not end the logins of {}: {}", admin.url(), user, e.getMessage());
     }
   }
 }

@@ -53,21 +53,23 @@ public final class PolicyTls {
 
   /**
    * Loads the certificates that are trusted for https connections to the policy admin. Returns
-   * empty if no trust store is configured; the Java runtime's default certificates then apply. If
-   * the policy admin's URL does not use https, this method checks that an unencrypted connection is
-   * allowed, and also returns empty.
+   * empty if no trust store is configured; the Java runtime's default certificates then apply. For
+   * each URL without https, this method checks that an unencrypted connection is allowed.
    *
    * @throws NyalaException INVALID_CONFIGURATION
    */
   public static Optional<SSLContext> loadTrustedCertificates(SiteConfiguration configuration) {
-    URI url = URI.create(configuration.get(SecurityKeys.POLICY_ADMIN_URL));
-    if (!"https".equals(url.getScheme())) {
-      requireCleartextAllowed(
-          configuration, String.valueOf(url.getHost()), "nyala.policy.admin.url");
-      return Optional.empty();
+    boolean usesTls = false;
+    for (URI url :
+        PolicyAdminUrls.parse(configuration.get(SecurityKeys.POLICY_ADMIN_URL)).inOrder()) {
+      if ("https".equals(url.getScheme())) {
+        usesTls = true;
+      } else {
+        requireCleartextAllowed(configuration, url.getHost(), "nyala.policy.admin.url");
+      }
     }
     String file = configuration.get(SecurityKeys.POLICY_ADMIN_TRUST_STORE);
-    if (file.isEmpty()) {
+    if (!usesTls || file.isEmpty()) {
       return Optional.empty();
     }
     try (InputStream in = Files.newInputStream(Path.of(file))) {

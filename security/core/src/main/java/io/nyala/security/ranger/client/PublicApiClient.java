@@ -173,23 +173,29 @@ public final class PublicApiClient {
 
   /**
    * Checks once that the server acts as the user. A Ranger Admin without trusted proxies ignores
-   * {@code doAs}, and would lend every user the rights of the coordinator.
+   * {@code doAs}, and would lend every user the rights of the coordinator. Servers can differ in
+   * that, so with several servers each request is checked, and goes only to the server that passed.
    */
   private PolicyAdminClient verifiedClient() {
-    if (!isVerified && !user.equals(loginName())) {
+    PolicyAdminClient server = client;
+    if (client.hasSeveralServers()) {
+      var unused = loginName(client); // Finds a server that answers.
+      server = client.withoutFailover();
+    }
+    if (!isVerified && !user.equals(loginName(server))) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "The server that stores policies does not let the coordinator act as "
               + user
               + ". Make the coordinator a trusted proxy of the Ranger Admin, or upgrade the policy admin");
     }
-    isVerified = true;
-    return client;
+    isVerified = !client.hasSeveralServers();
+    return server;
   }
 
-  private String loginName() {
+  private static String loginName(PolicyAdminClient server) {
     try {
-      return client.call("GET", "/service/users/profile", null).path("loginId").asText();
+      return server.call("GET", "/service/users/profile", null).path("loginId").asText();
     } catch (NyalaException e) {
       if (e.code() != ErrorCode.DDL_FAILED) {
         throw e;

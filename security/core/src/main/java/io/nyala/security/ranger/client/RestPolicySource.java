@@ -87,12 +87,16 @@ public final class RestPolicySource implements PolicySource {
     }
   }
 
-  private final URI baseUri;
+  private final PolicyAdminUrls urls;
   private final String serviceName;
   private final KerberosLogin login;
   private final HttpClient client;
   private final String pluginId;
   private final Runnable onQuestionsPending;
+
+  /** The server to which the session and the earlier downloads belong. */
+  private URI baseUri;
+
   private @Nullable String sessionCookie;
   private @Nullable ServicePolicies lastPolicies;
   private @Nullable RangerRoles lastRoles;
@@ -106,7 +110,8 @@ public final class RestPolicySource implements PolicySource {
   private boolean hasChanges;
 
   /**
-   * @param url base URL of the policy server, for example {@code http://host:6080}
+   * @param url base URL of the policy server, for example {@code http://host:6080}; or several,
+   *     separated by commas, which are tried in turn
    * @param serviceName name of the Ranger service, which is the named set of policies to download
    * @param login login whose ticket authenticates the requests
    * @param pluginId name of this client in the server's list of plugins
@@ -123,7 +128,8 @@ public final class RestPolicySource implements PolicySource {
       Optional<SSLContext> sslContext,
       Runnable onQuestionsPending) {
     this.client = PolicyAdminClient.newHttpClient(sslContext);
-    this.baseUri = URI.create(url.endsWith("/") ? url.substring(0, url.length() - 1) : url);
+    this.urls = PolicyAdminUrls.parse(url);
+    this.baseUri = urls.current();
     this.serviceName = serviceName;
     this.login = login;
     this.pluginId = pluginId;
@@ -132,6 +138,30 @@ public final class RestPolicySource implements PolicySource {
 
   @Override
   public Optional<PolicySet> fetch(long knownPolicyVersion, long knownRoleVersion)
+      throws IOException, InterruptedException {
+    IOException failure = null;
+    for (URI url : urls.inOrder()) {
+      if (!url.equals(baseUri)) {
+        baseUri = url;
+        sessionCookie = null;
+      }
+      try {
+        Optional<PolicySet> changes = fetchOrForget(knownPolicyVersion, knownRoleVersion);
+        urls.recordAnswerOf(url);
+        return changes;
+      } catch (IOException e) {
+        // An outage of one server must not hide that another has declared the policies outdated.
+        if (failure == null || e instanceof PoliciesOutdatedException) {
+          failure = e;
+        } else {
+          failure.addSuppressed(e);
+        }
+      }
+    }
+    throw requireNonNull(failure);
+  }
+
+  private Optional<PolicySet> fetchOrForget(long knownPolicyVersion, long knownRoleVersion)
       throws IOException, InterruptedException {
     try {
       return fetchChanges(knownPolicyVersion, knownRoleVersion);

@@ -13,7 +13,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +70,7 @@ class PolicyAdminClientTest {
   /** Returns a client whose server starts just before the attempt with the given number. */
   private PolicyAdminClient client(int startingAttempt, Duration retryDuration) {
     return new PolicyAdminClient(
-        URI.create("http://localhost:" + address.getPort()),
+        PolicyAdminUrls.parse("http://localhost:" + address.getPort()),
         host -> {
           if (attempts.incrementAndGet() == startingAttempt) {
             portHolder.close();
@@ -88,7 +87,7 @@ class PolicyAdminClientTest {
   void aMissingTicketIsRequestedAgainOnlyAfterATemporaryFailure() {
     PolicyAdminClient client =
         new PolicyAdminClient(
-            URI.create("http://localhost:" + address.getPort()),
+            PolicyAdminUrls.parse("http://localhost:" + address.getPort()),
             host -> {
               GSSException failure = new GSSException(GSSException.NO_CRED);
               failure.initCause(

@@ -185,7 +185,7 @@ final class AdministratorTasks {
 
   private void addRangerTasks() {
     appendHeading("For the administrator of Ranger");
-    if (plan.policies().url().startsWith("http:")) {
+    if (plan.policies().url().contains("http:")) {
       appendExplanation(
           "Coordinators refuse to download policies from another host without TLS. Enable HTTPS"
               + " in Ranger and\n"
@@ -197,7 +197,9 @@ final class AdministratorTasks {
         "With a Kerberos ticket of a Ranger administrator, let the coordinators download policies"
             + " and run GRANT:");
     String url =
-        plan.policies().url() + "/service/public/v2/api/service/name/" + plan.policies().service();
+        plan.policies().url().split("/*,")[0]
+            + "/service/public/v2/api/service/name/"
+            + plan.policies().service();
     String curl = toShellCommand("curl", "-fsS", "--negotiate", "-u", ":", url);
     String user = ServicePrincipal.parse(plan.coordinators().principal()).primary();
     appendCodeLine(curl + " |");

@@ -78,7 +78,8 @@ enum InitOption {
     NODE("(/\\w[\\w.-]*)+", "a path such as /nyala"),
     PRINCIPAL("\\w[\\w.-]*/\\w[\\w.-]*@[\\w.-]+", "a principal such as nyala/_HOST@EXAMPLE.COM"),
     OPTIONAL_URL(
-        "none|https?://[\\w.-]+(:\\d+)?(/[\\w./-]*)?", "a URL such as https://host:6182, or none"),
+        "none|(https?://[\\w.-]+(:\\d+)?(/[\\w./-]*)?(,(?=h)|$))+",
+        "a URL such as https://host:6182, several separated by commas, or none"),
     PORT("[1-9]\\d{0,4}", "a port from 1 to 65535");
 
     private static final int MAX_PORT = 65_535;
