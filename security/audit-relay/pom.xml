@@ -25,6 +25,14 @@
     <dependency>
       <groupId>org.apache.httpcomponents</groupId><artifactId>httpmime</artifactId><version>${metastore.httpclient.version}</version>
     </dependency>
+    <dependency>
+      <!-- Solr's Kerberos code cannot be loaded without it, but makes no call through it -->
+      <groupId>org.eclipse.jetty</groupId><artifactId>jetty-client</artifactId><version>${hadoop.jetty.version}</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-security</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 

@@ -1,5 +1,6 @@
 package io.nyala.storage.config;
 
+import io.nyala.spi.config.AuditKeys;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
 import java.util.ArrayList;
@@ -71,14 +72,6 @@ public record StorageConfig(
           "Directory of commit records and of temporary tables; a relative path starts at the"
               + " service user's HDFS home directory. All coordinators that write the same tables"
               + " must use the same directory.");
-  private static final ConfigKey<String> AUDIT_DIRECTORY =
-      ConfigKey.string(
-          "nyala.audit.directory",
-          ".nyala/audit",
-          "Directory in HDFS to which coordinators copy their audit logs. The table"
-              + " sys.audit reads these copies, which survive the loss of a coordinator's disk. A"
-              + " relative path starts at the service user's home directory; an empty value turns"
-              + " both the copies and the table off.");
   private static final ConfigKey<Boolean> CONDITIONAL_ICEBERG_COMMITS =
       ConfigKey.bool(
           "nyala.storage.iceberg.commit.conditional",
@@ -113,7 +106,7 @@ public record StorageConfig(
                 IO_THREADS,
                 IO_THREADS_PER_HOST,
                 COMMIT_DIRECTORY,
-                AUDIT_DIRECTORY,
+                AuditKeys.DIRECTORY,
                 CONDITIONAL_ICEBERG_COMMITS,
                 SHARED_ICEBERG_DIRECTORIES,
                 LOCAL_DIRECTORIES));
@@ -140,7 +133,7 @@ public record StorageConfig(
         site.get(IO_THREADS),
         site.get(IO_THREADS_PER_HOST),
         site.get(COMMIT_DIRECTORY),
-        site.get(AUDIT_DIRECTORY),
+        site.get(AuditKeys.DIRECTORY),
         site.get(CONDITIONAL_ICEBERG_COMMITS),
         directories(site.get(SHARED_ICEBERG_DIRECTORIES)),
         directories(site.get(LOCAL_DIRECTORIES)),
