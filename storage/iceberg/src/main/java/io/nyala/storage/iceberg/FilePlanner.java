@@ -14,6 +14,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.partition.DataFile;
+import io.nyala.storage.split.FileStatusCache;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -18,6 +18,7 @@ import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.hdfs.ParallelCalls;
+import io.nyala.storage.split.FileStatusCache;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

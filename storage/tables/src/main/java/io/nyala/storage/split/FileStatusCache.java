@@ -1,4 +1,4 @@
-package io.nyala.storage.iceberg;
+package io.nyala.storage.split;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -24,7 +24,7 @@ import org.apache.hadoop.fs.RemoteIterator;
  * attributes are cached, because Iceberg never changes a file. Lookups for impersonated users
  * bypass the cache. Thread-safe; blocks on the NameNode.
  */
-final class FileStatusCache {
+public final class FileStatusCache {
 
   /**
    * If at least this many files of a directory are needed, the directory is listed once instead of
@@ -35,7 +35,7 @@ final class FileStatusCache {
   private final ParallelCalls parallelCalls;
   private final MetadataCache<String, DataFile> cache;
 
-  FileStatusCache(ParallelCalls parallelCalls, long cacheBytes) {
+  public FileStatusCache(ParallelCalls parallelCalls, long cacheBytes) {
     this.cache =
         new MetadataCache<>(cacheBytes, (path, file) -> HeapSizes.of(path) + HeapSizes.of(file));
     this.parallelCalls = parallelCalls;
@@ -49,7 +49,8 @@ final class FileStatusCache {
    * @throws NyalaException STALE_SNAPSHOT if a file is missing, CORRUPT_FILE if its actual length
    *     differs from the length in the metadata
    */
-  Map<String, DataFile> lookUpFiles(HdfsAccess hdfs, Map<String, Long> recordedLengthsByPath) {
+  public Map<String, DataFile> lookUpFiles(
+      HdfsAccess hdfs, Map<String, Long> recordedLengthsByPath) {
     boolean usesCache = hdfs.user().isEmpty();
     Map<String, DataFile> found = new ConcurrentHashMap<>();
     Map<String, List<String>> byDirectory = new HashMap<>();
@@ -134,7 +135,7 @@ final class FileStatusCache {
     }
   }
 
-  void clear() {
+  public void clear() {
     cache.clear();
   }
 }
