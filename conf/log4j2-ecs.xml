@@ -14,6 +14,8 @@
     <Logger name="io.nyala" level="INFO"/>
     <!-- This logger would print any text that a client sends as the host name. -->
     <Logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>
+    <!-- The kernel warns about each table that it reads without _last_checkpoint. -->
+    <Logger name="io.delta.kernel" level="ERROR"/>
     <Root level="WARN"><AppenderRef ref="console"/></Root>
   </Loggers>
 </Configuration>

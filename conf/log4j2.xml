@@ -11,6 +11,8 @@
     <Logger name="io.nyala" level="INFO"/>
     <!-- It writes down whatever a stranger sends as host. -->
     <Logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>
+    <!-- The kernel warns about each table that it reads without _last_checkpoint. -->
+    <Logger name="io.delta.kernel" level="ERROR"/>
     <Root level="WARN"><AppenderRef ref="console"/></Root>
   </Loggers>
 </Configuration>

@@ -45,7 +45,7 @@ final class IcebergFileCodec {
     writeLiteralMap(out, file.partitionValues());
   }
 
-  private static void writeLiteralMap(WireWriter out, Map<Integer, Literal> constants) {
+  static void writeLiteralMap(WireWriter out, Map<Integer, Literal> constants) {
     out.writeList(
         List.copyOf(constants.entrySet()),
         (w, constant) -> {
@@ -65,7 +65,7 @@ final class IcebergFileCodec {
         readLiteralMap(in));
   }
 
-  private static Map<Integer, Literal> readLiteralMap(WireReader in) {
+  static Map<Integer, Literal> readLiteralMap(WireReader in) {
     Map<Integer, Literal> constants = new HashMap<>();
     for (int remaining = in.readCount(); remaining > 0; remaining--) {
       constants.put(in.readSignedInt(), ExpressionCodec.readLiteral(in));

@@ -237,6 +237,7 @@ final class ScanAndWriteCodec {
       out.writeByte(KIND_DETAILS_TAG);
       out.writeString(general.kind());
       out.writeMap(general.values());
+      IcebergFileCodec.writeLiteralMap(out, general.partitionValues());
     } else {
       slots.forEach(slot -> slot.write(out, details));
     }
@@ -247,7 +248,8 @@ final class ScanAndWriteCodec {
     for (Slot<? extends D> slot : slots) {
       int flag = in.readByte();
       if (flag == KIND_DETAILS_TAG && slot.equals(slots.get(0))) {
-        return type.cast(new KindDetails(in.readString(), in.readMap()));
+        return type.cast(
+            new KindDetails(in.readString(), in.readMap(), IcebergFileCodec.readLiteralMap(in)));
       } else if (flag == 1 && details == null) {
         details = slot.reader().apply(in);
       } else if (flag != 0) {

@@ -35,4 +35,13 @@ public sealed interface SplitDetails
   default boolean usesProlepticGregorianCalendar() {
     return false;
   }
+
+  /**
+   * Returns whether Spark's rules apply to the dates and timestamps of a Parquet file instead of
+   * Hive's: only Spark's own metadata selects the Julian calendar, and a date can be read as a
+   * timestamp.
+   */
+  default boolean isReadAsInSpark() {
+    return false;
+  }
 }

@@ -75,9 +75,6 @@ final class ForeignTablesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "of_spark, spark.sql.sources.provider, DELTA, Delta Lake",
-    "of_trino, table_type, delta, Delta Lake",
-    "of_hive, storage_handler, io.delta.hive.DeltaStorageHandler, Delta Lake",
     "hudi, spark.sql.sources.provider, org.apache.hudi, Hudi",
     "kudu, storage_handler, org.apache.hadoop.hive.kudu.KuduStorageHandler, Kudu",
     "paimon, table_type, PAIMON, Paimon",

@@ -2,7 +2,7 @@ package io.nyala.inprocess.engines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.inprocess.engines.delta.ToyDeltaTables;
+import io.nyala.inprocess.engines.toy.ToyTables;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.TableName;
@@ -17,14 +17,14 @@ final class NewTableFormatTest {
   @Test
   void aRegisteredKindIsReadAndWrittenAndRefusesAllElse(@TempDir Path directory) throws Exception {
     try (SharedMetastoreLab lab = new SharedMetastoreLab(directory)) {
-      ToyDeltaTables kind = new ToyDeltaTables();
+      ToyTables kind = new ToyTables();
       lab.server.addKind(kind);
       lab.run(
           "create table t (id int) stored as textfile",
           "insert into t values (1)",
           "create table plain (id int) stored as textfile",
           "insert into plain values (2)");
-      lab.server.alter("t", Map.of("table_type", "delta"));
+      lab.server.alter("t", Map.of("table_type", "toy"));
       LocalServer.Client ann =
           lab.server.client(
               "ann",
@@ -78,8 +78,8 @@ final class NewTableFormatTest {
           .storage()
           .editors()
           .tableEditor()
-          .alterParameters(new TableName("other", "t"), "somebody", Map.of("table_type", "delta"));
-      lab.assertRefused("other", "Delta Lake table other.t", "drop database $ cascade");
+          .alterParameters(new TableName("other", "t"), "somebody", Map.of("table_type", "toy"));
+      lab.assertRefused("other", "toy table other.t", "drop database $ cascade");
     }
   }
 }

@@ -159,9 +159,9 @@ final class IcebergTablesTest {
     assertThat(admin.ask(query + "1.5").error()).contains("needs the id of a snapshot");
     rows(admin, "create table plain (id int) stored as orc");
     assertThat(admin.ask("select * from plain for system_version as of 1").error())
-        .contains("Only Iceberg tables have versions");
+        .contains("Only Iceberg and Delta Lake tables have versions");
     assertThat(admin.ask("with evolved as (select 1) " + query + "'first'").error())
-        .contains("Only Iceberg tables have versions");
+        .contains("Only Iceberg and Delta Lake tables have versions");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.nyala.inprocess.secrecy.PolicyServices;
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.metastore.client.SystemTables.RowStorage;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -147,11 +149,43 @@ final class KindsLab implements AutoCloseable {
       run("insert into " + name + " (a, b, p) " + ROWS);
     }
     if (kind == TestedKind.FOREIGN) {
-      Path log = Files.createDirectory(server.location(name).resolve("_delta_log"));
-      Files.writeString(log.resolve("00000000000000000000.json"), "{}");
-      server.alter(name, Map.of("spark.sql.sources.provider", "delta"));
+      Path log = Files.createDirectory(server.location(name).resolve(".hoodie"));
+      Files.writeString(log.resolve("hoodie.properties"), "");
+      server.alter(name, Map.of("spark.sql.sources.provider", "hudi"));
+    } else if (kind == TestedKind.DELTA) {
+      convertToDelta(name, partitioned);
     }
     return new Target(kind, "default", name);
+  }
+
+  /** Writes a log that lists the files of a plain table, and registers the directory. */
+  private void convertToDelta(String name, boolean partitioned) throws IOException {
+    Path root = server.location(name);
+    String fields =
+        Stream.of("a", "b", "p")
+            .map("{`name`:`%s`,`type`:`string`,`nullable`:true,`metadata`:{}}"::formatted)
+            .collect(Collectors.joining(","));
+    List<String> actions = new ArrayList<>();
+    actions.add("{'protocol':{'minReaderVersion':1,'minWriterVersion':2}}");
+    actions.add(
+        "{'metaData':{'id':'1','format':{'provider':'parquet'},'configuration':{},'partitionColumns':[%s],'schemaString':'{`type`:`struct`,`fields`:[%s]}'}}"
+            .formatted(partitioned ? "'p'" : "", fields));
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file :
+          files.filter(each -> Files.isRegularFile(each) && !each.toFile().isHidden()).toList()) {
+        String path = root.relativize(file).toString();
+        actions.add(
+            "{'add':{'path':'%s','partitionValues':{%s},'size':%d,'modificationTime':1,'dataChange':true}}"
+                .formatted(
+                    path, partitioned ? "'p':'" + path.charAt(2) + "'" : "", Files.size(file)));
+      }
+    }
+    server.storage().editors().catalogEditor().dropKeepingFiles(new TableName("default", name));
+    Files.writeString(
+        Files.createDirectory(root.resolve("_delta_log")).resolve("00000000000000000000.json"),
+        String.join("\n", actions).replace('\'', '"').replace("`", "\\\""));
+    Files.writeString(root.resolve("_delta_log/00000000000000000001.json"), "{\"commitInfo\":{}}");
+    run("create external table " + name + " stored by delta location '" + root + "'");
   }
 
   private void createKafkaTable(String name) throws Exception {

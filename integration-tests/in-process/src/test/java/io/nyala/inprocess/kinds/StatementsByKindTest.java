@@ -53,11 +53,12 @@ final class StatementsByKindTest {
       | managed | the same, made by CREATE TABLE without EXTERNAL |
       | insert-only, full ACID | a [transactional table](../transactions.md) of ORC files |
       | Iceberg | an [Iceberg table](../iceberg.md) of ORC files in the metastore |
+      | Delta | a [Delta Lake table](../delta.md) |
       | Kafka | a [Kafka topic](../kafka.md) of JSON records |
       | JDBC | a table of [another database](../databases.md) |
       | system | a table of the database `sys` |
-      | foreign | a Delta Lake table, which stands for the [formats of other engines](other-engines.md) |
-      | view, materialized view | a view of a transactional table, without partitions |
+      | foreign | a Hudi table, which stands for the [formats of other engines](other-engines.md) |
+      | view, mat. view | a view or materialized view of a transactional table, without partitions |
       """;
 
   /** The entries of the registry that have no case, by reason. */
@@ -255,7 +256,7 @@ final class StatementsByKindTest {
     if (!after.values().equals(values)) {
       faults.add(where + "left the values '" + after.values() + "' instead of '" + values + "'");
     }
-    if (table.kind() == TestedKind.FOREIGN
+    if ((table.kind() == TestedKind.FOREIGN || table.kind() == TestedKind.DELTA)
         && !after.values().equals("TABLE_NOT_FOUND")
         && !after.files().equals(before.files())) {
       faults.add(where + "changed the files of a foreign table to " + after.files());

@@ -14,12 +14,13 @@ enum TestedKind {
       "full ACID",
       "create transactional table %s %s stored as orc tblproperties ('hive.compactor.worker.pool' = 'succeeded')"),
   ICEBERG("Iceberg", "create table %s %s stored by iceberg stored as orc"),
+  DELTA("Delta", "create external table %s %s stored as parquet"),
   KAFKA("Kafka", ""),
   JDBC("JDBC", ""),
   SYSTEM("system", ""),
   FOREIGN("foreign", "create external table %s %s stored as %s"),
   VIEW("view", ""),
-  MATERIALIZED_VIEW("materialized view", "");
+  MATERIALIZED_VIEW("mat. view", "");
 
   final String heading;
 

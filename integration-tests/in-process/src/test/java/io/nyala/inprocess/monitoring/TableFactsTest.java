@@ -147,10 +147,10 @@ final class TableFactsTest {
   @Test
   void aTableOfAnotherEngineIsNotCalledAHiveTable() throws Exception {
     create("lake", "stored as sequencefile");
-    server.server.alter("lake", Map.of("spark.sql.sources.provider", "delta"));
+    server.server.alter("lake", Map.of("spark.sql.sources.provider", "hudi"));
 
     JsonNode page = get("alice", "table", "lake");
-    assertThat(page.get("notes").toString()).contains("a Delta Lake table");
+    assertThat(page.get("notes").toString()).contains("a Hudi table");
     assertThat(page.get("size").isNull()).isTrue();
     assertThat(listed("format, row_count", "lake")).isEqualTo("[[foreign, null]]");
   }

@@ -18,6 +18,7 @@ import io.nyala.server.access.OwnerAwareAccess;
 import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.ddl.AccessStatements;
 import io.nyala.server.ddl.CatalogStatements;
+import io.nyala.server.delta.DeltaStatements;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.iceberg.IcebergStatements;
 import io.nyala.server.metadata.MetadataService;
@@ -397,6 +398,7 @@ public final class LocalServer implements AutoCloseable {
         storage.commits().formats(),
         storage.hdfs(),
         statements);
+    DeltaStatements.register(storage.commits().formats(), statements);
     RemoteStatements.register(
         storage.catalog().metastore(),
         storage.commits().formats(),

@@ -12,6 +12,8 @@
     <Logger name="io.nyala" level="INFO"/>
     <!-- It writes down whatever a stranger sends as host. -->
     <Logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>
+    <!-- The kernel warns about each table that it reads without _last_checkpoint. -->
+    <Logger name="io.delta.kernel" level="ERROR"/>
     <Logger name="org.apache.hadoop.hdfs.server" level="WARN"/>
     <!-- It warns of every commit that is not a compaction. -->
     <Logger name="org.apache.hadoop.hive.metastore.txn.jdbc.functions.CommitTxnFunction" level="ERROR"/>

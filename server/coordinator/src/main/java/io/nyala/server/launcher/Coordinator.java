@@ -35,6 +35,7 @@ import io.nyala.server.cluster.CoordinatorDrain;
 import io.nyala.server.cluster.CoordinatorDrain.BackgroundWork;
 import io.nyala.server.ddl.AccessStatements;
 import io.nyala.server.ddl.CatalogStatements;
+import io.nyala.server.delta.DeltaStatements;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.http.QueryReadCheck;
@@ -320,6 +321,7 @@ public final class Coordinator implements AutoCloseable {
         storage.commits().formats(),
         storage.hdfs(),
         catalogStatements);
+    DeltaStatements.register(storage.commits().formats(), catalogStatements);
     RemoteStatements.register(
         storage.catalog().metastore(),
         storage.commits().formats(),

@@ -14,6 +14,7 @@ import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.ddl.AccessStatements;
 import io.nyala.server.ddl.CatalogStatements;
+import io.nyala.server.delta.DeltaStatements;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.history.TestHistories;
 import io.nyala.server.iceberg.IcebergStatements;
@@ -231,6 +232,7 @@ final class StatementProbe implements AutoCloseable {
         storage.commits().formats(),
         storage.hdfs(),
         statements);
+    DeltaStatements.register(storage.commits().formats(), statements);
     RemoteStatements.register(
         storage.catalog().metastore(),
         storage.commits().formats(),

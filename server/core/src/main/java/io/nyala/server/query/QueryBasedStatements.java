@@ -498,7 +498,8 @@ final class QueryBasedStatements {
     Optional<NewTable> newTable =
         catalogStatements
             .tableStatements()
-            .prepareNewTable(context, create.table(), write.columns(), write.partitionColumns());
+            .prepareTableOfAnyKind(
+                context, create.table(), write.columns(), write.partitionColumns());
     if (newTable.isEmpty()) {
       return CatalogStatementFactory.noOp();
     }

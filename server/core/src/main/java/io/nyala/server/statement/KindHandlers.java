@@ -2,10 +2,12 @@ package io.nyala.server.statement;
 
 import io.nyala.server.statement.StatementHandler.ScopedTableHandler;
 import io.nyala.server.statement.StatementHandler.TableHandler;
+import io.nyala.spi.catalog.TableSnapshot;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * Declares how one kind of table differs in statements about an existing table. The privileges of a
@@ -17,6 +19,8 @@ public final class KindHandlers {
 
   final Map<Class<?>, ScopedTableHandler<Object>> handlers = new HashMap<>();
   final Set<Class<?>> commonStatements = new HashSet<>();
+
+  final Map<Class<?>, BiConsumer<TableSnapshot, Object>> checks = new HashMap<>();
 
   KindHandlers() {}
 
@@ -34,5 +38,11 @@ public final class KindHandlers {
   /** Lets the kind use the common handlers of statements whose capability it lacks. */
   public void useCommonHandlers(Set<? extends Class<?>> types) {
     commonStatements.addAll(types);
+  }
+
+  /** Lets the kind use the common handler of a statement, after a check that can refuse it. */
+  public <S> void useCommonHandler(Class<S> type, BiConsumer<TableSnapshot, S> check) {
+    commonStatements.add(type);
+    checks.put(type, (table, request) -> check.accept(table, type.cast(request)));
   }
 }

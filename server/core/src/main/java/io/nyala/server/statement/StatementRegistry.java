@@ -83,6 +83,8 @@ public final class StatementRegistry {
     }
     if (!isHandledByKind(table, statement.getClass())) {
       commonCheck.run();
+    } else if (kind.checks.containsKey(statement.getClass())) {
+      kind.checks.get(statement.getClass()).accept(table, statement);
     }
     return common.get();
   }

@@ -61,16 +61,18 @@ public record CatalogCacheConfig(
 
   /** The caches of metadata, with their shares of {@link #cacheBytes} in percent. */
   public enum CacheShare {
-    TABLES(28),
-    TABLE_LISTINGS(12),
-    FILE_LISTINGS(22),
+    TABLES(25),
+    TABLE_LISTINGS(11),
+    FILE_LISTINGS(19),
     RECENT_LISTINGS(7),
     TRANSACTIONAL_LISTINGS(9),
     ORC_ROW_COUNTS(1),
     ABSENT_LOGS(1),
-    ICEBERG_METADATA(6),
-    ICEBERG_SCANS(8),
-    ICEBERG_FILES(6);
+    ICEBERG_METADATA(5),
+    ICEBERG_SCANS(6),
+    ICEBERG_FILES(5),
+    DELTA_LOGS(8),
+    DELTA_FILES(3);
 
     private final int percent;
 

@@ -37,7 +37,12 @@ final class ParquetConversions {
       return null;
     }
     DataType fileType = ParquetTypeMapping.sqlTypeOf(column, tableType);
-    UnaryOperator<FlatVector> toTableType = findConversion(fileType, tableType);
+    boolean isWidenedDate =
+        timeRules.widensDates()
+            && fileType.kind() == TypeKind.DATE
+            && tableType.kind() == TypeKind.TIMESTAMP;
+    UnaryOperator<FlatVector> toTableType =
+        isWidenedDate ? castConversion(fileType, tableType) : findConversion(fileType, tableType);
     if (toTableType == null) {
       return null;
     }

@@ -162,10 +162,7 @@ public final class ParquetReaders {
     FileMetaData metadata = footer.getFileMetaData();
     ScanSpec scan =
         scanForFile.choose(() -> ParquetColumnResolver.describeFields(metadata.getSchema(), 0));
-    WriterTimeRules timeRules =
-        split.details().usesProlepticGregorianCalendar()
-            ? WriterTimeRules.of(metadata).withGregorianCalendar()
-            : WriterTimeRules.of(metadata);
+    WriterTimeRules timeRules = WriterTimeRules.of(metadata, split.details());
     List<FileColumn> columns =
         ParquetColumnResolver.resolveColumns(footer, scan, timeRules, split.path(), arrays);
     RowGroupOrder order =

@@ -1,5 +1,6 @@
 package io.nyala.storage.parquet;
 
+import io.nyala.spi.source.SplitDetails;
 import io.nyala.storage.calendar.CalendarCutoffs;
 import io.nyala.storage.calendar.SparkTimeMetadata;
 import io.nyala.storage.parquet.page.CorruptPageException;
@@ -33,15 +34,25 @@ import org.apache.parquet.schema.PrimitiveType;
  * @param hasLegacyInt64Timestamps whether the 64-bit timestamps that represent instants (Parquet's
  *     {@code isAdjustedToUTC}) were written with the legacy calendar and time zone rules; see
  *     {@link io.nyala.storage.calendar.LegacyTimeConverter}
+ * @param widensDates whether a date can be read as the timestamp of its midnight
  */
 record WriterTimeRules(
     ZoneId zone,
     Int96Convention int96Convention,
     boolean hasJulianDates,
-    boolean hasLegacyInt64Timestamps) {
+    boolean hasLegacyInt64Timestamps,
+    boolean widensDates) {
   static final String WRITER_ZONE_KEY = "writer.time.zone";
   static final String WRITER_PROLEPTIC_KEY = "writer.date.proleptic";
   static final String WRITER_LEGACY_ZONE_CONVERSION_KEY = "writer.zone.conversion.legacy";
+
+  WriterTimeRules(
+      ZoneId zone,
+      Int96Convention int96Convention,
+      boolean hasJulianDates,
+      boolean hasLegacyInt64Timestamps) {
+    this(zone, int96Convention, hasJulianDates, hasLegacyInt64Timestamps, false);
+  }
 
   /** The ways in which INT96 timestamps were written. */
   enum Int96Convention {
@@ -102,6 +113,22 @@ record WriterTimeRules(
     return statistics.hasNonNullValue() && statistics.genericGetMin() instanceof Number minimum
         ? minimum.longValue() < limit
         : statistics.getNumNulls() != chunk.getValueCount();
+  }
+
+  /** Returns the rules for a file of the kind of table that a split's details describe. */
+  static WriterTimeRules of(FileMetaData file, SplitDetails details) {
+    WriterTimeRules rules = of(file);
+    if (!details.isReadAsInSpark()) {
+      return details.usesProlepticGregorianCalendar() ? rules.withGregorianCalendar() : rules;
+    }
+    return SparkTimeMetadata.of(file.getKeyValueMetaData()::get).isPresent()
+        ? new WriterTimeRules(
+            rules.zone,
+            rules.int96Convention,
+            rules.hasJulianDates,
+            rules.hasLegacyInt64Timestamps,
+            true)
+        : new WriterTimeRules(ZoneOffset.UTC, Int96Convention.INSTANT, false, false, true);
   }
 
   static WriterTimeRules of(FileMetaData file) {

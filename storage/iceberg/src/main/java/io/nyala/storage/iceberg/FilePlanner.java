@@ -114,7 +114,8 @@ final class FilePlanner {
       checkAndRecordFile(task.file(), paths, lengths);
       task.deletes().forEach(delete -> checkAndRecordFile(delete, paths, lengths));
     }
-    Map<String, DataFile> found = fileStatuses.lookUpFiles(hdfs, lengths);
+    Map<String, DataFile> found =
+        fileStatuses.lookUpFiles(hdfs, snapshot.metadataKey().directories().table(), lengths);
     List<FieldId> columns =
         scan.outputColumns().stream()
             .filter(ScanColumn::isStored)

@@ -410,6 +410,6 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
         split.fileLength(),
         split.modificationTime(),
         hdfs.user(),
-        split.details().usesProlepticGregorianCalendar());
+        split.details().usesProlepticGregorianCalendar() || split.details().isReadAsInSpark());
   }
 }

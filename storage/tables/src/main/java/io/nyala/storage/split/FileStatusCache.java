@@ -1,5 +1,6 @@
 package io.nyala.storage.split;
 
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.cache.HeapSizes;
@@ -17,14 +18,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Looks up file attributes that Iceberg manifests lack: the block locations, the inode id and the
- * modification time. Executors use the inode id and the modification time in cache keys. The
- * attributes are cached, because Iceberg never changes a file. Lookups for impersonated users
- * bypass the cache. Thread-safe; blocks on the NameNode.
+ * Looks up file attributes that Iceberg's manifests and Delta Lake's log lack: the block locations,
+ * the inode id and the modification time. Executors use the inode id and the modification time in
+ * cache keys. The attributes are cached, because these formats never change a file. Lookups for
+ * impersonated users bypass the cache. Thread-safe; blocks on the NameNode.
+ *
+ * <p>Errors name no path, because a path can contain hidden partition values.
  */
 public final class FileStatusCache {
+  private static final Logger LOG = LoggerFactory.getLogger(FileStatusCache.class);
 
   /**
    * If at least this many files of a directory are needed, the directory is listed once instead of
@@ -45,12 +51,12 @@ public final class FileStatusCache {
    * Looks up the attributes of the given files, and returns them by path.
    *
    * @param recordedLengthsByPath maps the normalized path of each file to its length according to
-   *     the Iceberg metadata
+   *     the table's metadata
    * @throws NyalaException STALE_SNAPSHOT if a file is missing, CORRUPT_FILE if its actual length
    *     differs from the length in the metadata
    */
   public Map<String, DataFile> lookUpFiles(
-      HdfsAccess hdfs, Map<String, Long> recordedLengthsByPath) {
+      HdfsAccess hdfs, TableName table, Map<String, Long> recordedLengthsByPath) {
     boolean usesCache = hdfs.user().isEmpty();
     Map<String, DataFile> found = new ConcurrentHashMap<>();
     Map<String, List<String>> byDirectory = new HashMap<>();
@@ -78,23 +84,18 @@ public final class FileStatusCache {
       for (String path : paths) {
         DataFile file = found.get(path);
         if (file == null) {
-          throw new NyalaException(
+          throw fileError(
               ErrorCode.STALE_SNAPSHOT,
-              "File "
-                  + path
-                  + " of an Iceberg table does not exist. If its snapshot has just expired, run"
-                  + " the query again");
+              table,
+              path,
+              "does not exist. If its snapshot has just expired, run the query again");
         }
         if (file.length() != recordedLengthsByPath.get(path)) {
-          throw new NyalaException(
+          throw fileError(
               ErrorCode.CORRUPT_FILE,
-              "File "
-                  + path
-                  + " has "
-                  + file.length()
-                  + " bytes, but the metadata of its Iceberg table records "
-                  + recordedLengthsByPath.get(path)
-                  + " bytes. Restore the original file");
+              table,
+              path,
+              "has another length than the table's metadata records. Restore the original file");
         }
         if (usesCache) {
           cache.put(path, file);
@@ -102,6 +103,14 @@ public final class FileStatusCache {
       }
     }
     return found;
+  }
+
+  private static NyalaException fileError(
+      ErrorCode code, TableName table, String path, String problem) {
+    LOG.warn("File {} of table {} {}", path, table, problem);
+    return new NyalaException(
+        code,
+        "A file of table " + table + " " + problem + ". The server's log has the file's path");
   }
 
   private static String parentDirectoryOf(String path) {
@@ -133,6 +142,11 @@ public final class FileStatusCache {
     } catch (IOException e) {
       throw HdfsAccess.storageError("list", new Path(pathToList), e);
     }
+  }
+
+  /** Forgets the files below a directory, whose path ends with a slash. */
+  public void removeBelow(String directory) {
+    cache.removeIf((path, file) -> path.startsWith(directory));
   }
 
   public void clear() {

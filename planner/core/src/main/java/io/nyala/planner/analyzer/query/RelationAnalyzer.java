@@ -81,7 +81,7 @@ public final class RelationAnalyzer {
       if (table.version().isPresent()) {
         throw SemanticErrors.notSupported(
             table.location(),
-            "time travel on a common table expression (WITH). Only Iceberg tables have versions");
+            "time travel on a common table expression (WITH). Only Iceberg and Delta Lake tables have versions");
       }
       if (table.sample().isPresent()) {
         throw SemanticErrors.notSupported(

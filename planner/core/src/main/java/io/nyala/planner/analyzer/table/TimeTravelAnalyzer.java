@@ -31,8 +31,8 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
 
 /**
- * Analyses time travel on Iceberg tables (FOR SYSTEM_TIME AS OF, FOR SYSTEM_VERSION AS OF) and
- * references to Iceberg's metadata tables, such as {@code db.t.files}.
+ * Analyses time travel (FOR SYSTEM_TIME AS OF, FOR SYSTEM_VERSION AS OF) and references to
+ * Iceberg's metadata tables, such as {@code db.t.files}.
  *
  * <p>The current row filters and column masks also apply to an old version of the table. Filters
  * and masks refer to columns by their current names. They therefore cannot protect a column of the
@@ -61,7 +61,10 @@ final class TimeTravelAnalyzer {
     if (!current.has(TableCapability.TIME_TRAVEL)) {
       throw SemanticErrors.notSupported(
           reference.location(),
-          feature + " in " + reference.name() + ". Only Iceberg tables have versions");
+          feature
+              + " in "
+              + reference.name()
+              + ". Only Iceberg and Delta Lake tables have versions");
     }
     if (analysisContext.authorizationMode() == AuthorizationMode.POLICY) {
       throw SemanticErrors.notSupported(

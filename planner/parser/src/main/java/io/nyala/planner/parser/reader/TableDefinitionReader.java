@@ -214,13 +214,19 @@ final class TableDefinitionReader {
     String handler = treeReader.stringOrIdentifierText(node.child(0));
     isIceberg = handler.equalsIgnoreCase("iceberg") || handler.equals(ICEBERG_STORAGE_HANDLER);
     remoteKind = RemoteTableKind.ofStoredBy(handler);
-    if (!isIceberg && remoteKind.isEmpty()) {
+    boolean isDelta =
+        handler.equalsIgnoreCase("delta") || handler.equals("io.delta.hive.DeltaStorageHandler");
+    if (isDelta) {
+      fileFormat = Optional.of("DELTA");
+    } else if (!isIceberg && remoteKind.isEmpty()) {
       throw treeReader.notSupported(
-          node, "STORED BY with a storage handler other than ICEBERG, KAFKA and JDBC");
+          node, "STORED BY with a storage handler other than ICEBERG, DELTA, KAFKA and JDBC");
     }
     for (ASTNode clause : children(node).subList(1, node.getChildCount())) {
       if (clause.getType() == HiveParser.TOK_TABLEPROPERTIES) {
         serdeProperties.putAll(treeReader.properties(clause));
+      } else if (isDelta) {
+        throw treeReader.notSupported(clause, "STORED AS after STORED BY DELTA. Leave it out");
       } else {
         readClause(clause);
       }

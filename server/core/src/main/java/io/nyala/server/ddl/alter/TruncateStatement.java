@@ -1,6 +1,6 @@
 package io.nyala.server.ddl.alter;
 
-import static io.nyala.spi.catalog.TableCapability.FILES;
+import static io.nyala.spi.catalog.TableCapability.MAINTENANCE;
 
 import io.nyala.planner.parser.DefinitionStatement.TruncateTable;
 import io.nyala.server.ddl.partition.PartitionSpecs;
@@ -33,7 +33,7 @@ record TruncateStatement(Catalog catalog, TableFormats formats, StorageLimits st
   /** Checks what TRUNCATE requires of tables of all kinds. */
   static void requireTruncatable(
       StatementContext context, TableSnapshot table, TruncateTable statement) {
-    table.require(FILES, "TRUNCATE");
+    table.require(MAINTENANCE, "TRUNCATE");
     ForeignObjects.requireSupported(table, "truncate");
     boolean mayTruncate = CatalogEditor.isManagedOrPurged(table) || statement.force();
     if (table.isView() || table.isMaterializedView() || !mayTruncate) {

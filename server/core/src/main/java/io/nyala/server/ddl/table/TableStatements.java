@@ -588,7 +588,7 @@ public final class TableStatements {
       throw DdlErrors.failed(
           "The default directory of "
               + table
-              + " is already used by another Iceberg table, which may have been renamed."
+              + " is already used by an Iceberg or Delta Lake table, which may have been renamed."
               + " Choose another directory with LOCATION");
     }
   }

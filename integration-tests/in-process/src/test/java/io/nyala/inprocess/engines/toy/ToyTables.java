@@ -1,4 +1,4 @@
-package io.nyala.inprocess.engines.delta;
+package io.nyala.inprocess.engines.toy;
 
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableCapability;
@@ -46,11 +46,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hadoop.fs.Path;
 
 /**
- * A kind of table that claims one Delta Lake table, and can only read it and append to it. A log in
- * memory lists the table's files.
+ * A kind of table that claims one table, and can only read it and append to it. A log in memory
+ * lists the table's files.
  */
-public final class ToyDeltaTables implements TableProvider {
-  private static final KindDetails DETAILS = new KindDetails("delta", Map.of());
+public final class ToyTables implements TableProvider {
+  private static final KindDetails DETAILS = new KindDetails("toy", Map.of());
 
   public final AtomicInteger openedSources = new AtomicInteger();
   public final AtomicInteger openedSinks = new AtomicInteger();
@@ -121,7 +121,7 @@ public final class ToyDeltaTables implements TableProvider {
       TableTraits traits =
           new TableTraits(
               name(),
-              "the Delta Lake table %s. Use Spark",
+              "the toy table %s. Use another table",
               Set.of(TableCapability.FILES),
               List.of());
       return Optional.of(stored)

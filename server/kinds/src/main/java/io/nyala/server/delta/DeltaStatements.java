@@ -1,0 +1,88 @@
+package io.nyala.server.delta;
+
+import static io.nyala.server.ddl.inspect.CreateTableText.quoteLiteral;
+import static io.nyala.spi.catalog.Identifiers.quoteName;
+
+import io.nyala.planner.parser.AlterStatement.SetOwner;
+import io.nyala.planner.parser.AlterStatement.SetProperties;
+import io.nyala.planner.parser.AlterStatement.UnsetProperties;
+import io.nyala.planner.parser.DefinitionStatement.DropTable;
+import io.nyala.planner.parser.InspectionStatement.ShowCreateTable;
+import io.nyala.server.ddl.CatalogStatements;
+import io.nyala.server.ddl.inspect.CreateTableText;
+import io.nyala.server.ddl.task.CatalogStatementFactory;
+import io.nyala.server.ddl.task.TextRows;
+import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.KindHandlers;
+import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTags;
+import io.nyala.storage.table.TableFormats;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Registers the handlers of Delta Lake tables. They change only the metastore's entry, never the
+ * log.
+ */
+public final class DeltaStatements {
+  static final String FORMAT = "delta";
+
+  /** The properties that decide whether DROP TABLE deletes the files. */
+  private static final Set<String> DROP_PROPERTIES = Set.of("EXTERNAL", "external.table.purge");
+
+  private DeltaStatements() {}
+
+  /** Adds Delta Lake tables to the statements about the catalog. */
+  public static void register(TableFormats formats, CatalogStatements statements) {
+    statements
+        .tableStatements()
+        .addCreation(new DeltaRegistration(formats, statements.tableStatements()));
+    statements.addKind(
+        (registry, rewrites) -> {
+          KindHandlers kind = registry.kind(FORMAT);
+          kind.useCommonHandlers(Set.of(DropTable.class, SetOwner.class));
+          kind.useCommonHandler(
+              SetProperties.class,
+              (table, set) -> requireOutsideLog(table, set.properties().keySet()));
+          kind.useCommonHandler(
+              UnsetProperties.class, (table, unset) -> requireOutsideLog(table, unset.keys()));
+          kind.on(ShowCreateTable.class, DeltaStatements::compileShowCreateTable);
+        });
+  }
+
+  /** Spark reads all other properties from the log. */
+  private static void requireOutsideLog(TableSnapshot table, Collection<String> keys) {
+    for (String key : keys) {
+      if (!TableTags.isTagParameter(key) && !DROP_PROPERTIES.contains(key)) {
+        throw table.unsupported("Changing the property '" + key + "'");
+      }
+    }
+  }
+
+  /** Shows the statement that registers the table again. */
+  private static CompiledStatement compileShowCreateTable(
+      StatementContext context, TableSnapshot table, ShowCreateTable statement) {
+    String name =
+        statement.table().database().map(database -> quoteName(database) + ".").orElse("")
+            + quoteName(statement.table().table());
+    Map<String, String> tags = new TableTags(table.parameters()).tagParameters();
+    return CatalogStatementFactory.rows(
+        TextRows.stringSchema("createtab_stmt"),
+        rows -> {
+          rows.add("CREATE EXTERNAL TABLE " + name + "(");
+          CreateTableText.columnLines(table.columns()).forEach(rows::add);
+          if (table.parameters().containsKey("comment")) {
+            rows.add("COMMENT " + quoteLiteral(table.parameters().get("comment")));
+          }
+          rows.add("STORED BY DELTA");
+          rows.add("LOCATION");
+          rows.add("  " + quoteLiteral(table.location()));
+          if (!tags.isEmpty()) {
+            rows.add("TBLPROPERTIES (");
+            CreateTableText.propertyLines(tags, ")").forEach(rows::add);
+          }
+        });
+  }
+}

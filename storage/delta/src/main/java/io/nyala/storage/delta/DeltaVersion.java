@@ -1,0 +1,251 @@
+package io.nyala.storage.delta;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.delta.kernel.data.Row;
+import io.delta.kernel.engine.Engine;
+import io.delta.kernel.internal.InternalScanFileUtils;
+import io.delta.kernel.internal.SnapshotImpl;
+import io.delta.kernel.internal.actions.Metadata;
+import io.delta.kernel.internal.lang.Lazy;
+import io.delta.kernel.internal.metrics.ScanMetrics;
+import io.delta.kernel.internal.replay.LogReplay;
+import io.delta.kernel.internal.snapshot.LogSegment;
+import io.delta.kernel.utils.FileStatus;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.session.CancellationToken;
+import io.nyala.storage.cache.HeapSizes;
+import io.nyala.storage.filesystem.FileIdentity;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.apache.hadoop.fs.Path;
+import org.jspecify.annotations.Nullable;
+
+/** One version of a table, as one HDFS user has read it. Queries share an instance. Thread-safe. */
+final class DeltaVersion {
+  /**
+   * The features that need nothing, or only what this package does. Columns of unknown types are
+   * refused singly.
+   */
+  private static final Set<String> READER_FEATURES =
+      Set.of(
+          "columnMapping",
+          "deletionVectors",
+          "timestampNtz",
+          "typeWidening",
+          "typeWidening-preview",
+          "v2Checkpoint",
+          "vacuumProtocolCheck",
+          "variantType",
+          "variantType-preview",
+          "variantShredding",
+          "variantShredding-preview",
+          "geospatial");
+
+  /** With this property, the newest commits can be known only to another server. */
+  private static final String COMMIT_COORDINATOR_PROPERTY =
+      "delta.coordinatedCommits.commitCoordinator-preview";
+
+  private static final int RECENT_ACTION_BYTES = 600;
+
+  private final DeltaDirectory directory;
+  private final LogSegment segment;
+  private final DeltaSchema schema;
+  private final String tableId;
+  private final long serialNumber;
+  private final long definitionBytes;
+  private final ReentrantLock loadLock = new ReentrantLock();
+  private volatile @Nullable FileIndex index;
+
+  /**
+   * Checks that a snapshot of the kernel can be read.
+   *
+   * @param serialNumber unique in the process
+   */
+  DeltaVersion(DeltaDirectory directory, SnapshotImpl snapshot, long serialNumber)
+      throws IOException {
+    Metadata metadata = snapshot.getMetadata();
+    Set<String> unknown = new HashSet<>(snapshot.getProtocol().getReaderFeatures());
+    unknown.removeAll(READER_FEATURES);
+    if (metadata.getConfiguration().containsKey(COMMIT_COORDINATOR_PROPERTY)) {
+      unknown.add("coordinatedCommits-preview");
+    }
+    if (!metadata.getFormat().getProvider().equalsIgnoreCase("parquet")) {
+      unknown.add("format=" + metadata.getFormat().getProvider());
+    }
+    if (!unknown.isEmpty()) {
+      throw directory.unsupportedFeatures(unknown);
+    }
+    this.directory = directory;
+    this.segment = snapshot.getLogSegment();
+    this.schema = DeltaSchema.of(metadata, snapshot.getPartitionColumnNames(), directory);
+    this.tableId = metadata.getId();
+    this.serialNumber = serialNumber;
+    this.definitionBytes =
+        4L * metadata.getSchemaString().length()
+            + 4 * HeapSizes.of(directory.root()) * (4 + segment.allLogFilesReversed().size());
+  }
+
+  DeltaDirectory directory() {
+    return directory;
+  }
+
+  DeltaSchema schema() {
+    return schema;
+  }
+
+  long number() {
+    return segment.getVersion();
+  }
+
+  long serialNumber() {
+    return serialNumber;
+  }
+
+  /**
+   * Returns a text that differs for each version, also after the table was deleted and written
+   * again.
+   */
+  String identity() {
+    FileStatus commit = segment.getDeltaFileAtEndVersion();
+    return String.join(
+        " ",
+        tableId,
+        commit.getPath(),
+        Long.toString(commit.getSize()),
+        Long.toString(commit.getModificationTime()));
+  }
+
+  /** Returns whether the commit of this version is unchanged, and the user may still read it. */
+  boolean stillExists() throws IOException {
+    Path path = directory.commitFile(number());
+    var status = directory.hdfs().statusOrNull(path);
+    FileStatus commit = segment.getDeltaFileAtEndVersion();
+    if (status == null
+        || status.getLen() != commit.getSize()
+        || FileIdentity.modificationTime(status) != commit.getModificationTime()) {
+      return false;
+    }
+    if (!directory.hdfs().user().isEmpty()) {
+      directory.hdfs().requireReadable(path);
+    }
+    return true;
+  }
+
+  long estimatedBytes() {
+    FileIndex loaded = index;
+    return definitionBytes + (loaded == null ? 0 : loaded.bytes());
+  }
+
+  boolean hasIndex() {
+    return index != null;
+  }
+
+  /** Returns the index of the files. One replay of the log serves all callers. */
+  FileIndex index(long maxBytes) throws IOException, InterruptedException {
+    try {
+      loadLock.lockInterruptibly();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw e;
+    }
+    try {
+      FileIndex loaded = index;
+      if (loaded == null) {
+        FileIndex.Builder builder = new FileIndex.Builder(maxBytes - definitionBytes);
+        replay(
+            files -> {
+              files.forEach(builder::add);
+              return true;
+            });
+        loaded = builder.build();
+        index = loaded;
+      }
+      return loaded;
+    } finally {
+      loadLock.unlock();
+    }
+  }
+
+  /**
+   * Reads the log, and passes the version's files in batches to a consumer until the consumer
+   * returns false.
+   */
+  void replay(Predicate<List<LoggedFile>> consumer) throws IOException {
+    Engine engine = new LogFiles(directory).newEngine();
+    LogReplay log =
+        new LogReplay(
+            engine,
+            segment.getLogPath().getParent(),
+            new Lazy<>(() -> segment),
+            new Lazy<>(Optional::empty));
+    Map<List<String>, List<String>> partitions = new HashMap<>();
+    ScanMetrics metrics = new ScanMetrics();
+    try (var batches =
+        log.getAddFilesAsColumnarBatches(
+            engine, true, Optional.empty(), metrics, Optional.empty())) {
+      boolean needsMore = true;
+      while (needsMore && batches.hasNext()) {
+        CancellationToken.checkThreadInterrupt();
+        List<LoggedFile> files = new ArrayList<>();
+        try (var rows = batches.next().getRows()) {
+          rows.forEachRemaining(row -> files.add(toFile(row, partitions)));
+        }
+        requireFewRecentActions(metrics);
+        needsMore = consumer.test(files);
+      }
+    }
+  }
+
+  /** The kernel remembers each file that the commits after the last checkpoint add or remove. */
+  private void requireFewRecentActions(ScanMetrics metrics) {
+    long actions =
+        metrics.addFilesFromDeltaFilesCounter.value()
+            + metrics.removeFilesFromDeltaFilesCounter.value();
+    if (actions * RECENT_ACTION_BYTES > Runtime.getRuntime().maxMemory() / 3) {
+      throw directory.error(
+          ErrorCode.MEMORY_LIMIT,
+          "the commits since its last checkpoint name too many files for the coordinator's heap. Let Spark write a checkpoint");
+    }
+  }
+
+  private LoggedFile toFile(Row row, Map<List<String>, List<String>> partitions) {
+    Row add = row.getStruct(InternalScanFileUtils.ADD_FILE_ORDINAL);
+    String path = add.getString(add.getSchema().indexOf("path"));
+    if (path.startsWith("/") || path.contains(":")) {
+      // Refuses a shallow clone whichever of its files a query needs.
+      String unused = directory.resolve(path);
+    }
+    int statistics = InternalScanFileUtils.ADD_FILE_STATS_ORDINAL;
+    return new LoggedFile(
+        path,
+        add.getLong(add.getSchema().indexOf("size")),
+        partitions.computeIfAbsent(partitionOf(row), values -> values),
+        InternalScanFileUtils.getDeletionVectorDescriptorFromRow(row),
+        add.isNullAt(statistics) ? null : add.getString(statistics));
+  }
+
+  private List<String> partitionOf(Row row) {
+    if (schema.partitionColumns().isEmpty()) {
+      return List.of();
+    }
+    Map<String, String> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    byName.putAll(InternalScanFileUtils.getPartitionValues(row));
+    return List.copyOf(
+        schema.partitionColumns().stream()
+            .map(
+                position ->
+                    requireNonNullElse(
+                        byName.get(schema.fields().get(position).physicalName()), ""))
+            .toList());
+  }
+}
