@@ -33,6 +33,10 @@ public final class BuiltInFunctions {
     PlannerImplementedFunctions.addTo(table);
     AggregateFunctions.addTo(table);
     RefusedFunctions.addTo(table);
+    table.startExtensions();
+    ImpalaFunctions.addTo(table);
+    ImpalaDateFunctions.addTo(table);
+    ImpalaForms.addTo(table);
     return table.build();
   }
 }

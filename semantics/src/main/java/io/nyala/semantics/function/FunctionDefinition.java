@@ -34,6 +34,8 @@ public final class FunctionDefinition {
   /** Replaces calls of the function by an equivalent expression; null if calls are kept. */
   private final @Nullable CallRewrite rewrite;
 
+  private final boolean isExtension;
+
   FunctionDefinition(
       String name,
       FunctionKind kind,
@@ -42,7 +44,8 @@ public final class FunctionDefinition {
       SignatureRuleWithConstants signatureRule,
       @Nullable KernelRule kernelRule,
       @Nullable Supplier<ColumnKernel> columnKernelFactory,
-      @Nullable CallRewrite rewrite) {
+      @Nullable CallRewrite rewrite,
+      boolean isExtension) {
     this.name = requireNonNull(name);
     this.kind = requireNonNull(kind);
     this.documentation = requireNonNull(documentation);
@@ -51,6 +54,7 @@ public final class FunctionDefinition {
     this.kernelRule = kernelRule;
     this.columnKernelFactory = columnKernelFactory;
     this.rewrite = rewrite;
+    this.isExtension = isExtension;
   }
 
   public String name() {
@@ -59,6 +63,14 @@ public final class FunctionDefinition {
 
   public FunctionKind kind() {
     return kind;
+  }
+
+  /**
+   * Returns whether Hive leaves this name free, so that a site may have a permanent function with
+   * it. That function then takes precedence.
+   */
+  public boolean isExtension() {
+    return isExtension;
   }
 
   public FunctionDocumentation documentation() {

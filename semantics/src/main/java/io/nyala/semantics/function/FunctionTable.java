@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FunctionTable {
   private final List<Entry> entries = new ArrayList<>();
+  private boolean addsExtensions;
+
+  /** Marks all further entries as extensions; see {@link FunctionDefinition#isExtension}. */
+  public void startExtensions() {
+    addsExtensions = true;
+  }
 
   /**
    * Starts the entry of a scalar function. {@code summary} has the form "name(arguments) -
@@ -78,6 +84,7 @@ public final class FunctionTable {
   }
 
   private Entry add(Entry entry) {
+    entry.isExtension = addsExtensions;
     entries.add(entry);
     return entry;
   }
@@ -109,6 +116,7 @@ public final class FunctionTable {
     private final List<String> notes = new ArrayList<>();
     private final List<String> examples = new ArrayList<>();
     private FunctionProperties properties = FunctionProperties.PURE;
+    private boolean isExtension;
 
     /**
      * The rule that chooses the signature of a call; null until a rule is declared. Without a
@@ -256,7 +264,8 @@ public final class FunctionTable {
           Objects.requireNonNull(signatureRuleOrNull),
           kernelRule,
           columnKernelFactory,
-          rewrite);
+          rewrite,
+          isExtension);
     }
   }
 }

@@ -123,7 +123,11 @@ public final class ConstantFolder {
       // The new literal replaces the literals of the children, so return their bytes to the budget.
       remainingBudgetBytes = budgetBeforeChildren;
       if (tryReserveLiteralBytes(vector, result.type())) {
-        return new Literal(result.type(), Literals.readValue(vector, 0, result.type()));
+        Object value = Literals.readValue(vector, 0, result.type());
+        // A literal cannot hold a text that is invalid UTF-8, such as half of a character.
+        if (!(value instanceof String text && text.indexOf('\uFFFD') >= 0)) {
+          return new Literal(result.type(), value);
+        }
       }
       remainingBudgetBytes = budgetAfterChildren;
       return result;

@@ -283,4 +283,8 @@ public final class RegularExpression {
   public static int countGroups(String expression) {
     return new BacktrackingPattern(expression, 0).groupCount();
   }
+
+  public int groupCount(ByteRange pattern) {
+    return expressions.get(pattern).groupCount();
+  }
 }

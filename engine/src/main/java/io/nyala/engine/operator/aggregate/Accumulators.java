@@ -54,6 +54,8 @@ public final class Accumulators {
           new PercentileAccumulator(PercentileAccumulator.QuantileMethod.INTERPOLATED, call);
       case "percentile_disc" ->
           new PercentileAccumulator(PercentileAccumulator.QuantileMethod.DISCRETE, call);
+      case "approx_value_at" ->
+          new PercentileAccumulator(PercentileAccumulator.QuantileMethod.BIN, call);
       case "percentile_approx" ->
           new PercentileAccumulator(PercentileAccumulator.QuantileMethod.APPROXIMATE, call);
       default -> createCovariance(call);

@@ -33,7 +33,13 @@ final class PercentileAccumulator implements Accumulator {
     /** Returns one of the input values: PERCENTILE_DISC. */
     DISCRETE,
     /** Estimates the result from a histogram: PERCENTILE_APPROX. */
-    APPROXIMATE
+    APPROXIMATE,
+    /** Returns the value of one bin of a histogram: APPROX_VALUE_AT. */
+    BIN;
+
+    boolean usesHistogram() {
+      return this == APPROXIMATE || this == BIN;
+    }
   }
 
   /** Default number of bins of PERCENTILE_APPROX, as in Hive. */
@@ -71,8 +77,7 @@ final class PercentileAccumulator implements Accumulator {
     this.method = method;
     this.functionName = call.function();
     this.hasArrayOfFractions = call.type().isNested();
-    this.hasIntegerValues =
-        method != QuantileMethod.APPROXIMATE && call.argumentTypes().get(0).isInteger();
+    this.hasIntegerValues = !method.usesHistogram() && call.argumentTypes().get(0).isInteger();
   }
 
   @Override
@@ -117,7 +122,7 @@ final class PercentileAccumulator implements Accumulator {
     } else {
       double[] values = ((DoubleVector) column.base()).values();
       // Adding 0.0 puts both zeros into one bin. Adding -0.0 changes no value.
-      double zero = method == QuantileMethod.APPROXIMATE ? 0.0 : -0.0;
+      double zero = method.usesHistogram() ? 0.0 : -0.0;
       for (int i = 0; i < count; i++) {
         keys[i] = Quantiles.keyOf(values[column.basePosition(i)] + zero);
       }
@@ -186,7 +191,7 @@ final class PercentileAccumulator implements Accumulator {
   }
 
   private int readBinCount(DecodedColumn[] arguments, int row) {
-    if (method != QuantileMethod.APPROXIMATE) {
+    if (!method.usesHistogram()) {
       return Quantiles.EXACT;
     }
     if (arguments.length < 3 || arguments[2].isNull(row)) {
@@ -316,6 +321,7 @@ final class PercentileAccumulator implements Accumulator {
       case INTERPOLATED -> fraction * (values - 1);
       case DISCRETE -> Math.ceil(fraction * (values - 1));
       case APPROXIMATE -> Math.ceil(fraction * values) - 1;
+      case BIN -> Math.min(Math.floor(fraction * values), values - 1.0);
     };
   }
 

@@ -19,7 +19,13 @@ import java.util.Set;
 final class RandomCalls {
   /** What they give depends on the order of rows, or is an estimate that does. */
   private static final Set<String> ORDERED =
-      Set.of("collect_list", "percentile_approx", "histogram_numeric", "ngrams", "context_ngrams");
+      Set.of(
+          "collect_list",
+          "percentile_approx",
+          "approx_value_at",
+          "histogram_numeric",
+          "ngrams",
+          "context_ngrams");
 
   private static final List<FunctionDefinition> FUNCTIONS =
       BuiltInFunctions.registry().functions().stream()

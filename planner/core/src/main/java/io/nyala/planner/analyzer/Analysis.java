@@ -3,6 +3,7 @@ package io.nyala.planner.analyzer;
 import io.nyala.planner.authorization.AccessTracker;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.GrantedAccess;
+import io.nyala.planner.context.CallNotes;
 import io.nyala.planner.logical.ColumnLineage;
 import io.nyala.planner.materialized.MaterializedViewCandidate;
 import io.nyala.planner.parser.DeepStackExecutor;
@@ -48,7 +49,8 @@ public record Analysis(
     List<ReadTable> tablesReadByPolicies,
     GrantedAccess grantedAccess,
     List<MaterializedViewCandidate> candidateMaterializedViews,
-    boolean writesInOrder) {
+    boolean writesInOrder,
+    CallNotes callNotes) {
   public Analysis {
     outputColumns = List.copyOf(outputColumns);
     tables = List.copyOf(tables);
@@ -71,7 +73,8 @@ public record Analysis(
         tables(accesses, AuthorizationMode.POLICY),
         accesses.grantedAccess(),
         List.of(),
-        false);
+        false,
+        accesses.callNotes());
   }
 
   private static List<ReadTable> tables(AccessTracker accesses, AuthorizationMode mode) {
@@ -104,7 +107,8 @@ public record Analysis(
         tablesReadByPolicies,
         grantedAccess,
         candidateMaterializedViews,
-        writesInOrder);
+        writesInOrder,
+        callNotes);
   }
 
   /** Returns a copy for a statement that writes the rows of the given query. */
@@ -118,7 +122,8 @@ public record Analysis(
         tablesReadByPolicies,
         grantedAccess,
         candidateMaterializedViews,
-        !source.orderBy().isEmpty());
+        !source.orderBy().isEmpty(),
+        callNotes);
   }
 
   /**
@@ -138,7 +143,8 @@ public record Analysis(
         tablesReadByPolicies,
         grantedAccess,
         candidates,
-        writesInOrder);
+        writesInOrder,
+        callNotes);
   }
 
   /**

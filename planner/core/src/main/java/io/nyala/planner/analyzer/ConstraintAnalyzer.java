@@ -125,7 +125,8 @@ final class ConstraintAnalyzer {
       Column column = columns.get(i);
       fields.add(new Field("", Optional.empty(), column.name(), column.type(), i, null, Set.of()));
     }
-    return new ExpressionAnalyzer(analysisContext, new Scope(rows, fields, null));
+    return new ExpressionAnalyzer(analysisContext, new Scope(rows, fields, null))
+        .withFixedBuiltIns();
   }
 
   private static NyalaException invalidConstraintError(String problem) {

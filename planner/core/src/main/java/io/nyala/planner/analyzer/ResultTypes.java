@@ -10,6 +10,7 @@ import io.nyala.planner.logical.SecureScan;
 import io.nyala.planner.parser.Query;
 import io.nyala.semantics.type.NestedTypes;
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,8 @@ final class ResultTypes {
     for (Field field : analyzed.fields()) {
       DataType type = keepsCapitals ? field.type() : NestedTypes.withLowerCaseNames(field.type());
       RexNode value = RexInputRef.of(row.size(), analyzed.rel().getRowType());
-      if (items.size() == analyzed.fields().size()
+      if (context.dialect() == SqlDialect.HIVE
+          && items.size() == analyzed.fields().size()
           && items.get(row.size()) instanceof Query.SelectItem.Expression item) {
         type = DecimalBranches.resultType(item.expression(), type);
       }

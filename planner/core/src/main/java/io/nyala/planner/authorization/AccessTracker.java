@@ -1,5 +1,6 @@
 package io.nyala.planner.authorization;
 
+import io.nyala.planner.context.CallNotes;
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.logical.ColumnLineage.SourceColumn;
 import io.nyala.spi.catalog.Column;
@@ -85,6 +86,7 @@ public final class AccessTracker {
   private final long policyVersion;
   private boolean isSessionDependent;
   private boolean isPlanNotReusable;
+  private final CallNotes callNotes = CallNotes.empty();
 
   private AccessTracker(
       PlannerContext context,
@@ -400,6 +402,10 @@ public final class AccessTracker {
         policyVersion,
         !isPlanNotReusable,
         context.constants().startTime());
+  }
+
+  public CallNotes callNotes() {
+    return callNotes;
   }
 
   /**

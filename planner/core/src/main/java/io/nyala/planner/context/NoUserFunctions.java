@@ -60,4 +60,9 @@ final class NoUserFunctions implements UserFunctionCatalog {
   public Optional<Vector> tryEvaluate(UserFunctionCall call, VectorBatch rows, ZoneId zone) {
     return Optional.empty();
   }
+
+  @Override
+  public boolean hasPermanent(String database, String name) {
+    return false;
+  }
 }

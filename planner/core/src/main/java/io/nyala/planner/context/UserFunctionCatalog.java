@@ -29,6 +29,9 @@ public interface UserFunctionCatalog {
    */
   Optional<UserFunction> findInHiveLibrary(String name);
 
+  /** Returns whether a permanent function exists. The answer may be a few seconds old. */
+  boolean hasPermanent(String database, String name);
+
   /**
    * Returns a permanent function. The whole statement uses the same version of the function's jars.
    * The caller must first check that the user may call the function.

@@ -2,6 +2,7 @@ package io.nyala.planner.physical;
 
 import static java.util.Objects.requireNonNull;
 
+import io.nyala.planner.context.CallNotes;
 import io.nyala.planner.context.UserFunctionCatalog;
 import io.nyala.planner.materialized.MaterializedViewCandidate;
 import io.nyala.planner.stats.MeasuredSize;
@@ -40,7 +41,8 @@ public record OptimizerContext(
     PushedQueryTranslator remoteQueryTranslator,
     UserFunctionCatalog userFunctions,
     List<MeasuredSize> measuredSizes,
-    Predicate<TableName> hidesFileSizes) {
+    Predicate<TableName> hidesFileSizes,
+    CallNotes callNotes) {
   public OptimizerContext {
     materializedViews = List.copyOf(materializedViews);
     requireNonNull(catalog);
@@ -64,7 +66,8 @@ public record OptimizerContext(
         PushedQueryTranslator.NONE,
         UserFunctionCatalog.NONE,
         List.of(),
-        table -> false);
+        table -> false,
+        CallNotes.empty());
   }
 
   /** Creates a context without materialized views. */

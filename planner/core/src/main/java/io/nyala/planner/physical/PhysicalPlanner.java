@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 
 /**
@@ -193,7 +194,11 @@ public final class PhysicalPlanner {
               measurements,
               LogicalPlanPrinter.print(optimized, estimator),
               viewRewriting.usedViews(),
-              planner.joinStrategies().warnings(query),
+              Stream.concat(
+                      planner.joinStrategies().warnings(query).stream(),
+                      context.callNotes().warnings().stream())
+                  .toList(),
+              context.callNotes().absentFunctions(),
               !folder.isValidOnlyForThisQuery()
                   && !pruning.isValidOnlyForThisQuery()
                   && !planner.callsUserFunctions()

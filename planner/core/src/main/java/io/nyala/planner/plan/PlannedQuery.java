@@ -1,5 +1,6 @@
 package io.nyala.planner.plan;
 
+import io.nyala.planner.context.CallNotes;
 import io.nyala.planner.fragment.FragmentBuilder.ProtectedScanDescription;
 import io.nyala.planner.fragment.NodeDetail;
 import io.nyala.planner.logical.ScanMeasurement;
@@ -39,6 +40,7 @@ import java.util.function.UnaryOperator;
  * @param logicalPlanText the optimised tree as EXPLAIN LOGICAL prints it
  * @param usedMaterializedViews the materialized views that the plan reads instead of tables
  * @param warnings the warnings for the client, such as those about hints without effect
+ * @param absentFunctions see {@link CallNotes#absentFunctions}
  * @param measurements what preliminary queries have found out about the joined tables
  * @param isReusable whether later runs of the statement can use this plan. A plan is not reusable
  *     if it depends on values that are specific to one run, such as the start time.
@@ -55,10 +57,12 @@ public record PlannedQuery(
     String logicalPlanText,
     Set<TableName> usedMaterializedViews,
     List<String> warnings,
+    Set<TableName> absentFunctions,
     boolean isReusable) {
   public PlannedQuery {
     scans = List.copyOf(scans);
     warnings = List.copyOf(warnings);
+    absentFunctions = Set.copyOf(absentFunctions);
     joins = List.copyOf(joins);
     columns = List.copyOf(columns);
     details = Map.copyOf(details);
@@ -101,6 +105,7 @@ public record PlannedQuery(
         logicalPlanText,
         usedMaterializedViews,
         warnings,
+        absentFunctions,
         isReusable);
   }
 

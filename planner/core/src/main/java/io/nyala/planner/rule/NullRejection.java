@@ -43,7 +43,17 @@ final class NullRejection {
           "day",
           "date_add",
           "date_sub",
-          "datediff");
+          "datediff",
+          "octet_length",
+          "impala_substr",
+          "upper_ascii",
+          "lower_ascii",
+          "impala_divide",
+          "impala_timestamp",
+          "days_add",
+          "days_sub",
+          "date_trunc",
+          "date_part");
 
   private NullRejection() {}
 

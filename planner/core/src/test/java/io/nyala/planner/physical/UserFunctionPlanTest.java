@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.analyzer.OutputColumn;
+import io.nyala.planner.context.CallNotes;
 import io.nyala.planner.explain.PlanPrinter;
 import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.planner.testing.PlannerFixture;
@@ -78,7 +79,8 @@ class UserFunctionPlanTest {
             PushedQueryTranslator.NONE,
             functions,
             List.of(),
-            table -> false);
+            table -> false,
+            CallNotes.empty());
     return PhysicalPlanner.plan(analysis.root(), List.of("x"), context)
         .scans()
         .get(0)

@@ -56,6 +56,11 @@ public final class TestFunctions implements UserFunctionCatalog {
         : Optional.empty();
   }
 
+  @Override
+  public boolean hasPermanent(String database, String name) {
+    return findPermanent(database, name).isPresent();
+  }
+
   private static UserFunction function(String name) {
     return new UserFunction(name, "org.example.F", List.of());
   }

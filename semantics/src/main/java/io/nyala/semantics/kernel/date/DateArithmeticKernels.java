@@ -87,6 +87,11 @@ public final class DateArithmeticKernels {
    */
   public static void intervalOf(
       TimestampHolder unit, long count, TimestampHolder result, NullFlag nullFlag) {
+    if (unit.seconds == 0 && unit.nanos != 0 && NANOS_PER_SECOND % unit.nanos == 0) {
+      int perSecond = NANOS_PER_SECOND / unit.nanos;
+      result.set(Math.floorDiv(count, perSecond), Math.floorMod(count, perSecond) * unit.nanos);
+      return;
+    }
     nullFlag.isNull = count != (int) count || unit.nanos != 0 || unit.seconds != (int) unit.seconds;
     result.set(nullFlag.isNull ? 0 : unit.seconds * count, 0);
   }
@@ -102,7 +107,7 @@ public final class DateArithmeticKernels {
       return;
     }
     intervalOf(unit, parser.count.seconds, result, nullFlag);
-    result.nanos = parser.count.nanos;
+    result.nanos += parser.count.nanos;
   }
 
   /**

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
@@ -32,6 +33,7 @@ public final class StatementFunctions implements UserFunctionCatalog {
   private final AccessContext access;
   private final PinnedResources resources;
   private final Map<String, Optional<UserFunction>> resolvedFunctions = new HashMap<>();
+  private final Map<String, Set<String>> namesByDatabase = new HashMap<>();
 
   /**
    * Creates the function catalog of one statement.
@@ -77,6 +79,14 @@ public final class StatementFunctions implements UserFunctionCatalog {
   @Override
   public UserFunction withSessionFiles(UserFunction function) {
     return resources.withSessionFiles(function, temporaryFunctions.files());
+  }
+
+  @Override
+  public boolean hasPermanent(String database, String name) {
+    // Both passes of the analysis must get the same answer.
+    return namesByDatabase
+        .computeIfAbsent(database, userFunctions.store()::recentNamesIn)
+        .contains(name);
   }
 
   @Override

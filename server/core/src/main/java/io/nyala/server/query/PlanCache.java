@@ -154,7 +154,11 @@ final class PlanCache {
     if (access.isEmpty()
         || plannedAt.plus(MAX_PLAN_AGE).isBefore(constants.startTime())
         || !areTablesUnchanged.test(entry.tableSnapshotIds())
-        || !areBucketsAndViewsStillValid(entry, plannerContext)) {
+        || !areBucketsAndViewsStillValid(entry, plannerContext)
+        || entry.planned().absentFunctions().stream()
+            .anyMatch(
+                name ->
+                    plannerContext.userFunctions().hasPermanent(name.database(), name.table()))) {
       entries.invalidate(key);
       return Optional.empty();
     }

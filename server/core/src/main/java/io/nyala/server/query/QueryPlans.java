@@ -281,7 +281,8 @@ final class QueryPlans {
         remoteAccess.queryTranslator(accessControl, context.constants().queryId()),
         context.userFunctions(),
         sizes,
-        analysis.grantedAccess()::hasRestrictionsOn);
+        analysis.grantedAccess()::hasRestrictionsOn,
+        analysis.callNotes());
   }
 
   /** Determines the splits of a write, as the method for queries does. */

@@ -1,6 +1,7 @@
 package io.nyala.server.statement;
 
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.server.function.TemporaryFunctions;
 import io.nyala.server.upload.StatementUpload;
 import io.nyala.spi.catalog.TableName;
@@ -79,7 +80,9 @@ public interface StatementSession {
   default boolean hasTemporaryTablesOrMacros() {
     return rehearsal().isPresent()
         || !temporaryTables().isEmpty()
-        || !definitions().macros().isEmpty();
+        || !definitions().macros().isEmpty()
+        || temporaryFunctions().names().stream()
+            .anyMatch(name -> BuiltInFunctions.registry().find(name).isPresent());
   }
 
   /** Returns the state of the rehearsal; empty if the session runs its statements. */

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.hive.metastore.api.AddCheckConstraintRequest;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsRequest;
 import org.apache.hadoop.hive.metastore.api.AddPartitionsResult;
 import org.apache.hadoop.hive.metastore.api.AddPrimaryKeyRequest;
@@ -67,6 +68,7 @@ import org.apache.hadoop.hive.metastore.api.Partition;
 import org.apache.hadoop.hive.metastore.api.PartitionsStatsRequest;
 import org.apache.hadoop.hive.metastore.api.PartitionsStatsResult;
 import org.apache.hadoop.hive.metastore.api.SQLAllTableConstraints;
+import org.apache.hadoop.hive.metastore.api.SQLCheckConstraint;
 import org.apache.hadoop.hive.metastore.api.SQLPrimaryKey;
 import org.apache.hadoop.hive.metastore.api.SetPartitionsStatsRequest;
 import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
@@ -110,6 +112,7 @@ public final class LocalMetastore implements AutoCloseable {
   private final TServerSocket socket;
   private final TThreadPoolServer server;
   private final List<SQLPrimaryKey> primaryKeys = new ArrayList<>();
+  private final List<SQLCheckConstraint> checks = new ArrayList<>();
   private long lastTableId;
 
   /**
@@ -259,7 +262,16 @@ public final class LocalMetastore implements AutoCloseable {
           tables.values().stream()
               .filter(table -> table.getTableType().equals("MATERIALIZED_VIEW"))
               .toList();
-      case "get_function" -> throw new NoSuchObjectException("no function " + arguments[1]);
+      case "get_function" ->
+          functions.stream()
+              .filter(
+                  function ->
+                      function.getDbName().equals(arguments[0])
+                          && function.getFunctionName().equals(arguments[1]))
+              .findFirst()
+              .orElseThrow(() -> new NoSuchObjectException("no function " + arguments[1]));
+      case "add_check_constraint" ->
+          checks.addAll(((AddCheckConstraintRequest) arguments[0]).getCheckConstraintCols());
       case "get_all_table_constraints" -> {
         AllTableConstraintsRequest asked = (AllTableConstraintsRequest) arguments[0];
         SQLAllTableConstraints all = new SQLAllTableConstraints();
@@ -269,6 +281,12 @@ public final class LocalMetastore implements AutoCloseable {
                     key.getTable_db().equals(asked.getDbName())
                         && key.getTable_name().equals(asked.getTblName()))
             .forEach(all::addToPrimaryKeys);
+        checks.stream()
+            .filter(
+                check ->
+                    check.getTable_db().equals(asked.getDbName())
+                        && check.getTable_name().equals(asked.getTblName()))
+            .forEach(all::addToCheckConstraints);
         yield new AllTableConstraintsResponse(all);
       }
       case "getMetaConf" -> arguments[0];

@@ -1,5 +1,7 @@
 package io.nyala.storage.metastore;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
@@ -13,10 +15,12 @@ import io.nyala.storage.metastore.client.CatalogWalk;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.hadoop.hive.metastore.api.AlreadyExistsException;
 import org.apache.hadoop.hive.metastore.api.Function;
@@ -39,6 +43,8 @@ public final class FunctionStore {
   private final MetastoreClient client;
   private final ExternalCatalogs externalCatalogs;
   private final InstantSource clock;
+  private final Cache<String, Set<String>> namesByDatabase =
+      Caffeine.newBuilder().expireAfterWrite(Duration.ofSeconds(10)).maximumSize(10_000).build();
 
   public FunctionStore(CatalogRouter router, InstantSource clock) {
     this.router = router;
@@ -81,6 +87,14 @@ public final class FunctionStore {
   public List<StoredFunction> listAll() {
     return client.callIdempotent(
         "list functions", c -> CatalogWalk.readWithRetries(c, FunctionStore::loadAll));
+  }
+
+  /**
+   * Returns the names of a database's functions. Changes through this object show at once, and
+   * those of other processes within ten seconds.
+   */
+  public Set<String> recentNamesIn(String database) {
+    return namesByDatabase.get(database, name -> Set.copyOf(namesIn(name)));
   }
 
   private static List<StoredFunction> loadAll(ThriftHiveMetastore.Iface metastore)
@@ -130,6 +144,8 @@ public final class FunctionStore {
           HiveErrors.formatMetastoreException(
               "AlreadyExistsException", "Function " + newFunction.name() + " already exists"),
           exists);
+    } finally {
+      namesByDatabase.invalidate(newFunction.database());
     }
   }
 
@@ -146,6 +162,8 @@ public final class FunctionStore {
         return false;
       }
       throw e;
+    } finally {
+      namesByDatabase.invalidate(database);
     }
   }
 

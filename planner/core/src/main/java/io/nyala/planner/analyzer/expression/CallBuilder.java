@@ -95,10 +95,6 @@ public final class CallBuilder {
     return functions.find(name).orElseThrow(() -> unknownFunctionError(name, location));
   }
 
-  boolean isBuiltIn(String name) {
-    return functions.find(name).isPresent();
-  }
-
   private NyalaException unknownFunctionError(String name, Location location) {
     List<String> names = new ArrayList<>();
     for (FunctionDefinition function : functions.functions()) {
@@ -158,6 +154,38 @@ public final class CallBuilder {
       return rexBuilder.literal(null, type);
     }
     return convertLiteralExactly(value, type).orElseGet(() -> rexBuilder.cast(value, type));
+  }
+
+  /** Builds Hive's CAST. Throws an error if it does not convert the two types. */
+  RexNode cast(RexNode value, DataType type, Location location) {
+    DataType from = typeOf(value);
+    if (!TypeCoercion.isCastable(from, type)) {
+      boolean isTime = from.kind() == TypeKind.TIMESTAMP || type.kind() == TypeKind.TIMESTAMP;
+      throw SemanticErrors.at(
+          ErrorCode.ARGUMENT_TYPE,
+          location,
+          "Wrong arguments: CAST does not convert "
+              + from.hiveName()
+              + " to "
+              + type.hiveName()
+              + (isTime && (from.isNumeric() || type.isNumeric())
+                  ? ". Use unix_timestamp or to_timestamp, or SET hive.strict.timestamp.conversion=false"
+                  : ""));
+    }
+    return convert(value, type);
+  }
+
+  /** Builds a CASE. {@code results} has one more element than {@code conditions}: the ELSE. */
+  RexNode buildCase(List<RexNode> conditions, List<RexNode> results, Location location) {
+    DataType type = commonBranchType(results, location);
+    List<RexNode> operands = new ArrayList<>();
+    for (int i = 0; i < conditions.size(); i++) {
+      operands.add(conditions.get(i));
+      operands.add(convert(results.get(i), type));
+    }
+    operands.add(convert(results.get(conditions.size()), type));
+    return rexBuilder.makeCall(
+        RelTypes.nullable(rexBuilder.getTypeFactory(), type), SqlStdOperatorTable.CASE, operands);
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.nyala.planner.analyzer.expression;
 
+import io.nyala.planner.analyzer.dialect.AddedCalls;
+import io.nyala.planner.analyzer.dialect.ImpalaLiterals;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.NameResolver;
@@ -17,17 +19,12 @@ import io.nyala.planner.parser.Macro;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.semantics.function.FunctionDefinition;
 import io.nyala.semantics.function.FunctionKind;
-import io.nyala.semantics.type.TypeCoercion;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.function.UserFunction;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
-import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.type.TypeKind;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -37,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +55,7 @@ public final class ExpressionAnalyzer {
   private final PlannerContext plannerContext;
   private final AuthorizationMode authorizationMode;
   private final DateFormatterArgument dateFormatterArgument;
+  private final DialectCalls dialectCalls;
   private final UserFunctionAnalyzer userFunctionAnalyzer;
   private final SubqueryAnalyzer subqueryAnalyzer;
   private final ExpressionSizeLimit sizeLimit = new ExpressionSizeLimit();
@@ -70,6 +67,7 @@ public final class ExpressionAnalyzer {
   private SelectListAliases aliases = SelectListAliases.NONE;
   private MacroExpander macroExpander;
   private boolean analyzesKeysOfGroupingSets;
+  private boolean hasFixedBuiltIns;
 
   public ExpressionAnalyzer(AnalysisContext analysisContext, Scope scope) {
     this.scope = scope;
@@ -81,6 +79,7 @@ public final class ExpressionAnalyzer {
     this.authorizationMode = analysisContext.authorizationMode();
     this.callBuilder = new CallBuilder(analysisContext);
     this.dateFormatterArgument = new DateFormatterArgument(analysisContext);
+    this.dialectCalls = new DialectCalls(analysisContext, callBuilder);
     this.userFunctionAnalyzer = new UserFunctionAnalyzer(analysisContext);
     this.subqueryAnalyzer = new SubqueryAnalyzer(analysisContext, this, callBuilder);
     this.macroExpander = new MacroExpander(analysisContext);
@@ -112,6 +111,15 @@ public final class ExpressionAnalyzer {
     return this;
   }
 
+  /**
+   * Keeps macros and user-defined functions from replacing built-in functions, and returns this
+   * analyzer. This is for expressions that a table stores, such as CHECK constraints.
+   */
+  public ExpressionAnalyzer withFixedBuiltIns() {
+    hasFixedBuiltIns = true;
+    return this;
+  }
+
   /** Sets whether the expressions are the keys of grouping sets, and returns this analyzer. */
   public ExpressionAnalyzer forKeysOfGroupingSets(boolean areKeys) {
     analyzesKeysOfGroupingSets = areKeys;
@@ -127,6 +135,10 @@ public final class ExpressionAnalyzer {
     windowAnalyzer =
         new WindowAnalyzer(this, callBuilder, userFunctionAnalyzer, rexBuilder, definitions);
     return this;
+  }
+
+  DialectCalls dialectCalls() {
+    return dialectCalls;
   }
 
   Scope scope() {
@@ -243,7 +255,7 @@ public final class ExpressionAnalyzer {
       return rexBuilder.literal(literal.value(), DataType.STRING);
     }
     if (expression instanceof SqlExpression.NumberLiteral literal) {
-      return rexBuilder.literal(LiteralParser.parseNumber(literal, false));
+      return analyzeNumber(literal, false, dialectCalls.isImpala());
     }
     if (expression instanceof SqlExpression.DateLiteral literal) {
       return rexBuilder.literal(LiteralParser.parseDate(literal));
@@ -390,50 +402,30 @@ public final class ExpressionAnalyzer {
     return scope.localReference(resolved.field());
   }
 
+  private RexNode analyzeNumber(
+      SqlExpression.NumberLiteral number, boolean isNegative, boolean hasImpalaType) {
+    Optional<Literal> inImpala =
+        hasImpalaType ? ImpalaLiterals.parse(number.text(), isNegative) : Optional.empty();
+    return rexBuilder.literal(
+        inImpala.orElseGet(() -> LiteralParser.parseNumber(number, isNegative)));
+  }
+
+  /** Returns empty unless the expression is a number, with or without a minus sign. */
+  private Optional<RexNode> analyzeSignedNumber(SqlExpression expression, boolean hasImpalaType) {
+    SqlExpression unsigned =
+        expression instanceof SqlExpression.Call call
+                && call.name().equals("-")
+                && call.arguments().size() == 1
+            ? call.arguments().get(0)
+            : expression;
+    return unsigned instanceof SqlExpression.NumberLiteral number
+        ? Optional.of(analyzeNumber(number, unsigned != expression, hasImpalaType))
+        : Optional.empty();
+  }
+
+  /** A macro or user-defined function takes precedence; see {@link UserFunctionAnalyzer}. */
   private RexNode analyzeCall(SqlExpression.Call call) {
-    if (call.name().equals("-") && call.arguments().size() == 1) {
-      return call.arguments().get(0) instanceof SqlExpression.NumberLiteral number
-          ? rexBuilder.literal(LiteralParser.parseNumber(number, true))
-          : callBuilder.call("negative", analyze(call.arguments()), call.location());
-    }
-    if (call.name().equals("+") && call.arguments().size() == 1) {
-      return callBuilder.call("positive", analyze(call.arguments()), call.location());
-    }
-    if (call.name().equals("not")
-        && call.arguments().get(0) instanceof SqlExpression.InSubquery subquery) {
-      return subqueryAnalyzer.analyzeNotIn(subquery);
-    }
-    Optional<String> sessionValue =
-        SessionFunctions.evaluate(call, plannerContext, authorizationMode);
-    if (sessionValue.isPresent()) {
-      accessTracker.markSessionDependent();
-      return rexBuilder.literal(new Literal(DataType.STRING, sessionValue.get()));
-    }
-    if (call.name().equals("current_groups") && call.arguments().isEmpty()) {
-      accessTracker.markSessionDependent();
-      return buildGroupsOfCurrentUser(call);
-    }
-    if (authorizationMode == AuthorizationMode.POLICY
-        && CURRENT_DATE_AND_TIME_FUNCTIONS.contains(call.name())
-        && call.arguments().isEmpty()) {
-      return currentTimeInUtc(call);
-    }
-    if (aggregateCollector != null
-        && aggregateCollector.hasGroupingKeys()
-        && call.name().equals("grouping")
-        && !call.arguments().isEmpty()) {
-      return aggregateCollector.addGroupingCall(analyze(call.arguments()));
-    }
-    if (WindowAnalyzer.requiresOverClause(call.name())) {
-      throw SemanticErrors.at(
-          ErrorCode.SEMANTIC_ERROR,
-          call.location(),
-          "Missing over clause for function : "
-              + call.name()
-              + ". It is a window function and needs OVER (…)");
-    }
-    TableFunctionAnalyzer.requireNotTableFunction(call);
-    if (!callBuilder.isBuiltIn(call.name())) {
+    if (!hasFixedBuiltIns || analysisContext.functions().find(call.name()).isEmpty()) {
       Optional<Macro> macro = macroExpander.findCalledMacro(call);
       if (macro.isPresent()) {
         return macroExpander.expand(macro.get(), call, analyze(call.arguments()), callBuilder);
@@ -443,10 +435,71 @@ public final class ExpressionAnalyzer {
         return analyzeUserFunctionCall(function.get(), call);
       }
     }
+    if (call.name().equals("grouping_id") && call.arguments().isEmpty() && hasGroupingSets()) {
+      return aggregateCollector.addGroupingCall(List.of());
+    }
+    SqlExpression.Call builtIn = dialectCalls.withCanonicalName(call);
+    return analyzeSpecialCall(builtIn).orElseGet(() -> analyzeRegistryCall(builtIn));
+  }
+
+  /** Analyses signs, NOT IN, GROUPING and the values of the session; empty for other calls. */
+  private Optional<RexNode> analyzeSpecialCall(SqlExpression.Call call) {
+    if (call.name().equals("-") && call.arguments().size() == 1) {
+      return analyzeSignedNumber(call, dialectCalls.isImpala())
+          .or(
+              () -> {
+                List<RexNode> operand = analyze(call.arguments());
+                return dialectCalls
+                    .scalar(call, operand)
+                    .or(() -> Optional.of(callBuilder.call("negative", operand, call.location())));
+              });
+    }
+    if (call.name().equals("+") && call.arguments().size() == 1) {
+      return Optional.of(callBuilder.call("positive", analyze(call.arguments()), call.location()));
+    }
+    if (call.name().equals("not")
+        && call.arguments().get(0) instanceof SqlExpression.InSubquery subquery) {
+      return Optional.of(subqueryAnalyzer.analyzeNotIn(subquery));
+    }
+    Optional<Literal> sessionValue =
+        SessionFunctions.evaluate(call, plannerContext, authorizationMode);
+    if (sessionValue.isPresent()) {
+      accessTracker.markSessionDependent();
+      return Optional.of(rexBuilder.literal(sessionValue.get()));
+    }
+    if (call.name().equals("current_groups") && call.arguments().isEmpty()) {
+      accessTracker.markSessionDependent();
+      return Optional.of(buildGroupsOfCurrentUser(call));
+    }
+    if (CURRENT_DATE_AND_TIME_FUNCTIONS.contains(call.name())
+        && call.arguments().isEmpty()
+        && !call.star()
+        && !call.distinct()) {
+      return Optional.of(dialectCalls.currentTime(call.name(), call.location()));
+    }
+    if (aggregateCollector != null
+        && aggregateCollector.hasGroupingKeys()
+        && call.name().equals("grouping")
+        && !call.arguments().isEmpty()) {
+      return Optional.of(aggregateCollector.addGroupingCall(analyze(call.arguments())));
+    }
+    return Optional.empty();
+  }
+
+  private RexNode analyzeRegistryCall(SqlExpression.Call call) {
+    if (WindowAnalyzer.requiresOverClause(call.name())) {
+      throw SemanticErrors.at(
+          ErrorCode.SEMANTIC_ERROR,
+          call.location(),
+          "Missing over clause for function : "
+              + call.name()
+              + ". It is a window function and needs OVER (…)");
+    }
+    TableFunctionAnalyzer.requireNotTableFunction(call);
     FunctionDefinition definition =
         callBuilder.requireBuiltInFunction(call.name(), call.location());
     if (definition.kind() == FunctionKind.AGGREGATE) {
-      return analyzeAggregateCall(call, definition);
+      return analyzeAggregateCall(call);
     }
     if (call.distinct()) {
       throw SemanticErrors.at(
@@ -454,12 +507,17 @@ public final class ExpressionAnalyzer {
           call.location(),
           "DISTINCT keyword not allowed in scalar function '" + call.name() + "'");
     }
-    List<RexNode> arguments =
+    List<RexNode> arguments = call.star() ? expandStarArgument(call) : analyze(call.arguments());
+    if (!call.arguments().isEmpty() && AddedCalls.needsImpalaLiterals(call.name())) {
+      arguments.set(0, analyzeSignedNumber(call.arguments().get(0), true).orElse(arguments.get(0)));
+    }
+    Optional<RexNode> inDialect = dialectCalls.scalar(call, arguments);
+    if (inDialect.isPresent()) {
+      return inDialect.get();
+    }
+    arguments =
         dateFormatterArgument.withFormatterArgument(
-            call.name(),
-            call.star() ? expandStarArgument(call) : analyze(call.arguments()),
-            callBuilder,
-            call.location());
+            call.name(), arguments, callBuilder, call.location());
     if (!call.star() && (call.name().equals("*") || call.name().equals("/"))) {
       arguments = widenDecimalBranches(call, arguments);
     }
@@ -506,20 +564,6 @@ public final class ExpressionAnalyzer {
     return analyze(columns);
   }
 
-  /**
-   * Returns the current date or time in UTC for row filters and masks. Filters and masks ignore the
-   * session's time zone, because a user could otherwise change the zone in order to see rows or
-   * values that the policy hides.
-   */
-  private RexNode currentTimeInUtc(SqlExpression.Call call) {
-    accessTracker.markPlanNotReusable();
-    Instant now = plannerContext.constants().startTime();
-    return call.name().equals("current_date")
-        ? rexBuilder.literal(LocalDate.ofInstant(now, ZoneOffset.UTC).toEpochDay(), DataType.DATE)
-        : rexBuilder.literal(
-            new TimestampValue(now.getEpochSecond(), now.getNano()), DataType.TIMESTAMP);
-  }
-
   private RexNode buildGroupsOfCurrentUser(SqlExpression.Call call) {
     List<RexNode> groups = new ArrayList<>();
     for (String group : new TreeSet<>(plannerContext.accessContext().identity().groups())) {
@@ -559,7 +603,7 @@ public final class ExpressionAnalyzer {
     return analyzer.analyze(call);
   }
 
-  private RexNode analyzeAggregateCall(SqlExpression.Call call, FunctionDefinition definition) {
+  private RexNode analyzeAggregateCall(SqlExpression.Call call) {
     AggregateCollector collector = requireAggregateCollector(call);
     if (call.star() && !call.name().equals("count")) {
       throw SemanticErrors.at(
@@ -573,11 +617,21 @@ public final class ExpressionAnalyzer {
           call.location(),
           "Argument expected 'count'. Write COUNT(*) or COUNT(expression)");
     }
-    List<RexNode> arguments = analyzeAggregateArguments(call, collector);
-    var function = callBuilder.resolveOverload(definition, arguments, call.location());
-    return collector.addAggregateCall(
-        new AggregateCollector.CollectedAggregateCall(
-            function, call.distinct(), callBuilder.convertAggregateArguments(function, arguments)));
+    return dialectCalls.aggregate(
+        call,
+        analyzeAggregateArguments(call, collector),
+        (name, arguments, isDistinct) -> {
+          var function =
+              callBuilder.resolveOverload(
+                  callBuilder.requireBuiltInFunction(name, call.location()),
+                  arguments,
+                  call.location());
+          return collector.addAggregateCall(
+              new AggregateCollector.CollectedAggregateCall(
+                  function,
+                  isDistinct,
+                  callBuilder.convertAggregateArguments(function, arguments)));
+        });
   }
 
   private AggregateCollector requireAggregateCollector(SqlExpression.Call call) {
@@ -611,17 +665,9 @@ public final class ExpressionAnalyzer {
 
   private RexNode analyzeCast(SqlExpression.Cast cast) {
     RexNode value = analyze(cast.value());
-    DataType from = CallBuilder.typeOf(value);
-    if (!TypeCoercion.isCastable(from, cast.type())) {
-      throw SemanticErrors.at(
-          ErrorCode.ARGUMENT_TYPE,
-          cast.location(),
-          "Wrong arguments: CAST does not convert "
-              + from.hiveName()
-              + " to "
-              + cast.type().hiveName());
-    }
-    return callBuilder.convert(value, cast.type());
+    return dialectCalls
+        .cast(value, cast.type(), cast.location())
+        .orElseGet(() -> callBuilder.cast(value, cast.type(), cast.location()));
   }
 
   private RexNode analyzeSimpleCase(SqlExpression.SimpleCase simple) {
@@ -651,15 +697,7 @@ public final class ExpressionAnalyzer {
             ? analyzeLiteral(new SqlExpression.NullLiteral(location))
             : analyze(otherwise);
     results.add(last);
-    DataType type = callBuilder.commonBranchType(results, location);
-    List<RexNode> operands = new ArrayList<>();
-    for (int i = 0; i < conditions.size(); i++) {
-      operands.add(conditions.get(i));
-      operands.add(callBuilder.convert(results.get(i), type));
-    }
-    operands.add(callBuilder.convert(last, type));
-    return rexBuilder.makeCall(
-        RelTypes.nullable(rexBuilder.getTypeFactory(), type), SqlStdOperatorTable.CASE, operands);
+    return callBuilder.buildCase(conditions, results, location);
   }
 
   private RexNode analyzeBetween(SqlExpression.Between between) {

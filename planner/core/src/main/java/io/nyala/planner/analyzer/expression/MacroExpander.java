@@ -49,7 +49,10 @@ public final class MacroExpander {
    * changes the meaning of a view, filter or mask.
    */
   Optional<Macro> findCalledMacro(SqlExpression.Call call) {
-    if (analysisContext.authorizationMode() != AuthorizationMode.USER) {
+    // In its own body, the name of a macro means the built-in function that the macro replaces.
+    if (analysisContext.authorizationMode() != AuthorizationMode.USER
+        || (enclosingMacros.contains(call.name())
+            && analysisContext.functions().find(call.name()).isPresent())) {
       return Optional.empty();
     }
     Optional<Macro> macro = analysisContext.plannerContext().userFunctions().findMacro(call.name());

@@ -103,9 +103,14 @@ public final class TableFunctionAnalyzer {
    * function if its class extends Hive's GenericUDTF.
    */
   private boolean isTableFunction(SqlExpression expression) {
-    return isBuiltInTableFunction(expression)
-        || (expression instanceof SqlExpression.Call call
-            && new UserFunctionAnalyzer(analysisContext).findTableFunction(call).isPresent());
+    if (!(expression instanceof SqlExpression.Call call)
+        || new MacroExpander(analysisContext).findCalledMacro(call).isPresent()) {
+      return false;
+    }
+    UserFunctionAnalyzer functions = new UserFunctionAnalyzer(analysisContext);
+    return functions.findFunction(call).isPresent()
+        ? functions.findTableFunction(call).isPresent()
+        : isBuiltInTableFunction(call);
   }
 
   /**

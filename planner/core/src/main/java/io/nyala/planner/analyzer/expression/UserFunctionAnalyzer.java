@@ -10,6 +10,8 @@ import io.nyala.planner.logical.RelTypes;
 import io.nyala.planner.logical.UserSqlFunction;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.SqlExpression;
+import io.nyala.semantics.function.FunctionDefinition;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression;
@@ -32,8 +34,17 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  * among the temporary functions of the session, then among the functions that are loaded from
  * Hive's jars, and then in the current database. The name {@code db.f} is looked up in the database
  * db. The function's Java class determines the accepted arguments and the return type.
+ *
+ * <p>A temporary function replaces any built-in function in the user's own text. A permanent
+ * function replaces only a built-in function whose name is free in Hive.
  */
 final class UserFunctionAnalyzer {
+  /**
+   * A view stores this setting as true if its text calls an extension that no permanent function
+   * replaced when the view was defined. A function that is created later does not change the view.
+   */
+  private static final String CALLS_EXTENSIONS = "nyala.sql.calls.extensions";
+
   private final AnalysisContext analysisContext;
   private final UserFunctionCatalog functionCatalog;
 
@@ -49,7 +60,13 @@ final class UserFunctionAnalyzer {
    */
   Optional<UserFunction> findFunction(SqlExpression.Call call) {
     int dot = call.name().lastIndexOf('.');
+    Optional<FunctionDefinition> builtIn = analysisContext.functions().find(call.name());
     if (analysisContext.authorizationMode() == AuthorizationMode.POLICY) {
+      if (builtIn.isPresent() && hasPermanentNamesake(builtIn.get())) {
+        throw SemanticErrors.notSupported(
+            call.location(),
+            "the user-defined function " + call.name() + " in a row filter or mask");
+      }
       return Optional.empty();
     }
     if (dot < 0) {
@@ -70,6 +87,9 @@ final class UserFunctionAnalyzer {
         }
         return temporary;
       }
+      if (builtIn.isPresent() && !hasPermanentNamesake(builtIn.get())) {
+        return Optional.empty();
+      }
       Optional<UserFunction> library = functionCatalog.findInHiveLibrary(call.name());
       if (library.isPresent()) {
         return library;
@@ -77,8 +97,10 @@ final class UserFunctionAnalyzer {
     }
     String database = dot < 0 ? analysisContext.defaultDatabase() : call.name().substring(0, dot);
     String name = call.name().substring(dot + 1);
+    // A view must not call another function for users who cannot see the permanent one.
+    boolean isCertain = dot >= 0 || (builtIn.isPresent() && analysisContext.viewDepth() > 0);
     boolean mayLookUp =
-        analysisContext.accessTracker().checkFunctionAccess(database, name, dot >= 0);
+        analysisContext.accessTracker().checkFunctionAccess(database, name, isCertain);
     Optional<UserFunction> function =
         mayLookUp ? functionCatalog.findPermanent(database, name) : Optional.empty();
     if (function.isPresent() && dot < 0) {
@@ -87,11 +109,34 @@ final class UserFunctionAnalyzer {
           new Location(start.line(), start.column(), start.start(), start.start()),
           TextReplacements.quoteIdentifier(database) + ".");
     }
+    if (function.isEmpty() && builtIn.isPresent()) {
+      analysisContext.rememberInView(CALLS_EXTENSIONS, "true");
+    }
     // The files of a session must not change the meaning of a view.
     return analysisContext.authorizationMode() == AuthorizationMode.USER
             && !analysisContext.isViewDefinition()
         ? function.map(functionCatalog::withSessionFiles)
         : function;
+  }
+
+  /** Returns whether a permanent function replaces a built-in function in the text at hand. */
+  private boolean hasPermanentNamesake(FunctionDefinition builtIn) {
+    if (!builtIn.isExtension()
+        || (analysisContext.viewDepth() > 0
+            && analysisContext.sqlSemanticsSetting(CALLS_EXTENSIONS, "false").equals("true"))) {
+      return false;
+    }
+    String database = analysisContext.defaultDatabase();
+    if (functionCatalog.hasPermanent(database, builtIn.name())) {
+      return true;
+    }
+    analysisContext
+        .accessTracker()
+        .callNotes()
+        .absentFunctions()
+        .add(new TableName(database, builtIn.name()));
+    analysisContext.rememberInView(CALLS_EXTENSIONS, "true");
+    return false;
   }
 
   /** Returns whether the function is a scalar, aggregate or table function. */
@@ -224,10 +269,8 @@ final class UserFunctionAnalyzer {
 
   /** Returns the called function if it is a user-defined table function; otherwise empty. */
   Optional<UserFunction> findTableFunction(SqlExpression.Call call) {
-    return analysisContext.functions().find(call.name()).isPresent()
-        ? Optional.empty()
-        : findFunction(call)
-            .filter(function -> functionKindOf(function, call) == UserFunctionKind.TABLE);
+    return findFunction(call)
+        .filter(function -> functionKindOf(function, call) == UserFunctionKind.TABLE);
   }
 
   /**

@@ -66,7 +66,10 @@ public final class WindowAnalyzer {
           "std",
           "stddev",
           "stddev_pop",
-          "stddev_samp");
+          "stddev_samp",
+          "variance_pop",
+          "variance_samp",
+          "group_concat");
 
   private final ExpressionAnalyzer expressionAnalyzer;
   private final CallBuilder callBuilder;
@@ -120,7 +123,9 @@ public final class WindowAnalyzer {
 
   RexNode analyze(OverCall overCall) {
     SqlExpression.Call call = overCall.call();
-    if (call.distinct() && !FUNCTIONS_SUPPORTING_DISTINCT.contains(call.name())) {
+    Optional<UserFunction> function = userFunctionAnalyzer.findFunction(call);
+    if (call.distinct()
+        && (function.isPresent() || !FUNCTIONS_SUPPORTING_DISTINCT.contains(call.name()))) {
       throw SemanticErrors.notSupported(
           call.location(),
           "DISTINCT in the window function "
@@ -143,6 +148,14 @@ public final class WindowAnalyzer {
             "a window function inside a window function. Compute the inner one in a subquery");
       }
     }
+    if (function.isPresent()) {
+      return userFunctionAnalyzer.buildWindowCall(
+          function.get(),
+          call,
+          arguments,
+          (builtIn, row) ->
+              buildAggregateCall(builtIn, call, row, call.distinct(), analyzedWindow));
+    }
     String name = call.name();
     if (RANKING_FUNCTIONS.contains(name)) {
       return buildRankingCall(call, arguments, analyzedWindow);
@@ -150,15 +163,13 @@ public final class WindowAnalyzer {
     if (VALUE_OF_OTHER_ROW_FUNCTIONS.contains(name)) {
       return buildLagLeadOrFirstLastValueCall(call, arguments, analyzedWindow);
     }
-    Optional<UserFunction> function =
-        callBuilder.isBuiltIn(name) ? Optional.empty() : userFunctionAnalyzer.findFunction(call);
-    return function.isPresent()
-        ? userFunctionAnalyzer.buildWindowCall(
-            function.get(),
-            call,
-            arguments,
-            (builtIn, row) -> buildAggregateCall(builtIn, call, row, analyzedWindow))
-        : buildAggregateCall(name, call, arguments, analyzedWindow);
+    DialectCalls.Aggregator aggregator =
+        (builtIn, row, isDistinct) ->
+            buildAggregateCall(builtIn, call, row, isDistinct, analyzedWindow);
+    return callBuilder.requireBuiltInFunction(name, call.location()).kind()
+            == FunctionKind.AGGREGATE
+        ? expressionAnalyzer.dialectCalls().aggregate(call, arguments, aggregator)
+        : aggregator.aggregate(name, arguments, false);
   }
 
   private record AnalyzedWindow(
@@ -227,7 +238,8 @@ public final class WindowAnalyzer {
           ErrorCode.ARGUMENT_TYPE, call.location(), "The argument of NTILE must be at least 1");
     }
     boolean returnsFraction = call.name().equals("percent_rank") || call.name().equals("cume_dist");
-    DataType type = returnsFraction ? DataType.DOUBLE : DataType.INT;
+    DataType whole = expressionAnalyzer.dialectCalls().isImpala() ? DataType.BIGINT : DataType.INT;
+    DataType type = returnsFraction ? DataType.DOUBLE : whole;
     return buildOver(
         new NyalaWindowFunction(call.name(), type),
         type,
@@ -291,6 +303,7 @@ public final class WindowAnalyzer {
       String name,
       SqlExpression.Call call,
       List<RexNode> arguments,
+      boolean isDistinct,
       AnalyzedWindow analyzedWindow) {
     FunctionDefinition definition = callBuilder.requireBuiltInFunction(name, call.location());
     if (definition.kind() != FunctionKind.AGGREGATE) {
@@ -312,7 +325,7 @@ public final class WindowAnalyzer {
         callBuilder.convertAggregateArguments(function, arguments),
         analyzedWindow,
         false,
-        call.distinct(),
+        isDistinct,
         true);
   }
 

@@ -314,6 +314,13 @@ public final class AnalysisContext {
     }
   }
 
+  /** Stores a setting with the view that is being defined. Does nothing for other statements. */
+  public void rememberInView(String key, String value) {
+    if (isViewDefinition()) {
+      requireNonNull(textReplacements).rememberSetting(key, value);
+    }
+  }
+
   /**
    * Returns whether the SQL text that is being analysed will be stored as the definition of a view.
    */

@@ -163,18 +163,11 @@ public record FunctionStatements(
         });
   }
 
-  private QualifiedFunctionName validateTemporaryName(String text) {
+  private static QualifiedFunctionName validateTemporaryName(String text) {
     if (text.contains(".")) {
       throw HiveErrors.semanticError(
           "Temporary function cannot be created with a qualified name."
               + " Remove the database from the name.");
-    }
-    if (builtInFunctions.find(text).isPresent() || LibraryFunctions.find(text).isPresent()) {
-      throw HiveErrors.semanticError(
-          "The name '"
-              + text
-              + "' cannot be used, because it is the name of a built-in function. Choose another"
-              + " name");
     }
     return new QualifiedFunctionName("", text);
   }
@@ -298,7 +291,14 @@ public record FunctionStatements(
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("tab_name"),
         rows -> {
-          Optional<FunctionDefinition> builtInFunction = builtInFunctions.find(text);
+          Optional<FunctionDefinition> builtInFunction =
+              builtInFunctions
+                  .find(text)
+                  .filter(
+                      function ->
+                          context.session().temporaryFunctions().find(text).isEmpty()
+                              && !(function.isExtension()
+                                  && findFunctionVisibleToUser(context, text).isPresent()));
           if (builtInFunction.isPresent()) {
             builtInFunction.get().documentation().summary().lines().forEach(rows::add);
             if (statement.extended()) {

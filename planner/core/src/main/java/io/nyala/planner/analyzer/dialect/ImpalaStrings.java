@@ -1,0 +1,102 @@
+package io.nyala.planner.analyzer.dialect;
+
+import static io.nyala.spi.type.DataType.INT;
+import static io.nyala.spi.type.DataType.STRING;
+
+import java.util.regex.Pattern;
+import org.apache.calcite.rex.RexNode;
+
+/** Builds Impala's string functions from other functions. */
+final class ImpalaStrings {
+  /** Finds the parts of a regular expression that RE2 and Java may read differently. */
+  private static final Pattern AMBIGUOUS_SYNTAX =
+      Pattern.compile("^$|\\$|&&|\\[[^\\]]{0,200}\\[|\\(\\?P|\\{(?![0-9])");
+
+  private ImpalaStrings() {}
+
+  static RexNode substrInCharacters(Invocation call) {
+    RexNode part = call.as("substr");
+    return call.number(1).filter(position -> position.signum() != 0).isPresent()
+        ? part
+        : call.call(
+            "substr",
+            call.at(0),
+            call.at(1),
+            call.call(
+                "*",
+                call.count() == 3 ? call.at(2) : Integer.MAX_VALUE,
+                call.cast(call.call("<>", call.at(1), 0), INT)));
+  }
+
+  static RexNode left(Invocation call) {
+    return call.call(call.countsBytes() ? "impala_substr" : "substr", call.at(0), 1, call.at(1));
+  }
+
+  static RexNode right(Invocation call) {
+    boolean bytes = call.countsBytes();
+    RexNode length = call.call(bytes ? "octet_length" : "char_length", call.at(0));
+    return call.call(
+        bytes ? "impala_substr" : "substr",
+        call.at(0),
+        call.call("negative", call.call("least", call.at(1), length)),
+        call.at(1));
+  }
+
+  /** Builds instr or locate in bytes. */
+  static RexNode find(Invocation call) {
+    Object position = call.count() > 2 ? call.at(2) : 1;
+    return call.name().equals("instr")
+        ? call.call(
+            "impala_instr", call.at(0), call.at(1), position, call.count() > 3 ? call.at(3) : 1)
+        : call.call("impala_instr", call.at(1), call.at(0), call.call("greatest", position, 0), 1);
+  }
+
+  static RexNode unhex(Invocation call) {
+    RexNode isValid =
+        call.call(
+            "and",
+            hasLengthMultipleOf(call, 2),
+            call.call("rlike", call.at(0), "^[0-9A-Fa-f]*\\z"));
+    return call.call("if", call.call("not", isValid), "", call.cast(call.as("unhex"), STRING));
+  }
+
+  static RexNode base64Decode(Invocation call) {
+    RexNode isValid =
+        call.call(
+            "and",
+            hasLengthMultipleOf(call, 4),
+            call.call("rlike", call.at(0), "^[0-9A-Za-z+/]*={0,2}\\z"));
+    return call.call("if", isValid, call.cast(call.as("unbase64"), STRING), call.nullOf(STRING));
+  }
+
+  private static RexNode hasLengthMultipleOf(Invocation call, int bytes) {
+    return call.call("=", call.call("%", call.as("octet_length"), bytes), 0);
+  }
+
+  static boolean hasAmbiguousPattern(Invocation call) {
+    return call.text(1).map(pattern -> AMBIGUOUS_SYNTAX.matcher(pattern).find()).orElse(true);
+  }
+
+  /** Translates the regular expression in the second argument. */
+  static RexNode pattern(Invocation call, Object options) {
+    return call.call("impala_pattern", call.at(1), options);
+  }
+
+  static RexNode matches(Invocation call) {
+    return call.call("rlike", call.at(0), pattern(call, call.count() == 3 ? call.at(2) : ""));
+  }
+
+  /** Counts matches: replacing each by one byte gives a longer text than removing each. */
+  static RexNode countMatches(Invocation call) {
+    boolean hasOptions = call.count() == 4;
+    RexNode text =
+        hasOptions
+            ? call.call("impala_substr", call.at(0), call.call("coalesce", call.at(2), 1))
+            : call.at(0);
+    RexNode pattern = pattern(call, hasOptions ? call.call("coalesce", call.at(3), "") : "");
+    return call.call(
+        "-",
+        call.call("octet_length", call.call("regexp_replace", text, pattern, "x")),
+        call.call("octet_length", call.call("regexp_replace", text, pattern, "")));
+  }
+}

@@ -1,0 +1,97 @@
+package io.nyala.planner.analyzer.dialect;
+
+import static io.nyala.spi.type.DataType.BIGINT;
+import static io.nyala.spi.type.DataType.DOUBLE;
+import static io.nyala.spi.type.DataType.STRING;
+
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TimestampValue;
+import io.nyala.spi.type.TypeKind;
+import java.util.Optional;
+import org.apache.calcite.rex.RexNode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between times and numbers as Hive does: an integer counts milliseconds, and any other
+ * number seconds. Casts and comparisons need {@code hive.strict.timestamp.conversion=false}.
+ */
+public final class TimesAsNumbers {
+  private TimesAsNumbers() {}
+
+  /** Returns empty if the call does not use a time as a number, or must be refused. */
+  public static Optional<RexNode> build(Invocation call) {
+    return Optional.ofNullable(
+        switch (call.name()) {
+          case "from_utc_timestamp", "to_utc_timestamp" ->
+              call.count() == 2 && call.is(0, ImpalaCasts::isNumberOrBoolean)
+                  ? call.call(call.name(), toTimestamp(call), call.at(1))
+                  : null;
+          case "sum", "avg" ->
+              call.count() == 1 && call.kind(0) == TypeKind.TIMESTAMP
+                  ? call.call(call.name(), call.cast(call.as("utc_to_unix_seconds"), DOUBLE))
+                  : null;
+          case "=", "<>", "<", "<=", ">", ">=", "<=>" -> call.count() == 2 ? compare(call) : null;
+          case Invocation.CAST -> cast(call);
+          default -> null;
+        });
+  }
+
+  private static boolean isLenient(Invocation call) {
+    return !call.factory().isOn("hive.strict.timestamp.conversion", true);
+  }
+
+  private static RexNode toTimestamp(Invocation call) {
+    return call.type(0).isInteger() || call.kind(0) == TypeKind.BOOLEAN
+        ? call.call("milliseconds_add", call.call("impala_timestamp", 0), call.cast(0, BIGINT))
+        : call.call("impala_timestamp", call.cast(0, ImpalaCasts.SECONDS));
+  }
+
+  private static @Nullable RexNode cast(Invocation cast) {
+    if (cast.kind(1) == TypeKind.TIMESTAMP
+        && cast.is(0, ImpalaCasts::isNumberOrBoolean)
+        && isLenient(cast)) {
+      return toTimestamp(cast);
+    }
+    boolean isTime = cast.kind(0) == TypeKind.TIMESTAMP || cast.kind(0) == TypeKind.DATE;
+    if (!isTime || !cast.is(1, ImpalaCasts::isNumberOrBoolean) || !isLenient(cast)) {
+      return null;
+    }
+    DataType type = cast.type(1);
+    if (cast.kind(0) == TypeKind.DATE) {
+      return cast.nullOf(type);
+    }
+    if (type.kind() == TypeKind.DECIMAL) {
+      return cast.cast(cast.call("utc_to_unix_seconds", cast.at(0)), type);
+    }
+    RexNode seconds = cast.call("unix_timestamp", cast.at(0));
+    return type.isInteger()
+        ? ImpalaCasts.narrowOrNull(cast, seconds, type)
+        : cast.cast(seconds, type);
+  }
+
+  private static @Nullable RexNode compare(Invocation call) {
+    int number = call.type(0).isNumeric() ? 0 : 1;
+    int time = 1 - number;
+    if (!call.type(number).isNumeric()) {
+      return null;
+    }
+    RexNode[] sides = {call.at(0), call.at(1)};
+    if (call.kind(time) == TypeKind.TIMESTAMP && isLenient(call)) {
+      sides[time] = call.cast(call.call("unix_timestamp", sides[time]), DOUBLE);
+    } else if (call.kind(time) == TypeKind.DATE && isLenient(call)) {
+      sides[0] = call.cast(0, STRING);
+      sides[1] = call.cast(1, STRING);
+    } else if (call.kind(time) == TypeKind.INTERVAL_DAY_TIME) {
+      // Zero is the same in every unit.
+      if (call.number(number).filter(value -> value.signum() == 0).isEmpty()) {
+        throw call.factory()
+            .error(
+                "The difference of two dates or timestamps is an interval, and cannot be compared with a number other than 0. Use datediff(a, b), or compare it with an INTERVAL");
+      }
+      sides[number] = call.factory().literal(new TimestampValue(0, 0), DataType.INTERVAL_DAY_TIME);
+    } else {
+      return null;
+    }
+    return call.call(call.name(), sides[0], sides[1]);
+  }
+}

@@ -1,0 +1,187 @@
+package io.nyala.planner.analyzer.expression;
+
+import io.nyala.planner.analyzer.dialect.AddedCalls;
+import io.nyala.planner.analyzer.dialect.DialectDifferences;
+import io.nyala.planner.analyzer.dialect.ExpressionFactory;
+import io.nyala.planner.analyzer.dialect.Invocation;
+import io.nyala.planner.analyzer.dialect.TimesAsNumbers;
+import io.nyala.planner.analyzer.scope.AnalysisContext;
+import io.nyala.planner.analyzer.scope.SemanticErrors;
+import io.nyala.planner.authorization.AuthorizationMode;
+import io.nyala.planner.parser.Location;
+import io.nyala.planner.parser.SqlExpression;
+import io.nyala.semantics.function.FunctionKind;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.SqlDialect;
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TimestampValue;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.calcite.rex.RexNode;
+import org.jspecify.annotations.Nullable;
+
+/** Gives calls and casts the meaning of the text's dialect, and warns about differences. */
+final class DialectCalls {
+  /** If this setting is true, each call that answers differently in the other dialect warns. */
+  private static final String WARNINGS_SETTING = "nyala.sql.dialect.warnings";
+
+  /** Builds a call of a built-in aggregate function over the group or window at hand. */
+  @FunctionalInterface
+  interface Aggregator {
+    RexNode aggregate(String name, List<RexNode> arguments, boolean isDistinct);
+  }
+
+  private final AnalysisContext analysisContext;
+  private final CallBuilder callBuilder;
+  private final boolean isImpala;
+
+  DialectCalls(AnalysisContext analysisContext, CallBuilder callBuilder) {
+    this.analysisContext = analysisContext;
+    this.callBuilder = callBuilder;
+    this.isImpala = analysisContext.dialect() == SqlDialect.IMPALA;
+  }
+
+  boolean isImpala() {
+    return isImpala;
+  }
+
+  SqlExpression.Call withCanonicalName(SqlExpression.Call call) {
+    String name = AddedCalls.canonicalName(call.name(), isImpala);
+    return name.equals(call.name())
+        ? call
+        : new SqlExpression.Call(
+            call.location(), name, call.distinct(), call.star(), call.arguments());
+  }
+
+  /** Returns empty if the call is an ordinary call of the registry's entry with its name. */
+  Optional<RexNode> scalar(SqlExpression.Call call, List<RexNode> arguments) {
+    if (call.name().equals("sleep")) {
+      warn("sleep has no effect: it returns at once");
+    }
+    return build(
+        new Invocation(
+            call.name(), arguments, false, isImpala, new Factory(call.location(), null, false)));
+  }
+
+  /** Returns empty if the cast is Hive's ordinary one. */
+  Optional<RexNode> cast(RexNode value, DataType type, Location location) {
+    return type.isNested()
+        ? Optional.empty()
+        : build(
+            new Invocation(
+                Invocation.CAST,
+                List.of(value, callBuilder.literal(null, type)),
+                false,
+                isImpala,
+                new Factory(location, null, false)));
+  }
+
+  RexNode aggregate(SqlExpression.Call call, List<RexNode> arguments, Aggregator aggregator) {
+    Factory factory = new Factory(call.location(), aggregator, call.distinct());
+    return build(new Invocation(call.name(), arguments, call.distinct(), isImpala, factory))
+        .orElseGet(() -> aggregator.aggregate(call.name(), arguments, call.distinct()));
+  }
+
+  private Optional<RexNode> build(Invocation call) {
+    boolean warnsOfAll =
+        Boolean.parseBoolean(analysisContext.plannerContext().setting(WARNINGS_SETTING, "false"));
+    DialectDifferences.Difference difference =
+        isImpala || warnsOfAll ? DialectDifferences.find(call).orElse(null) : null;
+    if (difference != null) {
+      Function<Invocation, RexNode> meaning = difference.meaning();
+      if (warnsOfAll || meaning == null) {
+        warn(difference.warning(call.name()));
+      }
+      if (isImpala && meaning != null) {
+        return Optional.of(meaning.apply(call));
+      }
+    }
+    return AddedCalls.build(call).or(() -> TimesAsNumbers.build(call));
+  }
+
+  /** Warns only about the statement's own text, as the user may not see a view's or a policy's. */
+  private void warn(String warning) {
+    if (analysisContext.authorizationMode() == AuthorizationMode.USER) {
+      analysisContext.accessTracker().callNotes().warnings().add(warning);
+    }
+  }
+
+  /**
+   * Returns the current date or time. Row filters and masks get it in UTC, because a user could
+   * otherwise change the session's time zone in order to see rows or values that the policy hides.
+   */
+  RexNode currentTime(String function, Location location) {
+    if (analysisContext.authorizationMode() != AuthorizationMode.POLICY) {
+      return callBuilder.call(function, List.of(), location);
+    }
+    analysisContext.accessTracker().markPlanNotReusable();
+    Instant now = analysisContext.plannerContext().constants().startTime();
+    return function.equals("current_date")
+        ? callBuilder.literal(LocalDate.ofInstant(now, ZoneOffset.UTC).toEpochDay(), DataType.DATE)
+        : callBuilder.literal(
+            new TimestampValue(now.getEpochSecond(), now.getNano()), DataType.TIMESTAMP);
+  }
+
+  private final class Factory implements ExpressionFactory {
+    private final Location location;
+    private final @Nullable Aggregator aggregator;
+    private final boolean isDistinct;
+
+    Factory(Location location, @Nullable Aggregator aggregator, boolean isDistinct) {
+      this.location = location;
+      this.aggregator = aggregator;
+      this.isDistinct = isDistinct;
+    }
+
+    @Override
+    public RexNode call(String name, List<RexNode> arguments) {
+      if (aggregator != null
+          && callBuilder.requireBuiltInFunction(name, location).kind() == FunctionKind.AGGREGATE) {
+        return aggregator.aggregate(name, arguments, isDistinct && !name.equals("collect_set"));
+      }
+      return name.equals("and") || name.equals("or")
+          ? callBuilder.andOr(
+              name.equals("and"),
+              arguments.stream()
+                  .map(operand -> callBuilder.toCondition(operand, location))
+                  .toList())
+          : callBuilder.call(name, arguments, location);
+    }
+
+    @Override
+    public RexNode cast(RexNode value, DataType type) {
+      return callBuilder.cast(value, type, location);
+    }
+
+    @Override
+    public RexNode literal(@Nullable Object value, DataType type) {
+      return callBuilder.literal(value, type);
+    }
+
+    @Override
+    public RexNode choose(List<RexNode> conditions, List<RexNode> results) {
+      return callBuilder.buildCase(conditions, results, location);
+    }
+
+    @Override
+    public RexNode currentTimestamp() {
+      return currentTime("current_timestamp", location);
+    }
+
+    @Override
+    public boolean isOn(String setting, boolean defaultValue) {
+      String value = analysisContext.sqlSemanticsSetting(setting, String.valueOf(defaultValue));
+      return value.equalsIgnoreCase("true") || value.equals("1");
+    }
+
+    @Override
+    public NyalaException error(String message) {
+      return SemanticErrors.at(ErrorCode.ARGUMENT_TYPE, location, message);
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package io.nyala.planner.context;
+
+import io.nyala.spi.catalog.TableName;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * What the analysis of a statement's function calls finds besides expressions. The analysis fills
+ * the two sets.
+ *
+ * @param warnings the warnings for the client
+ * @param absentFunctions the permanent functions that would replace a called built-in function if
+ *     they existed. A cached plan is outdated when one of them is created
+ */
+public record CallNotes(Set<String> warnings, Set<TableName> absentFunctions) {
+  public static CallNotes empty() {
+    return new CallNotes(new LinkedHashSet<>(), new LinkedHashSet<>());
+  }
+}
