@@ -145,7 +145,7 @@ final class InsertAnalyzer {
     return new Query(
         source.location(),
         source.with(),
-        new Query.Values(values.location(), rows),
+        new Query.Values(values.location(), rows, values.columnNames()),
         source.orderBy(),
         source.distributeAndSort(),
         source.limit());

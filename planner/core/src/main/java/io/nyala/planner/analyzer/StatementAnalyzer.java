@@ -38,6 +38,7 @@ import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.security.TablePolicy.Editor;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.time.Duration;
@@ -261,10 +262,15 @@ public final class StatementAnalyzer {
 
   /**
    * Returns the result columns, labelled as in Hive. A column that comes from {@code SELECT *} is
-   * labelled {@code alias.column}. A repeated label gets a numeric suffix.
+   * labelled {@code alias.column}. A repeated label gets a numeric suffix. Impala does neither.
    */
   private static List<OutputColumn> labelledOutputColumns(
       AnalyzedQuery query, AnalysisContext analysisContext) {
+    if (analysisContext.dialect() == SqlDialect.IMPALA) {
+      return query.fields().stream()
+          .map(field -> new OutputColumn(field.name(), field.type()))
+          .toList();
+    }
     boolean qualified =
         Boolean.parseBoolean(
             analysisContext

@@ -3,6 +3,7 @@ package io.nyala.planner.parser;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A query: {@code [WITH …] body [ORDER BY … | DISTRIBUTE BY … SORT BY …] [LIMIT …]}.
@@ -64,8 +65,8 @@ public record Query(
     }
   }
 
-  /** {@code LIMIT count [OFFSET offset]}. Neither number is negative. */
-  public record Limit(long count, long offset) {}
+  /** {@code [LIMIT count] [OFFSET offset]}, with constant expressions. */
+  public record Limit(Optional<SqlExpression> count, Optional<SqlExpression> offset) {}
 
   /**
    * A sort key. Without NULLS FIRST or NULLS LAST, {@code nullsFirst} has Hive's default: NULLs
@@ -132,12 +133,16 @@ public record Query(
   }
 
   /**
-   * VALUES: rows of constant expressions, all with the same number of columns. The columns are
-   * named {@code col1}, {@code col2}, and so on.
+   * VALUES: rows of constant expressions, all with the same number of columns.
+   *
+   * @param columnNames the names of the first columns; others are named {@code col1}, {@code col2},
+   *     and so on
    */
-  public record Values(Location location, List<List<SqlExpression>> rows) implements Body {
+  public record Values(Location location, List<List<SqlExpression>> rows, List<String> columnNames)
+      implements Body {
     public Values {
       rows = rows.stream().map(List::copyOf).toList();
+      columnNames = List.copyOf(columnNames);
     }
   }
 
@@ -146,8 +151,15 @@ public record Query(
     /**
      * An expression in the SELECT list. Without an alias, a column keeps its name, and any other
      * expression is named {@code _c<position>}.
+     *
+     * @param label Impala's name for an expression of the outermost SELECT, in place of that name
      */
-    record Expression(SqlExpression expression, Optional<Identifier> alias) implements SelectItem {}
+    record Expression(SqlExpression expression, Optional<Identifier> alias, Optional<String> label)
+        implements SelectItem {
+      public Expression(SqlExpression expression, Optional<Identifier> alias) {
+        this(expression, alias, Optional.empty());
+      }
+    }
 
     /**
      * A table function with an alias for each of its columns: {@code explode(m) AS (k, v)}.
@@ -269,8 +281,9 @@ public record Query(
      * {@code p PERCENT}.
      *
      * @param percent the share of the rows to select, from 0 to 100
+     * @param seed the number after REPEATABLE, with which each run selects the same rows
      */
-    record Percentage(Location location, double percent) implements Sample {}
+    record Percentage(Location location, double percent, OptionalLong seed) implements Sample {}
 
     /** A sample whose size is given in bytes, such as {@code 10M}. The unit is B, K, M or G. */
     record ByteSize(Location location, double bytes) implements Sample {}
@@ -286,7 +299,10 @@ public record Query(
     LEFT,
     RIGHT,
     FULL,
-    LEFT_SEMI
+    LEFT_SEMI,
+    LEFT_ANTI,
+    RIGHT_SEMI,
+    RIGHT_ANTI
   }
 
   /** The condition of a join. */

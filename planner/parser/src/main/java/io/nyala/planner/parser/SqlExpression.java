@@ -52,10 +52,14 @@ public sealed interface SqlExpression {
   enum IntervalUnit {
     YEAR,
     MONTH,
+    WEEK,
     DAY,
     HOUR,
     MINUTE,
     SECOND,
+    MILLISECOND,
+    MICROSECOND,
+    NANOSECOND,
     YEAR_TO_MONTH,
     DAY_TO_SECOND
   }

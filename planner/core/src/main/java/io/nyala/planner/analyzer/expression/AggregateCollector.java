@@ -1,12 +1,18 @@
 package io.nyala.planner.analyzer.expression;
 
+import io.nyala.planner.analyzer.scope.NameResolver;
+import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.logical.RelTypes;
+import io.nyala.planner.parser.SqlExpression;
+import io.nyala.planner.parser.SqlExpression.ColumnName;
 import io.nyala.semantics.function.ResolvedFunction;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
@@ -33,6 +39,9 @@ public final class AggregateCollector {
   private final List<CollectedAggregateCall> calls = new ArrayList<>();
   private final Map<List<Object>, Integer> callIndexByEqualityKey = new HashMap<>();
 
+  /** The keys of GROUP BY that have the form {@code table.column}, by column name. */
+  private final Map<String, Set<List<String>>> qualifiedKeys = new HashMap<>();
+
   /** The argument list of each call of the SQL function GROUPING. */
   private final List<List<RexNode>> argumentsOfGroupingCalls = new ArrayList<>();
 
@@ -49,6 +58,27 @@ public final class AggregateCollector {
     this.input = input;
     this.hasGroupingKeys = hasGroupingKeys;
     this.hasGroupingSets = hasGroupingSets;
+  }
+
+  public void setGroupingKeys(List<SqlExpression> keys) {
+    for (SqlExpression key : keys) {
+      if (key instanceof ColumnName name && name.parts().size() > 1) {
+        qualifiedKeys.computeIfAbsent(name.lastPart(), column -> new HashSet<>()).add(name.parts());
+      }
+    }
+  }
+
+  /**
+   * Qualifies a name that several tables have like the only key of GROUP BY with that name. As in
+   * Hive, the name is not ambiguous outside of aggregates, because the other columns are gone
+   * there.
+   */
+  ColumnName qualifyLikeGroupingKey(ColumnName name, Scope scope) {
+    Set<List<String>> keys = qualifiedKeys.getOrDefault(name.lastPart(), Set.of());
+    if (keys.size() != 1 || name.parts().size() > 1 || !NameResolver.isAmbiguous(name, scope)) {
+      return name;
+    }
+    return new ColumnName(name.location(), keys.iterator().next());
   }
 
   boolean hasGroupingKeys() {

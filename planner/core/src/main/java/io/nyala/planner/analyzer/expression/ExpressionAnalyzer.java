@@ -379,13 +379,15 @@ public final class ExpressionAnalyzer {
     if (alias != null) {
       return alias;
     }
-    if (aliases.columnsTakePrecedence() && nameResolver.find(name, scope) == null) {
+    SqlExpression.ColumnName column =
+        aggregateCollector == null ? name : aggregateCollector.qualifyLikeGroupingKey(name, scope);
+    if (aliases.columnsTakePrecedence() && nameResolver.find(column, scope) == null) {
       RexNode fallback = aliases.findAfterColumns(name, readTableColumns);
       if (fallback != null) {
         return fallback;
       }
     }
-    NameResolver.ResolvedColumn resolved = nameResolver.resolve(name, scope);
+    NameResolver.ResolvedColumn resolved = nameResolver.resolve(column, scope);
     readTableColumns.addAll(resolved.field().sourceTableColumns());
     String relation = resolved.field().qualifier();
     if (isUnqualified && !relation.isEmpty()) {

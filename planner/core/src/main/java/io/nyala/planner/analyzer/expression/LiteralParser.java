@@ -255,10 +255,14 @@ final class LiteralParser {
         yield new Literal(
             DataType.INTERVAL_YEAR_MONTH, "-".equals(matcher.group(1)) ? -months : months);
       }
+      case WEEK -> parseDayTimeInterval(location, value, 7 * 86_400);
       case DAY -> parseDayTimeInterval(location, value, 86_400);
       case HOUR -> parseDayTimeInterval(location, value, 3_600);
       case MINUTE -> parseDayTimeInterval(location, value, 60);
       case SECOND -> parseDayTimeInterval(location, value, 1);
+      case MILLISECOND -> parseSubsecondInterval(location, value, 1_000);
+      case MICROSECOND -> parseSubsecondInterval(location, value, 1_000_000);
+      case NANOSECOND -> parseSubsecondInterval(location, value, 1_000_000_000);
       case DAY_TO_SECOND -> {
         Matcher matcher = DAY_TO_SECOND_PATTERN.matcher(value);
         if (!matcher.matches()
@@ -295,6 +299,16 @@ final class LiteralParser {
     long seconds = Long.parseLong(matcher.group(2)) * factor;
     return dayTimeInterval(
         seconds, fractionToNanos(matcher.group(3)), "-".equals(matcher.group(1)));
+  }
+
+  private static Literal parseSubsecondInterval(Location location, String text, int perSecond) {
+    try {
+      long count = Long.parseLong(text);
+      int nanos = Math.floorMod(count, perSecond) * (1_000_000_000 / perSecond);
+      return dayTimeInterval(Math.floorDiv(count, perSecond), nanos, false);
+    } catch (NumberFormatException e) {
+      throw invalidLiteralError(location, "interval", text, e);
+    }
   }
 
   private static Literal dayTimeInterval(long seconds, int nanos, boolean negative) {

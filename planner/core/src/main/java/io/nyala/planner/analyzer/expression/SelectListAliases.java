@@ -2,7 +2,6 @@ package io.nyala.planner.analyzer.expression;
 
 import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.parser.SqlExpression.ColumnName;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.calcite.rex.RexNode;
@@ -38,8 +37,12 @@ public final class SelectListAliases {
 
   public SelectListAliases(
       Map<String, AliasedExpression> expressionsByAlias, Precedence precedence) {
-    this.expressionsByAlias = new LinkedHashMap<>(expressionsByAlias);
+    this.expressionsByAlias = Map.copyOf(expressionsByAlias);
     this.precedence = precedence;
+  }
+
+  public SelectListAliases withPrecedence(Precedence newPrecedence) {
+    return new SelectListAliases(expressionsByAlias, newPrecedence);
   }
 
   /** Returns whether an alias is used only if FROM has no column with that name. */

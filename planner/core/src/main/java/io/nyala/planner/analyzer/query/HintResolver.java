@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -70,6 +71,13 @@ final class HintResolver {
     String name = hint.name();
     if (name.equals("STRAIGHT_JOIN")) {
       requestsForAll.put(Kind.WRITTEN_ORDER, new Request(Kind.WRITTEN_ORDER, name));
+    } else if (name.equals("INSERT")) {
+      hint.aliases()
+          .forEach(
+              option ->
+                  reject(
+                      shorten(option).toUpperCase(Locale.ROOT) + " of INSERT",
+                      "Nyala chooses how it distributes and sorts the rows that it writes"));
     } else if (!KINDS_BY_NAME.containsKey(name)) {
       reject(shorten(name), "Nyala has no such hint");
     } else if (hint.aliases().isEmpty()) {

@@ -23,6 +23,7 @@ import io.nyala.planner.parser.Query.JoinType;
 import io.nyala.planner.parser.Query.Relation;
 import io.nyala.planner.parser.SqlExpression.ColumnName;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.session.SqlDialect;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -134,6 +135,14 @@ public final class RelationAnalyzer {
     AnalyzedQuery left = analyze(join.left(), hints);
     AnalyzedQuery right = analyze(join.right(), hints);
     requireDistinctAliases(left, right, join);
+    // A right semi or anti join is the left one with the sides exchanged.
+    return join.type() == JoinType.RIGHT_SEMI || join.type() == JoinType.RIGHT_ANTI
+        ? buildJoin(join, right, left)
+        : buildJoin(join, left, right);
+  }
+
+  private AnalyzedQuery buildJoin(Relation.Join join, AnalyzedQuery left, AnalyzedQuery right) {
+    JoinRelType type = toJoinRelType(join.type());
     List<Field> fields = new ArrayList<>(left.fields());
     int offset = left.rel().getRowType().getFieldCount();
     right.fields().forEach(field -> fields.add(field.withPositionShifted(offset)));
@@ -151,14 +160,13 @@ public final class RelationAnalyzer {
       analyzer.markColumnsAffectResult();
       if (RexUtil.SubQueryFinder.find(condition) != null) {
         RelNode joined =
-            new JoinSubqueryPlanner(left.rel(), right.rel(), toJoinRelType(join.type()), scope)
+            new JoinSubqueryPlanner(left.rel(), right.rel(), type, scope)
                 .buildJoin(condition, on.condition().location());
-        return new AnalyzedQuery(
-            joined, join.type() == JoinType.LEFT_SEMI ? left.fields() : fields);
+        return new AnalyzedQuery(joined, type.projectsRight() ? fields : left.fields());
       }
     }
-    RelNode rel = createLogicalJoin(left, right, condition, toJoinRelType(join.type()));
-    return new AnalyzedQuery(rel, join.type() == JoinType.LEFT_SEMI ? left.fields() : fields);
+    RelNode rel = createLogicalJoin(left, right, condition, type);
+    return new AnalyzedQuery(rel, type.projectsRight() ? fields : left.fields());
   }
 
   private static void requireDistinctAliases(
@@ -195,7 +203,8 @@ public final class RelationAnalyzer {
       case LEFT -> JoinRelType.LEFT;
       case RIGHT -> JoinRelType.RIGHT;
       case FULL -> JoinRelType.FULL;
-      case LEFT_SEMI -> JoinRelType.SEMI;
+      case LEFT_SEMI, RIGHT_SEMI -> JoinRelType.SEMI;
+      case LEFT_ANTI, RIGHT_ANTI -> JoinRelType.ANTI;
     };
   }
 
@@ -213,6 +222,8 @@ public final class RelationAnalyzer {
    *   <li>FULL: the first non-NULL value of the two sides
    *   <li>other types: the left side's value
    * </ul>
+   *
+   * In the dialect impala, the result has all columns of both sides, as with ON.
    */
   private AnalyzedQuery buildJoinWithUsingClause(
       Relation.Join join,
@@ -242,8 +253,11 @@ public final class RelationAnalyzer {
     RelNode rel =
         createLogicalJoin(
             left, right, callBuilder.andOr(true, conditions), toJoinRelType(join.type()));
-    if (join.type() == JoinType.LEFT_SEMI) {
+    if (!toJoinRelType(join.type()).projectsRight()) {
       return new AnalyzedQuery(rel, left.fields());
+    }
+    if (analysisContext.dialect() == SqlDialect.IMPALA) {
+      return new AnalyzedQuery(rel, scope.fields());
     }
     return mergeUsingColumns(join.type(), rel, scope, columns, leftKeys, rightKeys, callBuilder);
   }

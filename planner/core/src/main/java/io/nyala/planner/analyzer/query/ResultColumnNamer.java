@@ -44,6 +44,9 @@ final class ResultColumnNamer {
     if (item.alias().isPresent()) {
       return item.alias().map(Identifier::name).get();
     }
+    if (item.label().isPresent()) {
+      return item.label().get();
+    }
     SqlExpression expression = item.expression();
     if (expression instanceof SqlExpression.OverCall window) {
       return window.call().name() + "_window_" + windowCallCount;

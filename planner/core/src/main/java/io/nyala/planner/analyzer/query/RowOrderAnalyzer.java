@@ -14,6 +14,8 @@ import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,14 +85,18 @@ final class RowOrderAnalyzer {
    * @param columns the number of output columns
    */
   OptionalInt resolveSortOrdinal(ResultOrder resultOrder, int keyIndex, int columns) {
-    return keyIndex < resultOrder.sortBy().size()
-            && Boolean.parseBoolean(
-                analysisContext.sqlSemanticsSetting("hive.orderby.position.alias", "true"))
+    return keyIndex < resultOrder.sortBy().size() && readsPositions("hive.orderby.position.alias")
         ? resolveOrdinal(
             resultOrder.sortBy().get(keyIndex).expression(),
             columns,
             resultOrder.sortsPerTask() ? "SORT BY" : "ORDER BY")
         : OptionalInt.empty();
+  }
+
+  /** Returns whether a number is a column position in the clause that a setting of Hive governs. */
+  boolean readsPositions(String setting) {
+    return analysisContext.dialect() == SqlDialect.IMPALA
+        || Boolean.parseBoolean(analysisContext.sqlSemanticsSetting(setting, "true"));
   }
 
   private static Field withoutTableQualifier(Field field) {
@@ -162,11 +168,34 @@ final class RowOrderAnalyzer {
     }
     RexNode offset =
         limit
-            .filter(value -> value.offset() > 0)
-            .map(value -> rowCountLiteral(value.offset()))
+            .flatMap(Query.Limit::offset)
+            .map(value -> rowCount(value, "OFFSET"))
+            .filter(count -> count > 0)
+            .map(this::rowCountLiteral)
             .orElse(null);
-    RexNode fetch = limit.map(value -> rowCountLiteral(value.count())).orElse(null);
+    RexNode fetch =
+        limit
+            .flatMap(Query.Limit::count)
+            .map(value -> rowCountLiteral(rowCount(value, "LIMIT")))
+            .orElse(null);
     return LogicalSort.create(input, RelCollations.of(collations), offset, fetch);
+  }
+
+  private long rowCount(SqlExpression expression, String clause) {
+    Optional<Literal> constant = ConstantExpressions.evaluate(analysisContext, expression);
+    if (constant.isPresent()
+        && constant.get().type().isInteger()
+        && constant.get().value() instanceof Long count
+        && count >= 0) {
+      return count;
+    }
+    throw SemanticErrors.notSupported(
+        expression.location(),
+        "this value after "
+            + clause
+            + ". "
+            + clause
+            + " needs a whole number that is constant and not negative");
   }
 
   private RexNode rowCountLiteral(long value) {

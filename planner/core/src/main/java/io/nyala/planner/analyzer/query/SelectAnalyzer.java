@@ -23,6 +23,7 @@ import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.semantics.regex.RegularExpression;
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.util.ArrayList;
@@ -93,6 +94,7 @@ final class SelectAnalyzer {
     AggregateCollector aggregates =
         new AggregateCollector(
             scope.rel(), !select.groupBy().isEmpty(), !select.groupingSets().isEmpty());
+    aggregates.setGroupingKeys(select.groupBy());
     Map<Integer, SqlExpression.ColumnName> columnNames = new HashMap<>();
     List<AnalyzedSelectItem> items = analyzeSelectItems(select, scope, aggregates, columnNames);
     List<RexNode> groupBy = analyzeGroupBy(select, scope, items, aggregates, columnNames);
@@ -388,6 +390,20 @@ final class SelectAnalyzer {
     return new SelectListAliases(columnNames, order);
   }
 
+  /**
+   * Returns the aliases for a key or a condition. In Impala, an alias wins over a column if it is
+   * the whole expression, and never as a part of an expression.
+   */
+  private SelectListAliases aliasesFor(SqlExpression expression, SelectListAliases aliases) {
+    if (analysisContext.dialect() != SqlDialect.IMPALA) {
+      return aliases;
+    }
+    return aliases.withPrecedence(
+        expression instanceof SqlExpression.ColumnName
+            ? SelectListAliases.Precedence.ALIASES_FIRST
+            : SelectListAliases.Precedence.COLUMNS_FIRST);
+  }
+
   private List<RexNode> analyzeGroupBy(
       Query.Select select,
       Scope scope,
@@ -409,7 +425,7 @@ final class SelectAnalyzer {
       } else {
         ExpressionAnalyzer analyzer =
             new ExpressionAnalyzer(analysisContext, scope)
-                .withAliases(aliases)
+                .withAliases(aliasesFor(expression, aliases))
                 .forKeysOfGroupingSets(!select.groupingSets().isEmpty());
         key = analyzer.analyze(expression);
         analyzer.markColumnsAffectResult();
@@ -434,9 +450,11 @@ final class SelectAnalyzer {
       // text: c becomes t.c. The keys inside GROUPING SETS are analysed only for this side effect.
       // Without qualifiers, these keys would not match the qualified GROUP BY keys in the stored
       // text.
-      new ExpressionAnalyzer(analysisContext, scope)
-          .withAliases(buildAliasesOfItems(items, SelectListAliases.Precedence.COLUMNS_FIRST))
-          .analyze(select.keysInGroupingSets());
+      for (SqlExpression key : select.keysInGroupingSets()) {
+        new ExpressionAnalyzer(analysisContext, scope)
+            .withAliases(aliasesFor(key, aliases))
+            .analyze(key);
+      }
     }
     return keys;
   }
@@ -450,8 +468,7 @@ final class SelectAnalyzer {
    */
   private OptionalInt resolveGroupByOrdinal(
       SqlExpression expression, List<AnalyzedSelectItem> items, AggregateCollector aggregates) {
-    if (!Boolean.parseBoolean(
-        analysisContext.sqlSemanticsSetting("hive.groupby.position.alias", "true"))) {
+    if (!new RowOrderAnalyzer(analysisContext).readsPositions("hive.groupby.position.alias")) {
       return OptionalInt.empty();
     }
     OptionalInt ordinal = RowOrderAnalyzer.resolveOrdinal(expression, items.size(), "GROUP BY");
@@ -477,7 +494,10 @@ final class SelectAnalyzer {
     boolean isAggregated = !select.groupBy().isEmpty() || !aggregates.calls().isEmpty();
     ExpressionAnalyzer analyzer =
         new ExpressionAnalyzer(analysisContext, scope)
-            .withAliases(buildAliasesOfItems(items, SelectListAliases.Precedence.COLUMNS_FIRST))
+            .withAliases(
+                aliasesFor(
+                    select.having().get(),
+                    buildAliasesOfItems(items, SelectListAliases.Precedence.COLUMNS_FIRST)))
             .withAggregateCollector(aggregates);
     RexNode condition = analyzer.analyzeCondition(select.having().get());
     if (!isAggregated && aggregates.calls().isEmpty()) {
@@ -536,7 +556,7 @@ final class SelectAnalyzer {
       }
       ExpressionAnalyzer analyzer =
           new ExpressionAnalyzer(analysisContext, scope)
-              .withAliases(aliases)
+              .withAliases(aliasesFor(expression, aliases))
               .withAggregateCollector(aggregates)
               .withWindowFunctionsAllowed(select.windows());
       keys.add(analyzer.analyze(expression));

@@ -28,8 +28,8 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Analyses VALUES. Columns are named {@code col1}, {@code col2}, … and each column has the common
- * type of its values.
+ * Analyses VALUES. Columns without an alias in the first row are named {@code col1}, {@code col2},
+ * … and each column has the common type of its values.
  */
 final class ValuesAnalyzer {
   private final AnalysisContext analysisContext;
@@ -59,7 +59,8 @@ final class ValuesAnalyzer {
     convertToColumnTypes(rows, types, analyzer.callBuilder());
     List<Field> fields = new ArrayList<>();
     for (int i = 0; i < columnCount; i++) {
-      fields.add(new Field("", Optional.empty(), "col" + (i + 1), types.get(i), i, null, Set.of()));
+      String name = i < values.columnNames().size() ? values.columnNames().get(i) : "col" + (i + 1);
+      fields.add(new Field("", Optional.empty(), name, types.get(i), i, null, Set.of()));
     }
     return new AnalyzedQuery(buildRelation(rows, types, oneRow), fields);
   }

@@ -80,6 +80,11 @@ public final class NameResolver {
     return null;
   }
 
+  /** Returns whether several fields of one query block have a name. */
+  public static boolean isAmbiguous(ColumnName name, Scope scope) {
+    return matchingFields(name, scope).size() > 1;
+  }
+
   private static List<Field> matchingFields(ColumnName name, Scope scope) {
     List<String> parts = name.parts();
     List<Field> matches = new ArrayList<>();

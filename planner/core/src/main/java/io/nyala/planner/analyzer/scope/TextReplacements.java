@@ -1,6 +1,6 @@
 package io.nyala.planner.analyzer.scope;
 
-import io.nyala.planner.grammar.hive.StoredHints;
+import io.nyala.planner.grammar.hive.HiveGrammar;
 import io.nyala.planner.parser.Location;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,7 +83,7 @@ public final class TextReplacements {
     }
     result.append(text.substring(position));
     return purpose == Purpose.VIEW
-        ? StoredHints.hideFromHive(result.toString())
+        ? HiveGrammar.spellForHive(result.toString())
         : result.toString();
   }
 }

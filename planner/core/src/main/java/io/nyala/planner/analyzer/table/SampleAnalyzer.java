@@ -4,9 +4,11 @@ import io.nyala.planner.analyzer.expression.CallBuilder;
 import io.nyala.planner.analyzer.expression.ExpressionAnalyzer;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
+import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.authorization.AuthorizationMode;
+import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.Query.Sample;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.SqlExpression.ColumnName;
@@ -17,8 +19,10 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalSort;
@@ -36,6 +40,8 @@ import org.apache.calcite.rex.RexNode;
  *     → Limit(n, t)
  *   t TABLESAMPLE (p PERCENT)
  *     → Filter(rand() &lt; p / 100, t)
+ * t TABLESAMPLE SYSTEM (p) REPEATABLE (s)
+ *     → like PERCENT, with a hash of s and all columns in place of rand()
  *   t TABLESAMPLE (10M)
  *     → like PERCENT, with p = 100 * 10 MB / total size of t's files
  * </pre>
@@ -65,7 +71,9 @@ final class SampleAnalyzer {
     }
     if (sample instanceof Sample.ByteSize length) {
       return sampleByPercent(
-          rows, new Sample.Percentage(length.location(), percentForSampleSize(table, length)));
+          rows,
+          new Sample.Percentage(
+              length.location(), percentForSampleSize(table, length), OptionalLong.empty()));
     }
     return sample instanceof Sample.Percentage share
         ? sampleByPercent(rows, share)
@@ -130,10 +138,39 @@ final class SampleAnalyzer {
         callBuilder.call(
             "<",
             List.of(
-                callBuilder.call("rand", List.of(), sample.location()),
+                sample.seed().isPresent()
+                    ? repeatableFraction(rows, sample)
+                    : callBuilder.call("rand", List.of(), sample.location()),
                 callBuilder.literal(sample.percent() / 100, DataType.DOUBLE)),
             sample.location());
     return new AnalyzedQuery(LogicalFilter.create(rows.rel(), condition), rows.fields());
+  }
+
+  /**
+   * Returns a number from 0 to below 1 that depends only on the seed and on the masked values of a
+   * row. A seeded rand() would depend on the order in which a task reads its splits.
+   */
+  private RexNode repeatableFraction(AnalyzedQuery rows, Sample.Percentage sample) {
+    Location location = sample.location();
+    List<SqlExpression> columns = new ArrayList<>();
+    for (Field field : rows.fields()) {
+      if (field.isIncludedInStar() && field.type().kind() != TypeKind.UNSUPPORTED) {
+        field.markReferenced();
+        columns.add(new ColumnName(location, List.of(field.qualifier(), field.name())));
+      }
+    }
+    ExpressionAnalyzer analyzer =
+        new ExpressionAnalyzer(analysisContext, new Scope(rows.rel(), rows.fields(), null));
+    CallBuilder calls = analyzer.callBuilder();
+    RexNode rowHash = calls.call("murmur_hash", analyzer.analyze(columns), location);
+    analyzer.markColumnsAffectResult();
+    RexNode seed = intLiteral(Long.hashCode(sample.seed().getAsLong()));
+    RexNode hash =
+        calls.call(
+            "murmur_hash", List.of(calls.call("^", List.of(rowHash, seed), location)), location);
+    RexNode positive = calls.call("&", List.of(hash, intLiteral(SIGN_CLEARING_MASK)), location);
+    return calls.call(
+        "/", List.of(positive, calls.literal(SIGN_CLEARING_MASK + 1.0, DataType.DOUBLE)), location);
   }
 
   private AnalyzedQuery sampleByBucket(

@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -86,9 +87,15 @@ class StatementParserTest {
     assertThat(query.orderBy().get(0).descending()).isTrue();
     assertThat(query.orderBy().get(0).nullsFirst()).isTrue();
     assertThat(query.orderBy().get(1).nullsFirst()).isTrue();
-    assertThat(query.limit()).contains(new Query.Limit(5, 3));
+    assertThat(countAndOffset(query)).containsExactly("5", "3");
     assertThat(query("select 1 order by 1").orderBy().get(0).nullsFirst()).isFalse();
-    assertThat(query("select 1 limit 3, 5").limit()).contains(new Query.Limit(5, 3));
+    assertThat(countAndOffset(query("select 1 limit 3, 5"))).containsExactly("5", "3");
+  }
+
+  private static Stream<String> countAndOffset(Query query) {
+    Query.Limit limit = query.limit().orElseThrow();
+    return Stream.of(limit.count(), limit.offset())
+        .map(value -> ((SqlExpression.NumberLiteral) value.orElseThrow()).text());
   }
 
   /** As in Hive 4.0.1, and unlike an ascending ORDER BY. */

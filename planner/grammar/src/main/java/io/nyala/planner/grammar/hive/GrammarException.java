@@ -1,5 +1,7 @@
 package io.nyala.planner.grammar.hive;
 
+import io.nyala.planner.grammar.hive.antlr.Token;
+
 /**
  * Thrown if the grammar rejects the SQL text. The message is Hive's own, for example {@code line
  * 1:0 cannot recognize input near …}.
@@ -16,10 +18,36 @@ public final class GrammarException extends Exception {
   }
 
   private final Reason reason;
+  private final int tokenIndex;
+  private final String advice;
 
   public GrammarException(Reason reason, String message) {
+    this(reason, message, 0, "");
+  }
+
+  private GrammarException(Reason reason, String message, int tokenIndex, String advice) {
     super(message);
     this.reason = reason;
+    this.tokenIndex = tokenIndex;
+    this.advice = advice;
+  }
+
+  static GrammarException syntax(String message, Token token) {
+    return new GrammarException(Reason.SYNTAX, message, Math.max(0, token.getTokenIndex()), "");
+  }
+
+  /** Returns the index of the token at which parsing failed. */
+  int tokenIndex() {
+    return tokenIndex;
+  }
+
+  /** Returns a sentence that says what to do and is not yet a part of the message; may be empty. */
+  String advice() {
+    return advice;
+  }
+
+  GrammarException withAdvice(String sentence) {
+    return new GrammarException(reason, getMessage(), tokenIndex, sentence);
   }
 
   public Reason reason() {

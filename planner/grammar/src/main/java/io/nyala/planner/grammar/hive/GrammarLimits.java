@@ -42,7 +42,8 @@ public record GrammarLimits(int maxCharacters, int maxTokens, int maxNesting) {
       prefixOperatorCount = isPrefixOperator(tokenType) ? prefixOperatorCount + 1 : 0;
       switch (tokenType) {
         case HiveLexer.LPAREN, HiveLexer.LSQUARE, HiveLexer.KW_CASE -> depth++;
-        case HiveLexer.RPAREN, HiveLexer.RSQUARE, HiveLexer.KW_END -> depth--;
+        case HiveLexer.RPAREN, HiveLexer.RSQUARE, HiveLexer.KW_END ->
+            depth = Math.max(0, depth - 1);
         case HiveLexer.LESSTHAN ->
             complexTypeDepth += isComplexTypeKeyword(previousTokenType) ? 1 : 0;
         case HiveLexer.GREATERTHAN -> complexTypeDepth = Math.max(0, complexTypeDepth - 1);

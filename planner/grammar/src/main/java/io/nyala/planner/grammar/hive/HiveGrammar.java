@@ -1,6 +1,5 @@
 package io.nyala.planner.grammar.hive;
 
-import io.nyala.planner.grammar.hive.antlr.BaseRecognizer;
 import io.nyala.planner.grammar.hive.antlr.CommonToken;
 import io.nyala.planner.grammar.hive.antlr.ParserRuleReturnScope;
 import io.nyala.planner.grammar.hive.antlr.RecognitionException;
@@ -11,6 +10,7 @@ import io.nyala.planner.grammar.hive.antlr.TokenStream;
 import io.nyala.planner.grammar.hive.antlr.tree.CommonErrorNode;
 import io.nyala.planner.grammar.hive.antlr.tree.CommonTreeAdaptor;
 import io.nyala.planner.grammar.hive.antlr.tree.RewriteCardinalityException;
+import io.nyala.spi.session.SqlDialect;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 
@@ -24,6 +24,10 @@ import java.util.concurrent.CancellationException;
  *   <li>errors of the lexer
  *   <li>errors from which the parser recovered
  * </ol>
+ *
+ * <p>{@link ExtendedGrammar} reads what Hive's grammar refuses: Impala's syntax, and reserved words
+ * as names. It comes first in the dialect impala, and for hints that Hive would misread. Its error
+ * is reported if it has read more of the text.
  *
  * <p>If {@link SyntaxHints} finds a common slip, its sentence follows the message.
  *
@@ -54,20 +58,49 @@ public final class HiveGrammar {
    * instead of the defaults.
    */
   public Parsed statement(String text, ParseSettings settings) throws GrammarException {
-    return parse(text, settings, parser -> parser.statement());
+    return parse(text, settings, HiveParser::statement, ExtendedGrammar::statement);
   }
 
   /** Parses a single expression, for example the text of a row filter. */
   public Parsed expression(String text) throws GrammarException {
-    return parse(text, ParseSettings.DEFAULT, parser -> parser.gIdentifiersParser.expression());
+    return parse(
+        text,
+        ParseSettings.DEFAULT,
+        parser -> parser.gIdentifiersParser.expression(),
+        ExtendedGrammar::expression);
   }
 
-  /** The grammar rule at which parsing starts. */
-  private interface GrammarStartRule {
+  /**
+   * Returns the text of a view's query in the spelling that Hive can read: reserved words and
+   * Impala's aliases in backquotes, and the hints that Hive refuses as plain comments.
+   */
+  public static String spellForHive(String query) {
+    TokenRewriteStream tokens =
+        new TokenRewriteStream(new HiveLexer(new ANTLRNoCaseStringStream(query)));
+    tokens.fill();
+    for (SqlDialect dialect : SqlDialect.values()) {
+      ExtendedGrammar grammar =
+          new ExtendedGrammar(query, tokens, new ParseSettings(false, true, dialect));
+      try {
+        grammar.statement();
+        return StoredHints.hideFromHive(grammar.cursor().respelledText());
+      } catch (GrammarException e) {
+        // The text may be one of the other dialect.
+      }
+    }
+    return StoredHints.hideFromHive(query);
+  }
+
+  /** A rule of Hive's grammar. */
+  interface Rule {
     ParserRuleReturnScope apply(HiveParser parser) throws RecognitionException;
   }
 
-  private Parsed parse(String text, ParseSettings settings, GrammarStartRule rule)
+  private interface ExtendedRule {
+    ASTNode apply(ExtendedGrammar grammar) throws GrammarException;
+  }
+
+  private Parsed parse(String text, ParseSettings settings, Rule rule, ExtendedRule extendedRule)
       throws GrammarException {
     limits.checkLength(text);
     ANTLRNoCaseStringStream characters = new ANTLRNoCaseStringStream(text);
@@ -82,81 +115,103 @@ public final class HiveGrammar {
     }
     limits.checkNesting(tokens);
     try {
-      return parse(tokens, lexer, settings, rule);
+      if (!lexer.getErrors().isEmpty()) {
+        parseTokens(tokens, settings, rule);
+        throw new GrammarException(GrammarException.Reason.SYNTAX, joinMessages(lexer.getErrors()));
+      }
+      return new Parsed(parseWithBothGrammars(text, tokens, settings, rule, extendedRule), tokens);
     } catch (GrammarException e) {
-      throw SyntaxHints.find(text, tokens)
-          .map(hint -> new GrammarException(e.reason(), e.getMessage() + ". " + hint))
-          .orElse(e);
+      String slip = SyntaxHints.find(text, tokens).map(hint -> ". " + hint).orElse("");
+      String advice = e.advice().isEmpty() ? "" : ". " + e.advice();
+      throw new GrammarException(e.reason(), e.getMessage() + slip + advice);
     }
   }
 
-  private static Parsed parse(
+  private static ASTNode parseWithBothGrammars(
+      String text,
       TokenRewriteStream tokens,
-      GenericHiveLexer lexer,
       ParseSettings settings,
-      GrammarStartRule rule)
+      Rule rule,
+      ExtendedRule extendedRule)
       throws GrammarException {
+    if (settings.dialect() == SqlDialect.IMPALA) {
+      return extendedRule.apply(new ExtendedGrammar(text, tokens, settings));
+    }
+    if (ImpalaHints.areMisreadByHive(tokens)) {
+      try {
+        return extendedRule.apply(new ExtendedGrammar(text, tokens, settings));
+      } catch (GrammarException e) {
+        // What looks like a hint may be a comment or a column in a text of Hive.
+      }
+    }
+    try {
+      return parseTokens(tokens, settings, rule);
+    } catch (GrammarException errorOfHive) {
+      ExtendedGrammar grammar = new ExtendedGrammar(text, tokens, settings);
+      try {
+        return extendedRule.apply(grammar);
+      } catch (GrammarException e) {
+        throw grammar.explainsBetter(e, errorOfHive) ? e : errorOfHive.withAdvice(e.advice());
+      }
+    }
+  }
+
+  /** Returns a parser that starts at the current token. */
+  static HiveParser createParser(TokenRewriteStream tokens, ParseSettings settings) {
     HiveParser parser = new HiveParser(tokens);
     parser.setTreeAdaptor(new NodeAdaptor());
     parser.setHiveConf(new Configuration(settings.nullsLast()));
+    return parser;
+  }
+
+  /** Reads all tokens with a rule of Hive's grammar. */
+  static ASTNode parseTokens(TokenRewriteStream tokens, ParseSettings settings, Rule rule)
+      throws GrammarException {
+    int first = 0;
+    while (tokens.get(first).getChannel() != Token.DEFAULT_CHANNEL) {
+      first++;
+    }
+    tokens.seek(first);
+    HiveParser parser = createParser(tokens, settings);
     ParserRuleReturnScope result;
     try {
       result = rule.apply(parser);
     } catch (RecognitionException e) {
-      throw new GrammarException(
-          GrammarException.Reason.SYNTAX, syntaxErrorMessage(parser.errors, parser, e));
+      throw syntaxError(parser, e, tokens);
     } catch (RewriteCardinalityException e) {
       // The grammar accepts a few incomplete statements, but its rewrite rules then fail to build
       // the tree.
-      Token next = tokens.LT(1);
-      throw new GrammarException(
-          GrammarException.Reason.SYNTAX,
-          "line "
-              + next.getLine()
-              + ":"
-              + next.getCharPositionInLine()
-              + " the statement lacks a required part: "
-              + e.getMessage());
-    }
-    if (!lexer.getErrors().isEmpty()) {
-      throw new GrammarException(GrammarException.Reason.SYNTAX, joinMessages(lexer.getErrors()));
+      throw errorAt(tokens.LT(1), "the statement lacks a required part: " + e.getMessage());
     }
     if (!parser.errors.isEmpty()) {
-      throw new GrammarException(GrammarException.Reason.SYNTAX, joinMessages(parser.errors));
+      throw syntaxError(parser, parser.errors.get(0).getRecognitionException(), tokens);
     }
-    expectEnd(tokens);
-    ASTNode tree = (ASTNode) result.getTree();
-    tree.setUnknownTokenBoundaries();
-    return new Parsed(tree, tokens);
-  }
-
-  /**
-   * Throws an error if there are tokens after an expression. The parser stops at the end of the
-   * expression and would otherwise ignore them silently.
-   */
-  private static void expectEnd(TokenRewriteStream tokens) throws GrammarException {
+    // The parser stops at the end of an expression, and would ignore further tokens.
     Token next = tokens.LT(1);
     if (next.getType() != Token.EOF) {
-      throw new GrammarException(
-          GrammarException.Reason.SYNTAX,
-          "line "
-              + next.getLine()
-              + ":"
-              + next.getCharPositionInLine()
-              + " extraneous input '"
-              + next.getText()
-              + "' expecting EOF near '<EOF>'");
+      throw errorAt(next, "extraneous input '" + next.getText() + "' expecting EOF near '<EOF>'");
     }
+    ASTNode tree = (ASTNode) result.getTree();
+    tree.setUnknownTokenBoundaries();
+    return tree;
   }
 
-  private static String syntaxErrorMessage(
-      List<ParseError> errors, BaseRecognizer parser, RecognitionException cause) {
-    if (!errors.isEmpty()) {
-      return joinMessages(errors);
-    }
-    return parser.getErrorHeader(cause)
-        + " "
-        + parser.getErrorMessage(cause, parser.getTokenNames());
+  private static GrammarException errorAt(Token token, String problem) {
+    return GrammarException.syntax(
+        "line " + token.getLine() + ":" + token.getCharPositionInLine() + " " + problem, token);
+  }
+
+  private static GrammarException syntaxError(
+      HiveParser parser, RecognitionException cause, TokenRewriteStream tokens) {
+    boolean isFirst = parser.errors.isEmpty();
+    Token token = (isFirst ? cause : parser.errors.get(0).getRecognitionException()).token;
+    return GrammarException.syntax(
+        isFirst
+            ? parser.getErrorHeader(cause)
+                + " "
+                + parser.getErrorMessage(cause, parser.getTokenNames())
+            : joinMessages(parser.errors),
+        token == null ? tokens.LT(1) : token);
   }
 
   private static String joinMessages(List<ParseError> errors) {
@@ -174,7 +229,7 @@ public final class HiveGrammar {
    * Throws CancellationException if the thread was interrupted, which means that the statement was
    * cancelled.
    */
-  private static void throwIfCancelled() {
+  static void throwIfCancelled() {
     if (Thread.currentThread().isInterrupted()) {
       throw new CancellationException("The statement was cancelled during parsing");
     }

@@ -41,6 +41,11 @@ public final class StoredHints {
     return result.append(query, copied, query.length()).toString();
   }
 
+  /** Returns a hint in its stored form. */
+  static String stored(String hint) {
+    return STORED_START + hint + "*/";
+  }
+
   /** Turns the comments that {@link #hideFromHive} has written into hints again. */
   static void reveal(TokenStream tokens) {
     boolean followsSelect = false;

@@ -3,6 +3,7 @@ package io.nyala.planner.parser.reader;
 import static io.nyala.planner.parser.reader.TreeReader.children;
 
 import io.nyala.planner.grammar.hive.ASTNode;
+import io.nyala.planner.grammar.hive.ExtraNodeTypes;
 import io.nyala.planner.grammar.hive.HiveParser;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.Location;
@@ -441,6 +442,10 @@ final class ExpressionReader {
       case HiveParser.TOK_INTERVAL_HOUR_LITERAL -> IntervalUnit.HOUR;
       case HiveParser.TOK_INTERVAL_MINUTE_LITERAL -> IntervalUnit.MINUTE;
       case HiveParser.TOK_INTERVAL_SECOND_LITERAL -> IntervalUnit.SECOND;
+      case ExtraNodeTypes.INTERVAL_WEEK -> IntervalUnit.WEEK;
+      case ExtraNodeTypes.INTERVAL_MILLISECOND -> IntervalUnit.MILLISECOND;
+      case ExtraNodeTypes.INTERVAL_MICROSECOND -> IntervalUnit.MICROSECOND;
+      case ExtraNodeTypes.INTERVAL_NANOSECOND -> IntervalUnit.NANOSECOND;
       case HiveParser.TOK_INTERVAL_YEAR_MONTH_LITERAL -> IntervalUnit.YEAR_TO_MONTH;
       case HiveParser.TOK_INTERVAL_DAY_TIME_LITERAL -> IntervalUnit.DAY_TO_SECOND;
       default ->

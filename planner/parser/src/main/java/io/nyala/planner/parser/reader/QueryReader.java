@@ -3,6 +3,7 @@ package io.nyala.planner.parser.reader;
 import static io.nyala.planner.parser.reader.TreeReader.children;
 
 import io.nyala.planner.grammar.hive.ASTNode;
+import io.nyala.planner.grammar.hive.ExtraNodeTypes;
 import io.nyala.planner.grammar.hive.HiveParser;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.Location;
@@ -25,6 +26,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -232,7 +234,7 @@ final class QueryReader {
         case HiveParser.TOK_HAVING ->
             having = Optional.of(expressionReader.readExpression(node.child(0)));
         case HiveParser.TOK_ORDERBY -> orderBy = readSortItems(node);
-        case HiveParser.TOK_LIMIT -> limit = Optional.of(limit(node));
+        case HiveParser.TOK_LIMIT, ExtraNodeTypes.OFFSET -> limit = Optional.of(limit(node));
         case HiveParser.TOK_ROLLUP_GROUPBY -> {
           groupBy = expressionReader.readExpressions(children(node));
           groupingSets = GroupingSets.rollup(groupBy.size());
@@ -363,16 +365,27 @@ final class QueryReader {
       return Optional.empty();
     }
     List<List<SqlExpression>> rows = new ArrayList<>();
+    List<String> names = new ArrayList<>();
     ASTNode array = inline.child(1);
     for (int i = 1; i < array.getChildCount(); i++) {
       ASTNode row = array.child(i);
       if (!isCall(row, "struct")) {
         return Optional.empty();
       }
-      List<ASTNode> fields = children(row);
-      rows.add(expressionReader.readExpressions(fields.subList(1, fields.size())));
+      List<SqlExpression> values = new ArrayList<>();
+      for (ASTNode field : children(row).subList(1, row.getChildCount())) {
+        if (field.getType() != HiveParser.TOK_ALIAS) {
+          values.add(expressionReader.readExpression(field));
+        } else if (rows.isEmpty()) {
+          while (names.size() < values.size() - 1) {
+            names.add("col" + (names.size() + 1));
+          }
+          names.add(treeReader.identifier(field.child(0)).name());
+        }
+      }
+      rows.add(values);
     }
-    return Optional.of(new Query.Values(treeReader.location(select), rows));
+    return Optional.of(new Query.Values(treeReader.location(select), rows, names));
   }
 
   private static boolean isCall(ASTNode node, String name) {
@@ -405,6 +418,13 @@ final class QueryReader {
       }
       case HiveParser.TOK_TRANSFORM -> throw treeReader.notSupported(node, "TRANSFORM");
       default -> {
+        ASTNode last = node.child(node.getChildCount() - 1);
+        if (last.getType() == ExtraNodeTypes.LABEL) {
+          return new SelectItem.Expression(
+              expressionReader.readExpression(expression),
+              Optional.empty(),
+              Optional.of(last.getText()));
+        }
         if (node.getChildCount() > 2) {
           List<Identifier> aliases = new ArrayList<>();
           children(node).subList(1, node.getChildCount()).stream()
@@ -436,20 +456,13 @@ final class QueryReader {
   }
 
   private Query.Limit limit(ASTNode node) {
-    long first = readLimitNumber(node.child(0));
-    if (node.getChildCount() == 1) {
-      return new Query.Limit(first, 0);
+    Optional<SqlExpression> first = Optional.of(expressionReader.readExpression(node.child(0)));
+    if (node.getType() == ExtraNodeTypes.OFFSET) {
+      return new Query.Limit(Optional.empty(), first);
     }
-    return new Query.Limit(readLimitNumber(node.child(1)), first);
-  }
-
-  private long readLimitNumber(ASTNode node) {
-    try {
-      return Long.parseLong(node.getText());
-    } catch (NumberFormatException e) {
-      throw treeReader.notSupported(
-          node, "LIMIT '" + node.getText() + "'. LIMIT needs a whole number");
-    }
+    return node.getChildCount() == 1
+        ? new Query.Limit(first, Optional.empty())
+        : new Query.Limit(Optional.of(expressionReader.readExpression(node.child(1))), first);
   }
 
   Relation readRelation(ASTNode node) {
@@ -461,7 +474,10 @@ final class QueryReader {
           HiveParser.TOK_LEFTOUTERJOIN,
           HiveParser.TOK_RIGHTOUTERJOIN,
           HiveParser.TOK_FULLOUTERJOIN,
-          HiveParser.TOK_LEFTSEMIJOIN ->
+          HiveParser.TOK_LEFTSEMIJOIN,
+          ExtraNodeTypes.LEFT_ANTI_JOIN,
+          ExtraNodeTypes.RIGHT_SEMI_JOIN,
+          ExtraNodeTypes.RIGHT_ANTI_JOIN ->
           readJoinTree(node);
       case HiveParser.TOK_LATERAL_VIEW, HiveParser.TOK_LATERAL_VIEW_OUTER -> readLateralView(node);
       case HiveParser.TOK_PTBLFUNCTION ->
@@ -560,7 +576,11 @@ final class QueryReader {
           new Query.Sample.Rows(treeReader.location(node), readSampleNumber(node.child(1)));
       case HiveParser.TOK_PERCENT ->
           new Query.Sample.Percentage(
-              treeReader.location(node), readSamplePercentage(node.child(1)));
+              treeReader.location(node),
+              readSamplePercentage(node.child(1)),
+              node.getChildCount() > 2
+                  ? OptionalLong.of(readSampleNumber(node.child(2)))
+                  : OptionalLong.empty());
       case HiveParser.TOK_LENGTH ->
           new Query.Sample.ByteSize(
               treeReader.location(node), parseByteSize(node.child(1).getText()));
@@ -662,6 +682,10 @@ final class QueryReader {
       case HiveParser.TOK_RIGHTOUTERJOIN -> JoinType.RIGHT;
       case HiveParser.TOK_FULLOUTERJOIN -> JoinType.FULL;
       case HiveParser.TOK_LEFTSEMIJOIN -> JoinType.LEFT_SEMI;
+      case ExtraNodeTypes.LEFT_ANTI_JOIN -> JoinType.LEFT_ANTI;
+      case ExtraNodeTypes.RIGHT_SEMI_JOIN -> JoinType.RIGHT_SEMI;
+      case ExtraNodeTypes.RIGHT_ANTI_JOIN -> JoinType.RIGHT_ANTI;
+
       default -> null;
     };
   }

@@ -1,0 +1,195 @@
+package io.nyala.planner.parser.reader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nyala.planner.grammar.hive.GrammarLimits;
+import io.nyala.planner.grammar.hive.HiveGrammar;
+import io.nyala.planner.grammar.hive.ParseSettings;
+import io.nyala.planner.testing.PlannerFixture;
+import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.planner.testing.TestCatalog;
+import io.nyala.planner.testing.TpcdsQueries;
+import io.nyala.spi.session.SqlDialect;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Compares reserved words as names, and Impala's syntax, with texts that Hive's grammar reads. */
+class ExtendedSyntaxTest {
+  private static final ParseSettings IMPALA = new ParseSettings(false, true, SqlDialect.IMPALA);
+  private static final String WORDS =
+      "date time timestamp user order end rows range floor application sync group values interval"
+          + " left start percent current exists int map constraint primary partition window all";
+
+  private final StatementParser parser = new StatementParser(GrammarLimits.DEFAULT);
+
+  private String meaning(String text, ParseSettings settings) {
+    return parser
+        .parse(text, settings)
+        .toString()
+        .replaceAll(
+            "location=-?\\d+:-?\\d+|queryStart=\\d+|`|label=Optional(\\.empty|\\[[^]]*])", "");
+  }
+
+  private String meaning(String text) {
+    return meaning(text, ParseSettings.DEFAULT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "create table @ (@ string, b struct<@:date, c:map<date,int>>) partitioned by (c int, @ date)",
+        "create table if not exists @.@ (a int) clustered by (@) sorted by (@ desc) into 2 buckets",
+        "create view v (@) as select @, t.@, s.@.@ as @ from @.@ as @ where @ = 1",
+        "select max(@) over (partition by @ order by @ rows 1 preceding) from t order by @ desc",
+        "select case when @ then @ else @ end @, 1 @ from t @ where @ in (@) group by @, a",
+        "with @ (@) as (select 1) select * from a join b lateral view explode(@) e as @ using (@)",
+        "insert overwrite table @ partition (@ = '1', b) select 1 + @ from u",
+        "insert into t (@, a) values (1, 2)",
+        "alter table @ add partition (@ = '1') partition (@ = '2')",
+        "alter table t drop partition (@ < '1')",
+        "alter table t change column @ @ string after @",
+        "alter table t add columns (@ int, b int)",
+        "update @ set @ = @ + 1, b = 2 where @ > 0",
+        "merge into t using (select @ from u) s on t.@ = s.@ when matched and @ = 1 then update set @ = @ when not matched then insert values (@, default)",
+        "explain select @ from t",
+        "analyze table t partition (@) compute statistics for columns a, @",
+        "drop table @"
+      })
+  void reservedWordsAreNames(String text) {
+    for (String word : WORDS.split(" ")) {
+      if (!word.equals("exists") || !text.matches("(create|alter|drop|update).*")) {
+        assertThat(meaning(text.replace("@", word)))
+            .isEqualTo(meaning(text.replace("@", "`" + word + "`")));
+      }
+    }
+  }
+
+  @Test
+  void hundredsOfReservedWordsNeedNoFurtherTrials() {
+    String columns =
+        IntStream.range(0, 500).mapToObj(i -> "@ int").collect(Collectors.joining(", "));
+    String text = "create table t (" + columns + ")";
+    assertThat(meaning(text.replace("@", "time"))).isEqualTo(meaning(text.replace("@", "`time`")));
+  }
+
+  @Test
+  void bothGrammarsReadQueriesAlike() {
+    TpcdsQueries.all().forEach(query -> assertReadAlike(query.sql()));
+    assertReadAlike(
+        """
+        select /*+ mapjoin(t) */ distinct a = b is not true, not a < b = c, a | b & c || d + e * f ^ -g,
+          a not between 1 and 2, a is distinct from b, a not like any ('x' 'y'), a > all (select 1),
+          (a, b) in ((1, 2)), x[1].y, 1 day, (1) hours, interval '1-1' year to month, interval (a) day,
+          extract(week from a), floor(a to day), trim(leading 'x' from a), cast(a as char(3) format 'y'),
+          cast(null as array<int>), lag(a) ignore nulls over w, db.f(*), current_date, date '2020-01-01',
+          percentile_cont(0.5) within group (order by a desc), not exists (select 1), d.t.*
+        from (t tablesample (bucket 1 out of 2 on a) left semi join u tablesample (1 rows) on true),
+          v for system_version as of 1 x lateral view outer explode(a) e as b, c
+        group by a, b grouping sets ((a, b), a, ())
+        window w as (partition by (a, b) order by c nulls first range between 1 preceding and current row)
+        qualify a distribute by a sort by (a desc, b) limit 1, 2""");
+  }
+
+  private void assertReadAlike(String query) {
+    assertThat(meaning("select date from (" + query + ") q"))
+        .isEqualTo(meaning("select `date` from (" + query + ") q"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '→',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          select a as 'X y', b "c" from t 'u' → select a as `x y`, b c from t u
+          select a not ilike b, a iregexp b, 1 + 3!, .5 → select not `ilike`(a, b), `iregexp`(a, b), factorial(1 + 3), 0.5
+          select a && b, a ! = b, a < = b, left(a, 1), _c0 → select a and b, a <> b, a <= b, `left`(a, 1), `_c0`
+          select extract(epoch from a), extract(a, 'x') → select date_part('epoch', a), `extract`(a, 'x')
+          select a + interval b * -2 days, interval -1 day → select a + interval (b * -2) day, interval (-1) day
+          select cast(a as varchar) → select cast(a as string)
+          select straight_join a from t → select /*+ straight_join */ a from t
+          select 1 from t join [shuffle] u x → select /*+ shuffle(x) */ 1 from t join u x
+          select 1 from t join /* +broadcast */ u → select /*+ broadcast(u) */ 1 from t join u
+          ~select 1 from t join -- +broadcast\\n u~ → select /*+ broadcast(u) */ 1 from t join u
+          ~select a -- + tax\\n from t join -- + more\\n u~ → select a from t join u
+          select straight_join, 1 from t → select `straight_join`, 1 from t
+          select a from t limit 1 union all select a from u limit 2 → (select a from t limit 1) union all (select a from u limit 2)
+          select 1 from t group by grouping sets ((a, b), a) → select 1 from t group by a, b grouping sets ((a, b), a)
+          values ((1, 2 b), (3, 4)) → values (1, 2 b), (3, 4)
+          insert overwrite t select 1 → insert overwrite table t select 1
+          insert into t (a) partition (p) select 1 → insert into t partition (p) (a) select 1
+          insert into t with c as (select 1) select * from c → with c as (select 1) insert into t select * from c
+          select 1 from t version as of 3 → select 1 from t for system_version as of 3
+          """)
+  void impalasSyntaxWorksInEverySession(String text, String ofHive) {
+    assertThat(meaning(text.replace("\\n", "\n"))).isEqualTo(meaning(ofHive));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '→',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          select a + b & c, a | b ^ c → select a + (b & c), (a | b) ^ c
+          select a = 1 || b = 2 → select concat(a = 1, b = 2)
+          select a = b < c, a = b like c → select (a = b) < c, (a = b) like c
+          select 'a' 'b', 1 day → select 'a' b, 1 as day
+          select cast(a as real), cast(a as decimal) → select cast(a as double), cast(a as decimal(9, 0))
+          values ((1), (2)) → values (1), (2)
+          select a from t union all select a from u limit 2 → select a from t union all (select a from u limit 2)
+          """)
+  void dialectDecidesWhereMeaningsDiffer(String text, String ofHive) {
+    assertThat(meaning(text, IMPALA)).isEqualTo(meaning(ofHive)).isNotEqualTo(meaning(text));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '→',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          create table t (a int, where int) → 'where' at line 1:23 is reserved
+          select a, when from t → write it in backticks: `when`
+          select case from t → 'case' at line 1:7 is reserved
+          select t.from from t → 'from' at line 1:9 is reserved
+          drop table table → is reserved
+          select date, time from t wher a = 1 → line 1:30 cannot recognize input near 'a' '=' '1'
+          select 1 from t left anti join u on a = → line 1:39 cannot recognize input near '<EOF>'
+          select date from t outer join u → line 1:19
+          select date from t anti join u → line 1:19
+          select date from t order → line 1:19
+          select a + interval 1 fortnight → a unit of INTERVAL
+          select 1 from t join [shuffle u → expecting ]
+          """)
+  void errorsNameThePlace(String text, String message) {
+    assertThatThrownBy(() -> parser.parse(text)).hasMessageContaining(message);
+  }
+
+  @Test
+  void storedViewIsReadableByHive() throws Exception {
+    PlannerFixture fixture =
+        new PlannerFixture(
+            new TestCatalog().table("create table user (date string, s struct<end:int>)"),
+            new TestAccessControl());
+    String stored =
+        fixture
+            .analyzeView(
+                TestAccessControl.ADMIN,
+                "create view v as with rows as (select straight_join user.date time, s.end as 'a b'"
+                    + " from user) select range.time from rows range join [shuffle] rows using (time)")
+            .expandedText();
+    assertThat(stored)
+        .isEqualTo(
+            "with `rows` as (select /*nyala+STRAIGHT_JOIN*/ `user`.`date` `time`, s.`end` as `a b`"
+                + " from `default`.`user`) select `range`.`time` from `rows` `range` join"
+                + " /*nyala+SHUFFLE*/ `rows` using (`time`)");
+    assertThat(HiveGrammar.spellForHive(stored)).isEqualTo(stored);
+    assertThat(meaning(stored)).contains("STRAIGHT_JOIN", "name=SHUFFLE, aliases=[rows]");
+  }
+}
