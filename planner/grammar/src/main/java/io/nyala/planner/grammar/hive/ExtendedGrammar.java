@@ -115,7 +115,10 @@ final class ExtendedGrammar {
     boolean followsKeyword =
         cursor.is(-1, KW_CASE, KW_NOT, KW_DISTINCT) && cursor.is(0, COMMA, KW_FROM, RPAREN, EQUAL);
     Token word = cursor.token(followsKeyword ? -1 : 0);
-    boolean isMisplacedClause = cursor.startsOperand(1) && (cursor.endsOperand(-1) || cursor.is(0, KW_FROM, KW_WHERE, KW_HAVING, KW_AND, KW_OR));
+    boolean isMisplacedClause =
+        cursor.startsOperand(1)
+            && (cursor.endsOperand(-1)
+                || cursor.is(0, KW_FROM, KW_WHERE, KW_HAVING, KW_AND, KW_OR));
     boolean isWord =
         ReservedWords.isReserved(word.getType())
             && !word.getText().equals("!")

@@ -155,7 +155,7 @@ final class ImpalaHints {
     int start = cursor.position();
     if (readsBrackets && cursor.accept(LSQUARE)) {
       cursor.markExtension();
-StringBuilder list = new StringBuilder();
+      StringBuilder list = new StringBuilder();
       for (; PLAIN_TOKEN.matcher(cursor.word(0)).matches(); cursor.skip(1)) {
         list.append(cursor.word(0).toUpperCase(Locale.ROOT));
       }
