@@ -21,6 +21,7 @@ import io.nyala.engine.plan.TaskSpec;
 import io.nyala.engine.skew.FrequentKeyRouter;
 import io.nyala.engine.task.Pipelines.PipelineBuilder;
 import io.nyala.semantics.builtin.BuiltInFunctions;
+import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression;
@@ -202,20 +203,22 @@ final class ExchangePipelinePlanner {
     for (int i = 0; i < routing.columns().size(); i++) {
       columns.add(new Expression.ColumnReference(routing.columns().get(i), routing.types().get(i)));
     }
-    return createBucketHashEvaluator(columns);
+    return createBucketHashEvaluator(columns, routing.bucketingVersion());
   }
 
   /**
-   * Returns an evaluator that computes the hash by which Hive assigns rows to buckets (Hive's
-   * {@code bucketing_version} 2).
+   * Returns an evaluator that computes the hash by which Hive assigns rows to buckets under a
+   * {@code bucketing_version}.
    */
-  ColumnEvaluator createBucketHashEvaluator(List<? extends Expression> columns) {
+  ColumnEvaluator createBucketHashEvaluator(List<? extends Expression> columns, int version) {
     return scope
         .services()
         .expressions()
         .createEvaluator(
             BuiltInFunctions.registry()
-                .resolve("murmur_hash", columns.stream().map(Expression::type).toList())
+                .resolve(
+                    BucketSpec.hashFunction(version),
+                    columns.stream().map(Expression::type).toList())
                 .createCall(List.copyOf(columns)),
             scope.constants(),
             scope.cancellation());

@@ -53,7 +53,8 @@ final class JoinPipelinePlanner {
             scope.runtimeFilters().keySenders(scope.spec().id(), join.id()),
             filterMemory,
             type ->
-                exchangePlanner.createBucketHashEvaluator(List.of(new ColumnReference(0, type))));
+                exchangePlanner.createBucketHashEvaluator(
+                    List.of(new ColumnReference(0, type)), 2));
     if (ReplicatedBuildRows.supportsJoinKind(join.kind()) && !join.leftKeys().isEmpty()) {
       MemoryContext replicatedRowMemory =
           scope.memory().createChild("build rows of frequent keys in operator " + join.id());

@@ -138,7 +138,9 @@ final class WritePipelinePlanner {
             .map(names::indexOf)
             .map(position -> new ColumnReference(position, spec.columns().get(position).type()))
             .toList();
-    return threads.byBucketColumns(context, exchangePlanner.createBucketHashEvaluator(columns));
+    return threads.byBucketColumns(
+        context,
+        exchangePlanner.createBucketHashEvaluator(columns, spec.buckets().orElseThrow().version()));
   }
 
   /**

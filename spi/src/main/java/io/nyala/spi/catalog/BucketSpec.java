@@ -35,4 +35,9 @@ public record BucketSpec(
         && type.kind() != TypeKind.DOUBLE
         && type.children().stream().allMatch(BucketSpec::putsEqualValuesInSameBucket);
   }
+
+  /** Returns the name of the SQL function that computes the hash of a bucketing version. */
+  public static String hashFunction(int version) {
+    return version == 1 ? "hash" : "murmur_hash";
+  }
 }

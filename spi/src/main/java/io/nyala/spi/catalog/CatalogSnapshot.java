@@ -115,6 +115,16 @@ public interface CatalogSnapshot {
    */
   default void requireWritable(TableSnapshot table) {}
 
+  /**
+   * Returns the text of the Avro schema that a table names by its URL; empty if there is no such
+   * file. The file is opened by the {@link #hdfsUser} of the table. No policy is checked.
+   *
+   * @throws NyalaException if the URL or the file cannot be used
+   */
+  default Optional<String> readAvroSchema(TableName table, String url) {
+    return Optional.empty();
+  }
+
   /** Returns the constraints and defaults that apply to rows inserted into the table. */
   default InsertRules insertRules(TableSnapshot table) {
     return InsertRules.NONE;

@@ -54,7 +54,9 @@ public record StorageFormat(
     PARQUET,
     /** Text files that are parsed line by line with JsonSerDe. */
     JSON,
-    /** Hadoop sequence files whose values are parsed with the same serdes as {@link #TEXT}. */
+    /**
+     * Hadoop sequence files whose values are lines of {@link #TEXT}, {@link #CSV} or {@link #JSON}.
+     */
     SEQUENCE,
     AVRO,
     /** RC files with ColumnarSerDe or LazyBinaryColumnarSerDe. */

@@ -14,13 +14,15 @@ import java.util.Optional;
  *     (consuming fragments) for {@code SHARED}; 1 for a grid with a single column; 0 for all other
  *     kinds
  * @param writers the writers that receive the rows; present only for {@code SCALED}
+ * @param bucketingVersion selects the hash function of {@code BUCKET}
  */
 public record OutputRouting(
     Kind kind,
     List<Integer> columns,
     List<DataType> types,
     int bucketOrReaderCount,
-    Optional<WriterLayout> writers) {
+    Optional<WriterLayout> writers,
+    int bucketingVersion) {
   public static final OutputRouting GATHER =
       new OutputRouting(Kind.GATHER, List.of(), List.of(), 0);
 
@@ -32,6 +34,15 @@ public record OutputRouting(
   public OutputRouting(
       Kind kind, List<Integer> columns, List<DataType> types, int bucketOrReaderCount) {
     this(kind, columns, types, bucketOrReaderCount, Optional.empty());
+  }
+
+  public OutputRouting(
+      Kind kind,
+      List<Integer> columns,
+      List<DataType> types,
+      int bucketOrReaderCount,
+      Optional<WriterLayout> writers) {
+    this(kind, columns, types, bucketOrReaderCount, writers, 2);
   }
 
   /**

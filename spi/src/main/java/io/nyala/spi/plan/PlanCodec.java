@@ -74,6 +74,7 @@ public final class PlanCodec {
     NodeCodec.writeTypes(out, fragment.outputRouting().types());
     out.writeCount(fragment.outputRouting().bucketOrReaderCount());
     out.writeOptional(fragment.outputRouting().writers(), WriterLayout::write);
+    out.writeCount(fragment.outputRouting().bucketingVersion());
     out.writeLong(Double.doubleToLongBits(fragment.width().rowGrowth()));
     out.writeBoolean(fragment.width().usesAllExecutors());
     out.writeLong(Double.doubleToLongBits(fragment.width().countedRows()));
@@ -89,7 +90,8 @@ public final class PlanCodec {
             in.readInts(),
             NodeCodec.readTypes(in),
             in.readNonNegativeInt(),
-            in.readOptional(WriterLayout::read));
+            in.readOptional(WriterLayout::read),
+            in.readCount());
     StageWidth width =
         new StageWidth(
             Double.longBitsToDouble(in.readLong()),

@@ -4,6 +4,7 @@ import io.nyala.spi.fault.FaultPoints;
 import io.nyala.spi.tenant.Tenants;
 import io.nyala.storage.acid.table.AcidFormat;
 import io.nyala.storage.acid.table.AcidWrites;
+import io.nyala.storage.avro.schema.AvroSchemaFiles;
 import io.nyala.storage.commit.AcidWriter;
 import io.nyala.storage.commit.CommitSteps;
 import io.nyala.storage.commit.DeferredDeletions;
@@ -149,7 +150,12 @@ public final class CoordinatorStorage implements AutoCloseable {
             metastoreClient, config.metastore().takesLocks(), user, coordinator, System::nanoTime);
     this.catalog =
         new Catalog(
-            new MetastoreCatalog(router, config, formats, locations::namesAtAndBelow),
+            new MetastoreCatalog(
+                router,
+                config,
+                formats,
+                locations::namesAtAndBelow,
+                new AvroSchemaFiles(hdfs, locations)),
             new StatisticsStore(router),
             new FileListings(hdfs, config),
             table -> formats.of(table).reads(),

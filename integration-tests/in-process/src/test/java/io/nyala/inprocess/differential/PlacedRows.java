@@ -61,7 +61,8 @@ final class PlacedRows {
     int[] bucket = new int[1];
     new BucketNumbers(
             positions.stream().map(position -> table.columns().get(position).type()).toList(),
-            buckets.count())
+            buckets.count(),
+            buckets.version())
         .computeBuckets(columns, 1, bucket);
     return OptionalInt.of(bucket[0]);
   }

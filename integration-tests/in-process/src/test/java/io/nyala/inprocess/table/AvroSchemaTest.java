@@ -201,14 +201,23 @@ class AvroSchemaTest {
     }
   }
 
-  /** The metastore reads it, not this server. */
   @Test
-  void aSchemaAtAnAddress() throws IOException {
+void aSchemaAtAnAddress() throws IOException {
     Path schema = directory.resolve("schema.avsc");
+    String create = create("", "avro.schema.url", "file:" + schema);
+    assertThat(client.ask(create).error()).contains("does not exist");
+    Files.writeString(schema, "{\"password\": secret}");
+    assertThat(client.ask(create).error()).contains("valid Avro schema").doesNotContain("secret");
+    Files.writeString(schema, THREE + " ".repeat(4 << 20));
+    assertThat(client.ask(create).error()).contains("at most 4 MiB");
     Files.writeString(schema, THREE);
-    assertThat(client.ask(create("", "avro.schema.url", "file:" + schema)).error())
-        .contains("needs a list of columns");
-    rows(create("(other int)", "avro.schema.url", "file:" + schema));
-    assertThat(rows("select v, us, id from t")).isEqualTo("[[x, null, 1]]");
+    rows(create);
+    rows("insert into t values ('y', 8, 2)");
+    assertThat(rows("select v, us, id from t order by id")).isEqualTo("[[x, 7, 1], [y, 8, 2]]");
+    assertThat(rows("show create table t")).doesNotContain("avro.schema.literal");
+
+    Path other = Files.writeString(directory.resolve("other.avsc"), TWO);
+    rows("alter table t set tblproperties ('avro.schema.url'='file:" + other + "')");
+    assertThat(rows("select * from t order by id")).isEqualTo("[[1, x], [2, y]]");
   }
 }

@@ -1,5 +1,6 @@
 package io.nyala.planner.fragment;
 
+import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.plan.OutputRouting;
 import io.nyala.spi.plan.PlanFragment;
 import io.nyala.spi.plan.PlanNode;
@@ -163,8 +164,10 @@ public final class FragmentBuilder {
   }
 
   /** Sends the rows of each bucket to the same task. Used for writing bucketed tables. */
-  public PhysicalRel partitionByBucket(PhysicalRel input, List<Integer> columns, int bucketCount) {
-    return partitionByBucket(input, columns, bucketCount, new Placement.Hashed(List.of()));
+  public PhysicalRel partitionByBucket(
+      PhysicalRel input, List<Integer> columns, BucketSpec buckets) {
+    return partitionByBucket(
+        input, columns, buckets.count(), buckets.version(), new Placement.Hashed(List.of()));
   }
 
   /**
@@ -173,16 +176,25 @@ public final class FragmentBuilder {
    */
   public PhysicalRel sendToBucketScans(PhysicalRel input, List<Integer> columns, int bucketCount) {
     return partitionByBucket(
-        input, columns, bucketCount, new Placement.Bucketed(Placement.keys(columns), bucketCount));
+        input,
+        columns,
+        bucketCount,
+        2,
+        new Placement.Bucketed(Placement.keys(columns), bucketCount));
   }
 
   private PhysicalRel partitionByBucket(
-      PhysicalRel input, List<Integer> columns, int bucketCount, Placement consumer) {
+      PhysicalRel input, List<Integer> columns, int bucketCount, int version, Placement consumer) {
     int fragment =
         finishFragment(
             input,
             new OutputRouting(
-                OutputRouting.Kind.BUCKET, columns, columnTypes(input, columns), bucketCount));
+                OutputRouting.Kind.BUCKET,
+                columns,
+                columnTypes(input, columns),
+                bucketCount,
+                Optional.empty(),
+                version));
     return startConsumerFragment(input, List.of(fragment), List.of(), consumer);
   }
 

@@ -107,7 +107,7 @@ final class WritePlanner {
     RexNode hash =
         call(
             builder,
-            "murmur_hash",
+            BucketSpec.hashFunction(buckets.version()),
             buckets.columns().stream().map(name -> row.get(names.indexOf(name))).toList());
     RexNode positive =
         call(builder, "&", List.of(hash, builder.literal((long) Integer.MAX_VALUE, DataType.INT)));
@@ -301,9 +301,7 @@ final class WritePlanner {
     BucketSpec buckets = write.buckets().orElseThrow();
     List<Integer> columns = buckets.columns().stream().map(columnNames::indexOf).toList();
     PhysicalRel routed =
-        input.isInSingleTask()
-            ? input
-            : fragments.partitionByBucket(input, columns, buckets.count());
+        input.isInSingleTask() ? input : fragments.partitionByBucket(input, columns, buckets);
     List<SortKey> order = buckets.sortColumns().isEmpty() ? List.of() : partitionOrder(write);
     for (BucketSpec.SortColumn column : buckets.sortColumns()) {
       order.add(

@@ -360,7 +360,7 @@ final class TableExport implements CompiledStatement {
    */
   private boolean hasReliableBuckets(BucketSpec buckets) {
     if (rewriteQuery.isPresent()) {
-      return buckets.version() == 2; // Nyala writes only bucketing version 2
+      return buckets.version() == 2; // files of version 1 are never trusted
     }
     List<List<DataFile>> files = scope.snapshot().files(table, partitions);
     for (int i = 0; i < partitions.size(); i++) {

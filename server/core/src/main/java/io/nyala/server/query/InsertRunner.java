@@ -21,6 +21,7 @@ import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.write.CommitPoint;
+import io.nyala.server.write.NewFileSettings;
 import io.nyala.server.write.OpenTarget;
 import io.nyala.server.write.WriteRunner;
 import io.nyala.server.write.WriteRunner.Attempt;
@@ -42,8 +43,6 @@ import io.nyala.spi.source.WrittenFile;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.format.ColumnView;
-import io.nyala.storage.format.OutputCompression;
-import io.nyala.storage.sink.HdfsBatchSinkFactory;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.write.TableWrite;
 import io.nyala.storage.write.WriteProtocol;
@@ -304,13 +303,7 @@ record InsertRunner(
             && settings.booleanValue(SessionSetting.GATHER_COLUMN_STATISTICS);
     long maxPartitions = exemptPartitions + partitionLimitOfExecutors(source);
     return new TableWrite.Options(
-        () -> {
-          Map<String, String> parameters =
-              settings.writeParameters(table.storage(), table.parameters());
-          return settings.booleanValue(SessionSetting.COMPRESS_OUTPUT)
-              ? OutputCompression.withSessionCompression(parameters, settings::get)
-              : parameters;
-        },
+        () -> NewFileSettings.of(source.scope().context(), table).parameters(),
         new StatisticsSpec(gathersColumnStatistics, histogramSketchAccuracy(settings), false),
         (int) Math.min(maxPartitions, Integer.MAX_VALUE),
         signDecision(open, source));
@@ -472,24 +465,6 @@ record InsertRunner(
       throw table.unsupported("Writing rows");
     }
     WriteSpec spec = protocol.describe(target, source.snapshot());
-    if (table.has(TableCapability.HIVE_PARTITIONS)) {
-      HdfsBatchSinkFactory.requireWritable(
-          new WriteSpec(
-              table.name(),
-              "",
-              "",
-              table.storage(),
-              table.columns(),
-              "",
-              List.of(),
-              spec.buckets(),
-              source.settings().writeParameters(table.storage(), table.parameters()),
-              1,
-              false,
-              StatisticsSpec.NONE,
-              Optional.empty(),
-              spec.details()));
-    }
     PlannedQuery planned =
         plans
             .planWrite(

@@ -39,6 +39,7 @@ import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.load.SourceFiles.SourceFile;
 import io.nyala.storage.load.SourceFiles.SourceListing;
 import io.nyala.storage.load.UploadDirectory;
+import io.nyala.storage.lzo.LzoIndexFiles;
 import io.nyala.storage.metastore.model.ReadAffectingParameters;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.snapshot.Catalog;
@@ -389,12 +390,31 @@ final class LoadStatement {
               file.path(),
               partition,
               partition.isEmpty() ? List.of() : PartitionNames.parseValues(partition),
-              context.access().queryId() + "." + written.size() + fileExtension(file.name()),
+              loadedName(files, written.size()),
               OptionalInt.empty(),
               rows.get(file.path()),
               file.bytes()));
     }
     return written;
+  }
+
+  /** Returns the new name of a file. An LZO index gets the name that pairs it with its file. */
+  private String loadedName(List<SourceFile> files, int number) {
+    String prefix = context.access().queryId() + ".";
+    String name = files.get(number).name();
+    if (!LzoIndexFiles.isIndex(name)) {
+      return prefix + number + fileExtension(name);
+    }
+    // Both a listing and an upload put an index right after its file.
+    boolean followsItsFile =
+        number > 0 && sourceName(number).equals(sourceName(number - 1) + LzoIndexFiles.SUFFIX);
+    return prefix + (followsItsFile ? number - 1 : number) + ".lzo" + LzoIndexFiles.SUFFIX;
+  }
+
+  /** Returns the path of a source file, or its name on the client. */
+  private String sourceName(int number) {
+    SourceFile file = sourceListing.files().get(number);
+    return statement.local() ? file.name().substring(file.name().indexOf('-') + 1) : file.path();
   }
 
   /**

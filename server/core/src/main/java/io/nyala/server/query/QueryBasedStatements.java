@@ -645,7 +645,7 @@ final class QueryBasedStatements {
               ? plans.planQuery(analysis, context, settings)
               : plans.planWrite(
                   analysis,
-                  writes.describe(explained.get(i), analysis, scope.snapshot()),
+                  writes.describe(explained.get(i), analysis, scope),
                   InsertRunner.bytesPerWriter(settings),
                   context,
                   settings,

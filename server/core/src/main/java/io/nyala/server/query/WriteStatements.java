@@ -14,6 +14,7 @@ import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.write.CommitPoint;
+import io.nyala.server.write.NewFileSettings;
 import io.nyala.server.write.OpenTarget;
 import io.nyala.server.write.WriteRunner;
 import io.nyala.server.write.WriteRunner.Attempt;
@@ -79,7 +80,7 @@ record WriteStatements(
   }
 
   /** Describes the write of a statement for EXPLAIN. Takes no lock and creates nothing. */
-  WriteSpec describe(Statement statement, Analysis analysis, QuerySnapshot snapshot) {
+  WriteSpec describe(Statement statement, Analysis analysis, StatementScope scope) {
     Analysis.WriteDestination write = analysis.destination().orElseThrow();
     if (write instanceof Analysis.CreateTable create) {
       return WriteSpec.forExplain(
@@ -94,7 +95,8 @@ record WriteStatements(
         statement instanceof RowChange change
             ? targetOfChange(change, write, "")
             : targetOfInsert(write, "");
-    return writeRunner.protocolOf(target.table()).describe(target, snapshot);
+    NewFileSettings.check(scope.context(), target.table(), scope.listener()::warn);
+    return writeRunner.protocolOf(target.table()).describe(target, scope.snapshot());
   }
 
   private static WriteTarget targetOfInsert(WriteSource source) {
@@ -137,6 +139,11 @@ record WriteStatements(
   }
 
   private CompiledStatement compile(List<PlannedWrite> writes, Runnable afterCommit) {
+    for (PlannedWrite write : writes) {
+      WriteSource source = write.source();
+      NewFileSettings.check(
+          source.scope().context(), write.target().table(), source.listener()::warn);
+    }
     return retryableStatement(
             runner.privilegeCheck(writes.stream().flatMap(PlannedWrite::sources).toList()),
             writeRunner.maxAttempts(writes.get(0).target().table()),
@@ -300,7 +307,7 @@ record WriteStatements(
 
   /** Checks that a new Hive table can be filled, and returns it with its inherited tags. */
   static NewTable prepareToFill(NewTable table, WriteSource source, CatalogEditor editor) {
-    requireWritableFormat(table);
+    requireWritableFormat(table, source);
     EmptyDirectoryCheck.requireUnusedDirectory(source.scope().context(), editor, table);
     return InheritedTags.withInheritedTags(table, source);
   }
@@ -311,14 +318,17 @@ record WriteStatements(
    *
    * @throws NyalaException NOT_SUPPORTED if the format cannot be written
    */
-  private static void requireWritableFormat(NewTable newTable) {
+  private static void requireWritableFormat(NewTable newTable, WriteSource source) {
+    NewFileSettings settings =
+        NewFileSettings.of(
+            source.scope().context(), newTable.name(), newTable.storage(), newTable.parameters());
     StorageFormat.Kind format = newTable.storage().kind();
     if (format == StorageFormat.Kind.AVRO) {
       AvroWriteSchema.requireColumnsMatchSchema(
           newTable.name(),
           newTable.columns(),
           newTable.partitionColumns(),
-          newTable.storage().withTableParameters(newTable.parameters()).serdeProperties());
+          newTable.storage().withTableParameters(settings.parameters()).serdeProperties());
     }
     if (format == StorageFormat.Kind.UNSUPPORTED || SerdeClasses.isRegex(newTable.storage())) {
       throw new NyalaException(
@@ -329,6 +339,7 @@ record WriteStatements(
               + newTable.storage().serdeLibrary()
               + "; choose another format with STORED AS");
     }
+    settings.check(newTable.columns(), source.listener()::warn);
   }
 
   /**

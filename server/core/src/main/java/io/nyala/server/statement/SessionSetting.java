@@ -46,7 +46,7 @@ public enum SessionSetting {
   COMPRESS_OUTPUT(
       "hive.exec.compress.output",
       "false",
-      "Whether INSERT compresses Avro, sequence and RC files. Text files are not compressed.",
+      "Whether INSERT compresses text, Avro, sequence and RC files.",
       ValueKind.FLAG),
   MERGE_WRITTEN_FILES(
       "hive.merge.tezfiles",

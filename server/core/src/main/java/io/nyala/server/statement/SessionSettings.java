@@ -6,6 +6,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.SqlDialect;
+import io.nyala.storage.format.OutputCompression;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.time.ZoneId;
@@ -41,9 +42,12 @@ public final class SessionSettings {
   /** Maximum total length of the keys and values of a session's settings. */
   private static final long MAX_TOTAL_CHARACTERS = 1 << 20;
 
-  /** Maps Hive's legacy ORC keys to the keys that ORC's OrcConf treats as equivalent. */
-  private static final Map<String, String> LEGACY_ORC_KEYS =
+  /** Maps legacy keys for new files to the keys that Hadoop and ORC treat as equivalent. */
+  private static final Map<String, String> LEGACY_KEYS =
       Map.ofEntries(
+          Map.entry("mapred.output.compression.codec", OutputCompression.CODEC),
+          Map.entry(
+              "mapred.output.compression.type", OutputCompression.SEQUENCE_FILE_COMPRESSION_TYPE),
           Map.entry("hive.exec.orc.default.compress", "orc.compress"),
           Map.entry("hive.exec.orc.default.buffer.size", "orc.compress.size"),
           Map.entry("hive.exec.orc.default.stripe.size", "orc.stripe.size"),
@@ -262,12 +266,12 @@ public final class SessionSettings {
 
   /**
    * Returns the key under which a setting is stored. The prefix {@code hiveconf:} is removed, and
-   * legacy ORC keys are translated. The prefix {@code hivevar:} is kept, because it marks a user
+   * legacy keys are translated. The prefix {@code hivevar:} is kept, because it marks a user
    * variable rather than a setting.
    */
   private static String canonicalKey(String name) {
     String key = name.startsWith(HIVECONF_PREFIX) ? name.substring(HIVECONF_PREFIX.length()) : name;
-    return LEGACY_ORC_KEYS.getOrDefault(key, key);
+    return LEGACY_KEYS.getOrDefault(key, key);
   }
 
   public String stringValue(SessionSetting setting) {

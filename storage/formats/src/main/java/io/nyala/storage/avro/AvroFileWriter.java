@@ -143,6 +143,14 @@ public final class AvroFileWriter implements FileWriter {
     return AvroTableSchema.columns(schema.toString()).get(field.pos());
   }
 
+  /** Throws the errors that the codec and the schema would cause when a file is created. */
+  public static void requireValidSettings(WriteSpec write) {
+    Map<String, String> properties =
+        write.storage().withTableParameters(write.tableParameters()).serdeProperties();
+    var unusedCodec = codec(properties);
+    var unusedSchema = AvroWriteSchema.of(write.table(), write.columns(), properties);
+  }
+
   private static CodecFactory codec(Map<String, String> properties) {
     String name = properties.getOrDefault(OutputCompression.AVRO_CODEC, "null");
     return switch (name.trim().toLowerCase(Locale.ROOT)) {

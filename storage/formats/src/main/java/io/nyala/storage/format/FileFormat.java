@@ -40,13 +40,13 @@ public enum FileFormat {
       Kind.JSON,
       SharedClassNames.TEXT_INPUT_FORMAT,
       SharedClassNames.TEXT_OUTPUT_FORMAT,
-      "org.apache.hadoop.hive.serde2.JsonSerDe"),
+      SerdeClasses.JSON_SERDE),
   /** JSON files with HCatalog's SerDe, which Hive used before it introduced STORED AS JSONFILE. */
   JSON(
       Kind.JSON,
       SharedClassNames.TEXT_INPUT_FORMAT,
       SharedClassNames.TEXT_OUTPUT_FORMAT,
-      "org.apache.hive.hcatalog.data.JsonSerDe"),
+      SerdeClasses.HCATALOG_JSON_SERDE),
   SEQUENCEFILE(
       Kind.SEQUENCE,
       "org.apache.hadoop.mapred.SequenceFileInputFormat",
@@ -56,26 +56,12 @@ public enum FileFormat {
   /** Text files whose lines are split into columns by a regular expression. */
   REGEX(TEXTFILE, SerdeClasses.REGEX_SERDE),
 
-  /** Like {@link #REGEX}, in sequence files. */
-  REGEX_SEQUENCE(SEQUENCEFILE, SerdeClasses.REGEX_SERDE),
-
   /** Like {@link #REGEX}, with the SerDe class from Hive's contrib module. */
   CONTRIB_REGEX(TEXTFILE, SerdeClasses.CONTRIB_REGEX_SERDE),
-
-  /** Like {@link #CONTRIB_REGEX}, in sequence files. */
-  CONTRIB_REGEX_SEQUENCE(SEQUENCEFILE, SerdeClasses.CONTRIB_REGEX_SERDE),
 
   /** Text files whose field delimiter may have several characters. */
   MULTI_DELIMIT(TEXTFILE, SerdeClasses.MULTI_DELIMIT_SERDE),
 
-  /** Like {@link #MULTI_DELIMIT}, in sequence files. */
-  MULTI_DELIMIT_SEQUENCE(SEQUENCEFILE, SerdeClasses.MULTI_DELIMIT_SERDE),
-
-  /** Like {@link #MULTI_DELIMIT}, with the SerDe class from Hive's contrib module. */
-  CONTRIB_MULTI_DELIMIT(TEXTFILE, SerdeClasses.CONTRIB_MULTI_DELIMIT_SERDE),
-
-  /** Like {@link #CONTRIB_MULTI_DELIMIT}, in sequence files. */
-  CONTRIB_MULTI_DELIMIT_SEQUENCE(SEQUENCEFILE, SerdeClasses.CONTRIB_MULTI_DELIMIT_SERDE),
   AVRO(
       Kind.AVRO,
       "org.apache.hadoop.hive.ql.io.avro.AvroContainerInputFormat",
@@ -131,21 +117,9 @@ public enum FileFormat {
         .findFirst();
   }
 
-  /**
-   * Returns the format that uses the given SerDe class and input format.
-   *
-   * @param input class name of the input format; empty for the serde's default input format
-   */
-  public static Optional<FileFormat> ofSerde(String serde, Optional<String> input) {
-    return Arrays.stream(values())
-        .filter(format -> format.serde.equals(serde))
-        .filter(format -> input.isEmpty() || format.inputFormat.equals(input.get()))
-        .findFirst();
-  }
-
   /** Returns the kind of the files that have this input format and SerDe class. */
   public static Kind kindOf(String input, String serde) {
-    return ofSerde(serde, Optional.of(input)).map(FileFormat::kind).orElse(Kind.UNSUPPORTED);
+    return FormatClasses.kindOf(input, serde);
   }
 
   /**
@@ -166,6 +140,14 @@ public enum FileFormat {
 
   public String inputFormat() {
     return inputFormat;
+  }
+
+  public String outputFormat() {
+    return outputFormat;
+  }
+
+  public String serde() {
+    return serde;
   }
 
   /** Converts this format into a {@link StorageFormat} with the given SerDe properties. */

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The properties that choose the compression of new files in the formats Avro, SequenceFile and
- * RCFile. Hive reads these properties from the session. In Nyala they can also be table properties.
- * File writers read only table properties, so {@link #withSessionCompression} adds the session's
- * values to the table properties.
+ * The properties that choose the compression of new files in the formats text, Avro, SequenceFile
+ * and RCFile. Hive reads these properties from the session. In Nyala they can also be table
+ * properties. File writers read only table properties, so {@link #withSessionCompression} adds the
+ * session's values to the table properties.
  */
 public final class OutputCompression {
   public static final String AVRO_CODEC = "avro.output.codec";
@@ -33,14 +33,10 @@ public final class OutputCompression {
         .apply(AVRO_DEFLATE_LEVEL)
         .ifPresent(level -> all.putIfAbsent(AVRO_DEFLATE_LEVEL, level));
     all.putIfAbsent(
-        CODEC,
-        session
-            .apply(CODEC)
-            .or(() -> session.apply("mapred.output.compression.codec"))
-            .orElse("org.apache.hadoop.io.compress.DefaultCodec"));
+        CODEC, session.apply(CODEC).orElse("org.apache.hadoop.io.compress.DefaultCodec"));
+
     session
         .apply(SEQUENCE_FILE_COMPRESSION_TYPE)
-        .or(() -> session.apply("mapred.output.compression.type"))
         .ifPresent(type -> all.putIfAbsent(SEQUENCE_FILE_COMPRESSION_TYPE, type));
     return all;
   }

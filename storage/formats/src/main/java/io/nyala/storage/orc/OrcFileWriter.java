@@ -227,6 +227,17 @@ public final class OrcFileWriter implements FileWriter {
     }
   }
 
+  /** Throws the errors that the columns and properties would cause when a file is created. */
+  public static void requireValidSettings(WriteSpec write) {
+    requireWritable(write);
+    Properties properties = new Properties();
+    properties.putAll(
+        write.storage().withTableParameters(write.tableParameters()).serdeProperties());
+    if (properties.stringPropertyNames().stream().anyMatch(key -> key.startsWith("orc."))) {
+      var unused = parseWriterOptions(properties, new Configuration(false));
+    }
+  }
+
   private static void requireWritable(WriteSpec write) {
     for (Column column : write.columns()) {
       if (!OrcSchemas.isWritable(column.type())) {
@@ -252,6 +263,9 @@ public final class OrcFileWriter implements FileWriter {
       Properties properties, Configuration hadoop) {
     try {
       OrcFile.WriterOptions options = OrcFile.writerOptions(properties, hadoop);
+      if (options.getCompress() == CompressionKind.BROTLI) {
+        throw invalidPropertyError("orc.compress", properties);
+      }
       if (options.getBufferSize() < 1) {
         throw invalidPropertyError("orc.compress.size", properties);
       }

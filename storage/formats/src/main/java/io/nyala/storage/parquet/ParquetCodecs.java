@@ -3,9 +3,8 @@ package io.nyala.storage.parquet;
 import com.github.luben.zstd.ZstdException;
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.lz4.Lz4Decompressor;
+import io.airlift.compress.lzo.LzoDecompressor;
 import io.airlift.compress.snappy.SnappyDecompressor;
-import io.nyala.spi.error.ErrorCode;
-import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.format.NativeCodecs;
 import io.nyala.storage.format.ZstdChunkCompressor;
 import io.nyala.storage.format.ZstdDecompression;
@@ -31,11 +30,6 @@ import org.xerial.snappy.Snappy;
 final class ParquetCodecs implements CompressionCodecFactory {
   private static final int GZIP_INPUT_BYTES = 64 << 10;
 
-  /**
-   * Returns the decompressor of a codec.
-   *
-   * @throws NyalaException NOT_SUPPORTED if the codec is not supported
-   */
   static PageDecompressor decompressor(CompressionCodecName codec) {
     return switch (codec) {
       case UNCOMPRESSED -> ParquetCodecs::copyUncompressed;
@@ -48,17 +42,8 @@ final class ParquetCodecs implements CompressionCodecFactory {
       case BROTLI -> ParquetCodecs::decompressBrotli;
       case LZ4_RAW -> ParquetCodecs::decompressLz4;
       case LZ4 -> ParquetCodecs::decompressFramedLz4;
-      default -> throw unsupportedCodecError(codec);
+      case LZO -> ParquetCodecs::decompressLzo;
     };
-  }
-
-  private static NyalaException unsupportedCodecError(CompressionCodecName codec) {
-    return new NyalaException(
-        ErrorCode.NOT_SUPPORTED,
-        "The Parquet compression codec "
-            + codec
-            + " is not supported. The supported codecs are UNCOMPRESSED, SNAPPY, GZIP, ZSTD,"
-            + " BROTLI, LZ4 and LZ4_RAW");
   }
 
   private static void checkDecompressedSize(long produced, int size) {
@@ -114,18 +99,33 @@ final class ParquetCodecs implements CompressionCodecFactory {
    */
   private static void decompressFramedLz4(
       byte[] bytes, int from, int length, byte[] target, int targetOffset, int size) {
-    if (!tryDecompressHadoopLz4Frames(bytes, from, length, target, targetOffset, size)) {
+    if (!tryDecompressHadoopFrames(
+        new Lz4Decompressor(), bytes, from, length, target, targetOffset, size)) {
       decompressLz4(bytes, from, length, target, targetOffset, size);
     }
   }
 
-  /**
-   * Decompresses LZ4 blocks in Hadoop's framing. A block consists of its decompressed length and
-   * one or more chunks. Each chunk begins with its compressed length. Returns false if the bytes do
-   * not have this form.
-   */
-  private static boolean tryDecompressHadoopLz4Frames(
+  private static void decompressLzo(
       byte[] bytes, int from, int length, byte[] target, int targetOffset, int size) {
+    if (!tryDecompressHadoopFrames(
+        new LzoDecompressor(), bytes, from, length, target, targetOffset, size)) {
+      throw new CorruptPageException("a page cannot be decompressed");
+    }
+  }
+
+  /**
+   * Decompresses blocks in Hadoop's framing. A block consists of its decompressed length and one or
+   * more chunks. Each chunk begins with its compressed length. Returns false if the bytes do not
+   * have this form.
+   */
+  private static boolean tryDecompressHadoopFrames(
+      io.airlift.compress.Decompressor codec,
+      byte[] bytes,
+      int from,
+      int length,
+      byte[] target,
+      int targetOffset,
+      int size) {
     ByteBuffer in = ByteBuffer.wrap(bytes, from, length);
     int done = 0;
     while (done < size) {
@@ -141,14 +141,8 @@ final class ParquetCodecs implements CompressionCodecFactory {
         }
         try {
           done +=
-              new Lz4Decompressor()
-                  .decompress(
-                      bytes,
-                      in.position(),
-                      compressedLength,
-                      target,
-                      targetOffset + done,
-                      end - done);
+              codec.decompress(
+                  bytes, in.position(), compressedLength, target, targetOffset + done, end - done);
         } catch (MalformedInputException | IllegalArgumentException e) {
           return false;
         }

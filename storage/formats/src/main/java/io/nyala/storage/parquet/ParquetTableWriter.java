@@ -361,4 +361,9 @@ public final class ParquetTableWriter implements FileWriter {
       LOG.debug("Closing the abandoned Parquet file {} failed", path, e);
     }
   }
+
+  /** Throws the errors that the properties would cause when a file is created. */
+  public static void requireValidSettings(WriteSpec write) {
+    var unused = ParquetWriteSettings.of(write, "NONE", 1);
+  }
 }

@@ -43,6 +43,10 @@ record ParquetWriteSettings(
    * @throws NyalaException NOT_SUPPORTED if a table property has an invalid value
    */
   static ParquetWriteSettings of(StorageConfig config, WriteSpec write) {
+    return of(write, config.write().parquetCompression(), config.write().parquetRowGroupBytes());
+  }
+
+  static ParquetWriteSettings of(WriteSpec write, String defaultCodec, long defaultRowGroupBytes) {
     Map<String, String> properties =
         write.storage().withTableParameters(write.tableParameters()).serdeProperties();
     long pageBytes =
@@ -68,10 +72,9 @@ record ParquetWriteSettings(
       }
     }
     return new ParquetWriteSettings(
-        codec(properties.getOrDefault(COMPRESSION_PROPERTY, config.write().parquetCompression())),
+        codec(properties.getOrDefault(COMPRESSION_PROPERTY, defaultCodec)),
         zstdLevel(properties),
-        positiveNumberProperty(
-            properties, ROW_GROUP_SIZE_PROPERTY, config.write().parquetRowGroupBytes()),
+        positiveNumberProperty(properties, ROW_GROUP_SIZE_PROPERTY, defaultRowGroupBytes),
         propertiesBuilder.build());
   }
 
@@ -88,11 +91,12 @@ record ParquetWriteSettings(
       case "NONE", "UNCOMPRESSED" -> CompressionCodecName.UNCOMPRESSED;
       case "SNAPPY" -> CompressionCodecName.SNAPPY;
       case "GZIP" -> CompressionCodecName.GZIP;
+      case "LZO" -> CompressionCodecName.LZO;
       case "ZSTD" -> CompressionCodecName.ZSTD;
       case "LZ4", "LZ4_RAW" -> CompressionCodecName.LZ4_RAW;
       default ->
           throw invalidPropertyError(
-              COMPRESSION_PROPERTY, name, "ZSTD, SNAPPY, GZIP, LZ4 or UNCOMPRESSED");
+              COMPRESSION_PROPERTY, name, "ZSTD, SNAPPY, GZIP, LZ4, LZO or UNCOMPRESSED");
     };
   }
 

@@ -63,6 +63,19 @@ public final class RcFileWriter implements FileWriter {
         write.columns().stream()
             .map(column -> new BufferedCells(column, text))
             .toArray(BufferedCells[]::new);
+    Optional<HadoopCodec> codec = codecOf(storage);
+    SequenceOrRcHeader header =
+        SequenceOrRcHeader.ofRcFile(
+            codec, Map.of(RcFileReader.COLUMN_COUNT_KEY, Integer.toString(cells.length)));
+    return new RcFileWriter(fileSystem.create(path, false), header, cells);
+  }
+
+  /**
+   * Returns the codec of new files.
+   *
+   * @throws NyalaException NOT_SUPPORTED if RC files cannot have the codec
+   */
+  public static Optional<HadoopCodec> codecOf(StorageFormat storage) {
     Optional<HadoopCodec> codec = HadoopCodec.forWriting(storage.serdeProperties());
     if (codec.equals(Optional.of(HadoopCodec.BZIP2))) {
       throw new NyalaException(
@@ -71,10 +84,7 @@ public final class RcFileWriter implements FileWriter {
               + " choose another codec with "
               + OutputCompression.CODEC);
     }
-    SequenceOrRcHeader header =
-        SequenceOrRcHeader.ofRcFile(
-            codec, Map.of(RcFileReader.COLUMN_COUNT_KEY, Integer.toString(cells.length)));
-    return new RcFileWriter(fileSystem.create(path, false), header, cells);
+    return codec;
   }
 
   /** The values of one column in the current row group, and their lengths. */

@@ -24,6 +24,10 @@ public enum HadoopCodec {
   ZSTD("org.apache.hadoop.io.compress.ZStandardCodec"),
   LZO("com.hadoop.compression.lzo.LzoCodec", "org.apache.hadoop.io.compress.LzoCodec");
 
+  /** LZO in the container of lzop. Sequence and RC files have their own container. */
+  private static final List<String> LZOP_CLASS_NAMES =
+      List.of("com.hadoop.compression.lzo.LzopCodec", "org.apache.hadoop.io.compress.LzopCodec");
+
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
   private final List<String> classNames;
 
@@ -54,7 +58,8 @@ public enum HadoopCodec {
     if (name == null) {
       return Optional.empty();
     }
-    Optional<HadoopCodec> codec = forClassName(name.trim());
+    Optional<HadoopCodec> codec =
+        LZOP_CLASS_NAMES.contains(name.trim()) ? Optional.of(LZO) : forClassName(name.trim());
     if (codec.isEmpty()) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
@@ -63,8 +68,30 @@ public enum HadoopCodec {
               + "='"
               + name
               + "'; use one of "
-              + joinedClassNames());
+              + joinedClassNames()
+              + ", "
+              + LZOP_CLASS_NAMES.get(0));
     }
     return codec;
+  }
+
+  /** Returns the extension of new text files with the codec of {@link #forWriting}, if any. */
+  public static String textExtension(Map<String, String> properties) {
+    if (LZOP_CLASS_NAMES.contains(properties.getOrDefault(OutputCompression.CODEC, "").trim())) {
+      return ".lzo";
+    }
+    return forWriting(properties).map(HadoopCodec::extension).orElse("");
+  }
+
+  private String extension() {
+    return switch (this) {
+      case ZLIB -> ".deflate";
+      case GZIP -> ".gz";
+      case BZIP2 -> ".bz2";
+      case SNAPPY -> ".snappy";
+      case LZ4 -> ".lz4";
+      case ZSTD -> ".zst";
+      case LZO -> ".lzo_deflate";
+    };
   }
 }

@@ -36,7 +36,7 @@ public final class CsvFileWriter extends LineFileWriter {
   public static CsvFileWriter create(FileSystem fileSystem, WriteSpec write, Path path)
       throws IOException {
     return new CsvFileWriter(
-        LineOutput.forTextFile(fileSystem.create(path, false), write, ""),
+        LineOutput.create(fileSystem, write, path, ""),
         write.storage().withTableParameters(write.tableParameters()));
   }
 

@@ -5,6 +5,7 @@ import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.vector.LazyVector;
 import io.nyala.spi.vector.Vector;
+import io.nyala.storage.format.SerdeClasses;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class DelimitedLineFormat implements LineFormat {
   DelimitedLineFormat(ScanSpec scan, List<ScanColumn> columns, StorageFormat storage, ZoneId zone) {
     this.columns = columns;
     this.fieldIndexes = columns.stream().mapToInt(ScanColumn::ordinal).toArray();
-    boolean csv = storage.kind() == StorageFormat.Kind.CSV;
+    boolean csv = SerdeClasses.rowKindOf(storage) == StorageFormat.Kind.CSV;
     this.layout =
         csv
             ? new TextLayout(

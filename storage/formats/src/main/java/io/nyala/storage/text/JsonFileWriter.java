@@ -19,6 +19,7 @@ import io.nyala.spi.vector.TimestampVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.Decimal128Converter;
+import io.nyala.storage.jsonserde.JsonMembers;
 import io.nyala.storage.partition.PartitionValues;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,8 @@ import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
@@ -39,14 +42,27 @@ public final class JsonFileWriter extends LineFileWriter {
 
   private final List<DataType> columnTypes;
   private final List<String> columnNames;
+  private final UnaryOperator<String> memberOfField;
+  private final boolean omitsNulls;
   private final boolean writesBinaryAsBase64;
   private final HiveDecimalWritable reusedHiveDecimal = new HiveDecimalWritable();
   private final Decimal128Converter decimalConverter = new Decimal128Converter();
 
   JsonFileWriter(LineOutput lines, StorageFormat storage, List<Column> columns) {
+    this(lines, storage, columns, Optional.empty());
+  }
+
+  private JsonFileWriter(
+      LineOutput lines,
+      StorageFormat storage,
+      List<Column> columns,
+      Optional<JsonMembers> members) {
     super(lines, storage);
     this.columnTypes = columns.stream().map(Column::type).toList();
-    this.columnNames = columns.stream().map(Column::name).toList();
+    List<String> names = columns.stream().map(Column::name).toList();
+    this.columnNames = members.map(found -> found.membersOfColumns(names)).orElse(names);
+    this.memberOfField = members.isPresent() ? members.get()::memberOfField : name -> name;
+    this.omitsNulls = members.filter(JsonMembers::omitsNulls).isPresent();
     this.writesBinaryAsBase64 =
         !"rawstring".equalsIgnoreCase(storage.serdeProperties().get("json.binary.format"));
   }
@@ -54,15 +70,24 @@ public final class JsonFileWriter extends LineFileWriter {
   public static JsonFileWriter create(FileSystem fileSystem, WriteSpec write, Path path)
       throws IOException {
     return new JsonFileWriter(
-        LineOutput.forTextFile(fileSystem.create(path, false), write, "{}"),
+        LineOutput.create(fileSystem, write, path, "{}"),
         write.storage().withTableParameters(write.tableParameters()),
-        write.columns());
+        write.columns(),
+        JsonMembers.of(write.storage(), write.tableParameters()));
   }
 
   @Override
   void writeRow(ColumnView[] columns, int row) throws IOException {
+    out.write('{');
+    boolean isFirst = true;
     for (int c = 0; c < columns.length; c++) {
-      out.write(c == 0 ? '{' : ',');
+      if (omitsNulls && columns[c].values().isNull(columns[c].position(row))) {
+        continue;
+      }
+      if (!isFirst) {
+        out.write(',');
+      }
+      isFirst = false;
       writeJsonString(columnNames.get(c));
       out.write(':');
       writeValue(columnTypes.get(c), columns[c].values(), columns[c].position(row));
@@ -198,7 +223,7 @@ public final class JsonFileWriter extends LineFileWriter {
       if (i > 0) {
         out.write(',');
       }
-      writeJsonString(type.fields().get(i).name());
+      writeJsonString(memberOfField.apply(type.fields().get(i).name()));
       out.write(':');
       writeChild(type.fields().get(i).type(), values.children().get(i), position);
     }

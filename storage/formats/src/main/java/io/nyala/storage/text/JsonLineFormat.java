@@ -3,6 +3,10 @@ package io.nyala.storage.text;
 import io.nyala.semantics.vector.FlatVectorBuilder;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.vector.Vector;
+import io.nyala.storage.format.ByteOutputBuffer;
+import io.nyala.storage.jsonserde.InvalidJsonException;
+import io.nyala.storage.jsonserde.JsonLineRewriter;
+import io.nyala.storage.jsonserde.JsonMembers;
 import java.util.List;
 import java.util.Map;
 
@@ -46,10 +50,7 @@ final class JsonLineFormat implements LineFormat {
 
   @Override
   public Vector[] parseLines(byte[] data, int[] starts, int[] ends, int lines) {
-    FlatVectorBuilder[] columns = new FlatVectorBuilder[targets.length];
-    for (int i = 0; i < columns.length; i++) {
-      columns[i] = new FlatVectorBuilder(targets[i].type, lines);
-    }
+    FlatVectorBuilder[] columns = createBuilders(lines);
     for (int line = 0; line < lines; line++) {
       if (starts[line] == ends[line]) {
         handleEmptyLine(columns, line, starts[line]);
@@ -58,11 +59,43 @@ final class JsonLineFormat implements LineFormat {
         parseLine(columns, line);
       }
     }
+    return build(columns);
+  }
+
+  private static Vector[] build(FlatVectorBuilder[] columns) {
     Vector[] vectors = new Vector[columns.length];
     for (int i = 0; i < vectors.length; i++) {
       vectors[i] = columns[i].build();
     }
     return vectors;
+  }
+
+  /** Returns a format that reads lines as the SerDe of a third party does. */
+  static LineFormat ofThirdParty(
+      List<ScanColumn> columns, JsonMembers members, Map<String, String> properties) {
+    JsonLineRewriter rewriter = new JsonLineRewriter(members, columns);
+    JsonLineFormat plain = new JsonLineFormat(columns, properties, false);
+    return (data, starts, ends, lines) -> {
+      FlatVectorBuilder[] builders = plain.createBuilders(lines);
+      for (int line = 0; line < lines; line++) {
+        try {
+          ByteOutputBuffer rewritten = rewriter.rewrite(data, starts[line], ends[line]);
+          plain.cursor.reset(rewritten.reserve(Long.BYTES), 0, rewritten.size());
+          plain.parseLine(builders, line);
+        } catch (InvalidJsonException | MalformedLineException e) {
+          throw new MalformedLineException(starts[line], String.valueOf(e.getMessage()));
+        }
+      }
+      return build(builders);
+    };
+  }
+
+  private FlatVectorBuilder[] createBuilders(int lines) {
+    FlatVectorBuilder[] columns = new FlatVectorBuilder[targets.length];
+    for (int i = 0; i < columns.length; i++) {
+      columns[i] = new FlatVectorBuilder(targets[i].type, lines);
+    }
+    return columns;
   }
 
   private void parseLine(FlatVectorBuilder[] columns, int line) {

@@ -1,15 +1,19 @@
 package io.nyala.storage.text;
 
+import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.format.ByteOutputBuffer;
 import io.nyala.storage.sequence.SequenceOrRcHeader;
 import io.nyala.storage.sequence.SequenceRecordWriter;
 import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
 
 /**
  * Writes the text of rows as lines of a text file or as records of a sequence file.
@@ -55,6 +59,11 @@ abstract class LineOutput {
   /** Writes all buffered bytes to the file. */
   abstract void flush() throws IOException;
 
+  /** Writes all buffered bytes, and the trailer of the codec. */
+  void endContent() throws IOException {
+    flush();
+  }
+
   /** Returns the heap size of the buffers, in bytes. */
   long bufferBytes() {
     return BUFFER_BYTES;
@@ -75,7 +84,7 @@ abstract class LineOutput {
   /** Completes the file and returns its length. */
   long finish() throws IOException {
     writeFillerLines(needsFillerFooter() ? footerLineCount : 0);
-    flush();
+    endContent();
     long length = file.getPos();
     file.hsync();
     file.close();
@@ -87,17 +96,34 @@ abstract class LineOutput {
   }
 
   /**
-   * Creates an output for lines that end with LF or with the table's record delimiter.
+   * Creates a text file, or a sequence file if the table has that format.
    *
-   * @param fillerLine text to write for header and footer lines
+   * @param fillerLine text to write for the header and footer lines of a text file
    */
-  static LineOutput forTextFile(FSDataOutputStream file, WriteSpec write, String fillerLine)
+  static LineOutput create(FileSystem fileSystem, WriteSpec write, Path path, String fillerLine)
+      throws IOException {
+    StorageFormat storage = write.storage().withTableParameters(write.tableParameters());
+    if (storage.kind() == StorageFormat.Kind.SEQUENCE) {
+      SequenceOrRcHeader header = SequenceRecordWriter.createHeader(storage.serdeProperties());
+      return forSequenceFile(fileSystem.create(path, false), header, write.tableParameters());
+    }
+    String extension = TextCompression.extensionOfNewFiles(storage);
+    return forTextFile(fileSystem.create(path, false), write, extension, fillerLine);
+  }
+
+  /** Creates an output for lines that end with LF or with the table's record delimiter. */
+  private static LineOutput forTextFile(
+      FSDataOutputStream file, WriteSpec write, String extension, String fillerLine)
       throws IOException {
     Map<String, String> tableParameters = write.tableParameters();
     byte[] delimiter =
         TextFiles.recordDelimiter(write.storage().withTableParameters(tableParameters));
     byte[] lineEnd = delimiter.length == 0 ? new byte[] {'\n'} : delimiter;
-    OutputStream out = new UnsynchronizedBuffer(file);
+    boolean isCompressed = TextFiles.isCompressed(extension);
+    OutputStream unclosed = new UnclosedStream(file);
+    OutputStream encoder =
+        isCompressed ? TextCompression.createCompressingStream(extension, unclosed) : unclosed;
+    OutputStream out = new UnsynchronizedBuffer(encoder);
     return new LineOutput(file, tableParameters, fillerLine) {
       @Override
       OutputStream stream() {
@@ -112,6 +138,24 @@ abstract class LineOutput {
       @Override
       void flush() throws IOException {
         out.flush();
+      }
+
+      @Override
+      long bufferBytes() {
+        return super.bufferBytes()
+            + (isCompressed ? TextCompression.compressorBytes(extension) : 0);
+      }
+
+      @Override
+      void endContent() throws IOException {
+        out.close();
+      }
+
+      @Override
+      void abandon() throws IOException {
+        try (file) {
+          encoder.close(); // frees native memory
+        }
       }
     }.writeHeaderLines(tableParameters);
   }
@@ -136,7 +180,7 @@ abstract class LineOutput {
   }
 
   /** Creates an output for the records of a sequence file. */
-  static LineOutput forSequenceFile(
+  private static LineOutput forSequenceFile(
       FSDataOutputStream file, SequenceOrRcHeader header, Map<String, String> tableParameters) {
     SequenceRecordWriter records = new SequenceRecordWriter(file, header);
     ByteOutputBuffer row = new ByteOutputBuffer();
@@ -209,6 +253,23 @@ abstract class LineOutput {
       } else {
         super.write(bytes, from, length);
       }
+    }
+  }
+
+  /** Lets a codec end its data without closing the file, which must be synced first. */
+  private static final class UnclosedStream extends FilterOutputStream {
+    UnclosedStream(OutputStream file) {
+      super(file);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
+      out.write(bytes, from, length);
+    }
+
+    @Override
+    public void close() throws IOException {
+      flush();
     }
   }
 }

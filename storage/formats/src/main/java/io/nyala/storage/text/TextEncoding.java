@@ -3,6 +3,7 @@ package io.nyala.storage.text;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.format.SerdeClasses;
 import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TextEncoding {
   static final String ENCODING_PROPERTY = "serialization.encoding";
-
-  /** The only Hive JSON serde that supports {@code serialization.encoding}. */
-  private static final String HCATALOG_JSON_SERDE = "org.apache.hive.hcatalog.data.JsonSerDe";
 
   private TextEncoding() {}
 
@@ -34,8 +32,8 @@ public final class TextEncoding {
   public static @Nullable Charset charsetOf(StorageFormat storage) {
     String name = storage.serdeProperties().get(ENCODING_PROPERTY);
     if (name == null
-        || storage.kind() == StorageFormat.Kind.JSON
-            && !storage.serdeLibrary().equals(HCATALOG_JSON_SERDE)) {
+        || SerdeClasses.rowKindOf(storage) == StorageFormat.Kind.JSON
+            && !storage.serdeLibrary().equals(SerdeClasses.HCATALOG_JSON_SERDE)) {
       return null;
     }
     Charset charset;

@@ -5,8 +5,6 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.format.ColumnView;
-import io.nyala.storage.sequence.SequenceOrRcHeader;
-import io.nyala.storage.sequence.SequenceRecordWriter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -32,15 +30,7 @@ public final class TextFileWriter extends LineFileWriter {
       throws IOException {
     StorageFormat storage = write.storage().withTableParameters(write.tableParameters());
     TextLayout layout = TextLayout.of(storage);
-    LineOutput lines;
-    if (storage.kind() == StorageFormat.Kind.SEQUENCE) {
-      SequenceOrRcHeader header = SequenceRecordWriter.createHeader(storage.serdeProperties());
-      lines =
-          LineOutput.forSequenceFile(
-              fileSystem.create(path, false), header, write.tableParameters());
-    } else {
-      lines = LineOutput.forTextFile(fileSystem.create(path, false), write, "");
-    }
+    LineOutput lines = LineOutput.create(fileSystem, write, path, "");
     return new TextFileWriter(
         lines, storage, layout, write.columns().stream().map(Column::type).toList());
   }

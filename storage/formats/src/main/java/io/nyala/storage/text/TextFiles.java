@@ -24,8 +24,8 @@ public final class TextFiles {
    * @throws io.nyala.spi.error.NyalaException NOT_SUPPORTED if a property has an unsupported value
    */
   public static void requireSupportedProperties(StorageFormat storage) {
-    switch (storage.kind()) {
-      case TEXT, SEQUENCE -> {
+    switch (SerdeClasses.rowKindOf(storage)) {
+      case TEXT -> {
         if (SerdeClasses.isRegex(storage)) {
           var unused = RegexLineFormat.countGroups(storage);
         } else {
@@ -105,8 +105,13 @@ public final class TextFiles {
     if (storage.kind() == StorageFormat.Kind.SEQUENCE) {
       return footerLineCount(tableParameters) == 0;
     }
-    return !isCompressed(fileName)
-        && footerLineCount(tableParameters) == 0
+    return !isCompressed(fileName) && hasSplittableLines(storage, tableParameters);
+  }
+
+  /** Returns whether a table's properties let a reader begin in the middle of a text file. */
+  public static boolean hasSplittableLines(
+      StorageFormat storage, Map<String, String> tableParameters) {
+    return footerLineCount(tableParameters) == 0
         && headerLineCount(tableParameters) <= MAX_SPLITTABLE_HEADER_LINES
         && recordDelimiter(storage.withTableParameters(tableParameters)).length == 0;
   }
@@ -120,6 +125,7 @@ public final class TextFiles {
         || name.endsWith(".zst")
         || name.endsWith(".lz4")
         || name.endsWith(".lzo")
+        || name.endsWith(".lzo_deflate")
         || name.endsWith(".snappy");
   }
 }

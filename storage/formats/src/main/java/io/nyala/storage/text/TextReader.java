@@ -18,6 +18,9 @@ import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.FileReader;
 import io.nyala.storage.format.SerdeClasses;
+import io.nyala.storage.jsonserde.JsonMembers;
+import io.nyala.storage.lzo.LzoIndexFiles;
+import io.nyala.storage.lzo.LzopInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,7 +81,10 @@ public final class TextReader implements FileReader {
     this.lines = charset == null ? lines : new Utf8ConvertingLineSource(lines, charset);
     this.batchSize = Math.max(1, Math.min(context.batchSize(), config.read().textBufferBytes()));
     this.columns = scan.outputColumns().stream().filter(ScanColumn::isStored).toList();
-    if (storage.kind() == StorageFormat.Kind.JSON) {
+    JsonMembers members = JsonMembers.of(split.storage(), scan.tableParameters()).orElse(null);
+    if (members != null) {
+      this.format = JsonLineFormat.ofThirdParty(columns, members, storage.serdeProperties());
+    } else if (SerdeClasses.rowKindOf(storage) == StorageFormat.Kind.JSON) {
       this.format = new JsonLineFormat(columns, storage.serdeProperties(), false);
     } else if (SerdeClasses.isRegex(storage)) {
       EvaluationContext evaluation =
@@ -112,7 +118,7 @@ public final class TextReader implements FileReader {
       LineSource lines =
           split.storage().kind() == StorageFormat.Kind.SEQUENCE
               ? new SequenceFileLineSource(file, split, config)
-              : openLines(file, hadoop, config, scan, split);
+              : openLines(file, fileSystem, hadoop, config, scan, split);
       return new TextReader(lines, config, scan, split, context);
     } catch (IOException | RuntimeException e) {
       file.close();
@@ -135,6 +141,7 @@ public final class TextReader implements FileReader {
 
   private static LineSource openLines(
       FSDataInputStream file,
+      FileSystem fileSystem,
       Configuration hadoop,
       StorageConfig config,
       ScanSpec scan,
@@ -161,6 +168,14 @@ public final class TextReader implements FileReader {
             config.read().maxLineBytes());
     lines.setDelimiter(
         TextFiles.recordDelimiter(split.storage().withTableParameters(scan.tableParameters())));
+    if (stream instanceof LzopInputStream blocks && split.length() < split.fileLength()) {
+      // A split also reads the line that begins exactly at its end, which the next split skips.
+      blocks.restrictToSplit(
+          start,
+          start + split.length(),
+          start == 0 ? 0 : LzoIndexFiles.lastBlockBefore(fileSystem, path, start),
+          bytes -> lines.setEndOffset(split.start() + bytes + 1));
+    }
     if (split.start() == 0) {
       lines.skipByteOrderMark();
     }

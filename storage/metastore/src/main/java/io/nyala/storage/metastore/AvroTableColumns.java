@@ -5,12 +5,14 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.avro.schema.AvroSchemaFiles;
 import io.nyala.storage.avro.schema.AvroTableSchema;
 import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.slf4j.Logger;
@@ -18,9 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the columns of an Avro table with the columns of its Avro schema, as Hive does at each
- * access. The columns in the metastore may be outdated. If the table specifies its schema by URL,
- * this class asks the metastore to read the schema, so that this process never opens a
- * user-supplied URL.
+ * access. The columns in the metastore may be outdated. A schema at a URL is read with the server's
+ * account. If that fails, as for a URL of another host, the metastore is asked for the columns.
  */
 final class AvroTableColumns {
   private static final Logger LOG = LoggerFactory.getLogger(AvroTableColumns.class);
@@ -32,9 +33,15 @@ final class AvroTableColumns {
   private static final String PLACEHOLDER_TYPE = "<derived from deserializer>";
 
   private final CatalogRouter router;
+  private final AvroSchemaFiles schemaFiles;
 
-  AvroTableColumns(CatalogRouter router) {
+  AvroTableColumns(CatalogRouter router, AvroSchemaFiles schemaFiles) {
     this.router = router;
+    this.schemaFiles = schemaFiles;
+  }
+
+  AvroSchemaFiles schemaFiles() {
+    return schemaFiles;
   }
 
   /**
@@ -74,9 +81,12 @@ final class AvroTableColumns {
     }
     List<FieldSchema> stored = table.getSd().getCols();
     try {
-      AvroTableSchema.findSchemaLiteral(parameters(table), serdeProperties(table))
-          .ifPresent(text -> setColumns(table, toFieldSchemas(AvroTableSchema.columns(text))));
-      if (mayChangeWithoutEvent(table)) {
+      Optional<String> schema =
+          AvroTableSchema.findSchemaLiteral(parameters(table), serdeProperties(table))
+              .or(() -> readSchemaFile(name, table));
+      if (schema.isPresent()) {
+        setColumns(table, toFieldSchemas(AvroTableSchema.columns(schema.get())));
+      } else if (mayChangeWithoutEvent(table)) {
         List<FieldSchema> all =
             router.callIdempotent(
                 name,
@@ -100,6 +110,17 @@ final class AvroTableColumns {
             e);
       }
       LOG.warn("Cannot read the Avro schema of {}; using the columns in the metastore", name);
+    }
+  }
+
+  private Optional<String> readSchemaFile(TableName name, Table table) {
+    try {
+      return AvroTableSchema.effectiveSchemaUrl(
+              StorageFormats.of(table.getSd(), parameters(table)), parameters(table))
+          .flatMap(url -> schemaFiles.read(url, ""));
+    } catch (NyalaException e) {
+      LOG.debug("Cannot read the Avro schema file of {}", name, e);
+      return Optional.empty();
     }
   }
 

@@ -7,6 +7,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
+import io.nyala.storage.avro.schema.AvroSchemaFiles;
 import io.nyala.storage.cache.MetadataCache;
 import io.nyala.storage.config.CatalogCacheConfig;
 import io.nyala.storage.config.CatalogCacheConfig.CacheShare;
@@ -112,11 +113,12 @@ public final class MetastoreCatalog implements AutoCloseable {
       CatalogRouter router,
       StorageConfig config,
       TableClassifier classifier,
-      Function<String, Set<String>> directoryAliases) {
+      Function<String, Set<String>> directoryAliases,
+      AvroSchemaFiles avroSchemaFiles) {
     this.classifier = classifier;
     this.router = router;
     this.client = router.client();
-    this.avroColumns = new AvroTableColumns(router);
+    this.avroColumns = new AvroTableColumns(router, avroSchemaFiles);
     this.config = config;
     this.tables =
         new MetadataCache<>(
@@ -385,6 +387,10 @@ public final class MetastoreCatalog implements AutoCloseable {
         }
       }
     }
+  }
+
+  public AvroSchemaFiles avroSchemaFiles() {
+    return avroColumns.schemaFiles();
   }
 
   private Optional<TableSnapshot> definedTable(TableName name) {

@@ -3,6 +3,7 @@ package io.nyala.storage.export;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.source.WrittenFile;
+import io.nyala.storage.lzo.LzoIndexFiles;
 import io.nyala.storage.partition.BucketFileNames;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,9 @@ final class ExportFileNames {
 
   /** Returns the extension of a file name, which tells how a text file is compressed. */
   static String extension(String name) {
+    if (LzoIndexFiles.isIndex(name)) {
+      return ".lzo" + LzoIndexFiles.SUFFIX;
+    }
     Matcher matcher = EXTENSION.matcher(name);
     return matcher.find() ? matcher.group() : "";
   }

@@ -2,6 +2,7 @@ package io.nyala.storage.merge;
 
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.security.Sha256;
+import io.nyala.storage.lzo.LzoIndexFiles;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.text.LineScanner;
 import io.nyala.storage.text.TextCompression;
@@ -74,6 +75,7 @@ final class TextConcatenator implements FileConcatenator {
     // An LZO file can be split only with the help of a separate index file, and the merged file
     // would have none.
     if (outputExtension(file).equalsIgnoreCase(".lzo")
+        || LzoIndexFiles.isIndex(file.name())
         || Math.max(headerLineCount, footerLineCount) > MAX_HEADER_OR_FOOTER_LINES) {
       return Optional.empty();
     }
@@ -155,7 +157,7 @@ final class TextConcatenator implements FileConcatenator {
 
   private OutputStream compress(Path path, OutputStream file) throws IOException {
     return TextFiles.isCompressed(path.getName())
-        ? TextCompression.createCompressingStream(context.hdfs().configuration(), path, file)
+        ? TextCompression.createCompressingStream(path.getName(), file)
         : file;
   }
 }

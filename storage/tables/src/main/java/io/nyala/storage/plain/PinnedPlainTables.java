@@ -1,14 +1,19 @@
 package io.nyala.storage.plain;
 
+import org.apache.hadoop.security.AccessControlException;
 import io.nyala.spi.catalog.PartitionId;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableCapability;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.KindDetails;
 import io.nyala.storage.avro.schema.AvroTableSchema;
+import io.nyala.storage.jsonserde.JsonSerde;
+import io.nyala.storage.lzo.LzoIndexFiles;
+import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.snapshot.PinnedTables;
@@ -23,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reads plain tables by listing the directories of their partitions. Other kinds with Hive's
@@ -31,6 +38,7 @@ import java.util.OptionalInt;
 public class PinnedPlainTables implements PinnedTables {
   protected final QuerySnapshot query;
   protected final SplitPlanner splitPlanner;
+  private final Map<TableName, Optional<String>> schemasAtUrls = new HashMap<>();
 
   public PinnedPlainTables(QuerySnapshot query, SplitPlanner splitPlanner) {
     this.query = query;
@@ -54,6 +62,7 @@ public class PinnedPlainTables implements PinnedTables {
   protected void addFiles(
       TableSnapshot table, List<PartitionSnapshot> partitions, TableDigest digest) {
     digest.addFiles(partitions, files(table, partitions));
+    schemaAtUrl(table).ifPresent(schema -> digest.add("avro schema", schema));
   }
 
   @Override
@@ -108,6 +117,11 @@ public class PinnedPlainTables implements PinnedTables {
       boolean hasReliableBuckets =
           mayUseBucketNames
               && BucketFileNames.hasReliableBucketNumbers(table, partition, files.get(i));
+      Set<String> lzoIndexes =
+          files.get(i).stream()
+              .map(DataFile::path)
+              .filter(LzoIndexFiles::isIndex)
+              .collect(Collectors.toSet());
       for (DataFile file : files.get(i)) {
         OptionalInt bucket =
             hasReliableBuckets ? BucketFileNames.bucketOf(file.name()) : OptionalInt.empty();
@@ -115,6 +129,10 @@ public class PinnedPlainTables implements PinnedTables {
             && scan.buckets().isPresent()
             && !scan.buckets().get().contains(bucket.getAsInt())) {
           prunedFileCount++;
+        } else if (!lzoIndexes.isEmpty()
+            && file.length() > 0
+            && lzoIndexes.contains(file.path() + LzoIndexFiles.SUFFIX)) {
+          splits.addIndexedLzoFile(partition, file, bucket);
         } else if (file.length() > 0) {
           splits.addFile(partition, file, bucket, KindDetails.PLAIN);
         }
@@ -124,13 +142,14 @@ public class PinnedPlainTables implements PinnedTables {
   }
 
   /**
-   * Copies the Avro schema ({@code avro.schema.literal}) from the table properties into the
-   * partition's SerDe properties. Returns the partition unchanged if there is nothing to copy.
+   * Copies the Avro schema from the table's properties or from its URL into the partition's SerDe
+   * properties. Returns the partition unchanged if there is nothing to copy.
    */
-  protected static PartitionSnapshot withTableAvroSchema(
+  protected PartitionSnapshot withTableAvroSchema(
       TableSnapshot table, PartitionSnapshot partition) {
     StorageFormat storage = partition.storage();
-    String schema = table.parameters().get(AvroTableSchema.SCHEMA_LITERAL_KEY);
+    String schema =
+        schemaAtUrl(table).orElse(table.parameters().get(AvroTableSchema.SCHEMA_LITERAL_KEY));
     if (storage.kind() != StorageFormat.Kind.AVRO
         || schema == null
         || schema.equals(storage.serdeProperties().get(AvroTableSchema.SCHEMA_LITERAL_KEY))) {
@@ -141,8 +160,30 @@ public class PinnedPlainTables implements PinnedTables {
     return partition.withStorage(storage.withSerdeProperties(properties));
   }
 
+  /**
+   * Returns the Avro schema at a table's URL. Empty if the URL cannot be used: the columns then
+   * come from the metastore, and have no defaults.
+   */
+  private Optional<String> schemaAtUrl(TableSnapshot table) {
+    return schemasAtUrls.computeIfAbsent(
+        table.name(),
+        name -> {
+          try {
+            return AvroTableSchema.effectiveSchemaUrl(
+                    StorageFormats.withRealFileKind(table.storage()), table.parameters())
+                .flatMap(url -> query.readAvroSchema(name, url));
+          } catch (NyalaException e) {
+            if (e.code() != ErrorCode.DDL_FAILED && !(e.getCause() instanceof AccessControlException)) {
+              throw e;
+            }
+            return Optional.empty();
+          }
+        });
+  }
+
   /** Throws NOT_SUPPORTED if files of a table cannot be read in a format. */
   public static void requireReadable(TableSnapshot table, StorageFormat storage) {
+    JsonSerde.requireKnownProperties(storage);
     if (storage.kind() == StorageFormat.Kind.UNSUPPORTED
         || table.has(TableCapability.ROW_CHANGES) && storage.kind() != StorageFormat.Kind.ORC) {
       throw new NyalaException(

@@ -1,6 +1,7 @@
 package io.nyala.storage.sink;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -14,14 +15,18 @@ import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.avro.AvroFileWriter;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.filesystem.UploadingFileSystem;
+import io.nyala.storage.format.FormatClasses;
 import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.jsonserde.JsonMembers;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.orc.OrcFileWriter;
 import io.nyala.storage.parquet.ParquetTableWriter;
 import io.nyala.storage.rcfile.RcFileWriter;
+import io.nyala.storage.sequence.SequenceRecordWriter;
 import io.nyala.storage.text.CsvFileWriter;
 import io.nyala.storage.text.JsonFileWriter;
+import io.nyala.storage.text.TextCompression;
 import io.nyala.storage.text.TextFileWriter;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -35,7 +40,6 @@ import org.apache.hadoop.fs.Path;
  * per process.
  */
 public final class HdfsBatchSinkFactory implements BatchSinkFactory {
-  private static final int SUPPORTED_BUCKETING_VERSION = 2;
 
   private final HdfsAccess hdfs;
   private final StorageConfig config;
@@ -146,7 +150,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
 
   private StagingSink.WriterFactory writerFactory(
       WriteSpec write, Function<Path, FileSystem> fileSystemForPath) {
-    return switch (write.storage().kind()) {
+    return switch (SerdeClasses.rowKindOf(write.storage())) {
       case ORC ->
           path ->
               OrcFileWriter.create(
@@ -168,7 +172,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
 
   /**
    * Checks that the table's properties, format, column types and bucketing are supported for
-   * writing. The coordinator also calls this method, before the query runs.
+   * writing.
    *
    * @throws NyalaException NOT_SUPPORTED if the table cannot be written
    */
@@ -182,7 +186,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
     }
     for (Column column : write.columns()) {
       if (column.type().kind() == TypeKind.UNSUPPORTED
-          || !write.storage().kind().supports(column.type())) {
+          || !SerdeClasses.rowKindOf(write.storage()).supports(column.type())) {
         throw notWritableError(
             write,
             "column "
@@ -196,14 +200,52 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
         .buckets()
         .ifPresent(
             buckets -> {
-              if (buckets.version() != SUPPORTED_BUCKETING_VERSION) {
+              if (buckets.version() != 1 && buckets.version() != 2) {
                 throw notWritableError(
                     write,
                     "its bucketing_version is "
                         + buckets.version()
-                        + ", and only version 2 is supported");
+                        + ", and only versions 1 and 2 are supported");
               }
             });
+  }
+
+  /**
+   * Checks a write before its query runs: everything of {@link #requireWritable}, and the codec and
+   * the other settings of the files.
+   *
+   * @throws NyalaException NOT_SUPPORTED if the table cannot be written
+   */
+  public static void requireValidSettings(WriteSpec write) {
+    requireWritable(write);
+    StorageFormat storage = write.storage().withTableParameters(write.tableParameters());
+    if (!FormatClasses.hasMatchingOutputFormat(storage)) {
+      throw notWritableError(
+          write,
+          "Nyala does not support its output format "
+              + storage.outputFormat()
+              + " with the input format "
+              + storage.inputFormat()
+              + ". Change the format with ALTER TABLE … SET FILEFORMAT");
+    }
+    var unusedExtension = TextCompression.extensionOfNewFiles(storage);
+    var unusedMembers =
+        JsonMembers.of(write.storage(), write.tableParameters())
+            .map(
+                members ->
+                    members.membersOfColumns(write.columns().stream().map(Column::name).toList()));
+    switch (storage.kind()) {
+      case ORC -> OrcFileWriter.requireValidSettings(write);
+      case PARQUET -> ParquetTableWriter.requireValidSettings(write);
+      case AVRO -> AvroFileWriter.requireValidSettings(write);
+      case RCFILE -> {
+        var unused = RcFileWriter.codecOf(storage);
+      }
+      case SEQUENCE -> {
+        var unused = SequenceRecordWriter.createHeader(storage.serdeProperties());
+      }
+      default -> {}
+    }
   }
 
   private static NyalaException notWritableError(WriteSpec write, String reason) {

@@ -4,6 +4,7 @@ import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.partition.BucketFileNames;
+import io.nyala.storage.text.TextCompression;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +21,7 @@ final class HiveFileLayout implements FileLayout {
   private final String filePrefix;
   private final StagingSink.WriterFactory writerFactory;
   private final TableBuckets buckets;
+  private final String extension;
   private int nextFileNumber;
 
   /**
@@ -32,6 +34,9 @@ final class HiveFileLayout implements FileLayout {
     this.filePrefix = filePrefix;
     this.writerFactory = writerFactory;
     this.buckets = new TableBuckets(writeSpec);
+    this.extension =
+        TextCompression.extensionOfNewFiles(
+            writeSpec.storage().withTableParameters(writeSpec.tableParameters()));
   }
 
   @Override
@@ -51,7 +56,7 @@ final class HiveFileLayout implements FileLayout {
 
   @Override
   public String nextFileName(int slot) {
-    return BucketFileNames.fileName(slot, filePrefix + nextFileNumber++);
+    return BucketFileNames.fileName(slot, filePrefix + nextFileNumber++) + extension;
   }
 
   @Override

@@ -25,7 +25,8 @@ public final class TableBuckets {
             Arrays.stream(bucketColumnIndexes)
                 .mapToObj(i -> write.columns().get(i).type())
                 .toList(),
-            bucketCount);
+            bucketCount,
+            write.buckets().map(BucketSpec::version).orElse(2));
   }
 
   /** Returns the number of buckets; 1 for a table without buckets. */

@@ -22,6 +22,7 @@ import io.nyala.spi.security.UserIdentity;
 import io.nyala.storage.acid.TransactionalDataFile;
 import io.nyala.storage.commit.log.FormatChange;
 import io.nyala.storage.commit.log.PendingCommits;
+import io.nyala.storage.jsonserde.JsonSerde;
 import io.nyala.storage.metastore.CachedTable;
 import io.nyala.storage.metastore.ReaderTransactions;
 import io.nyala.storage.metastore.VisibleWrites;
@@ -72,6 +73,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
       new HashMap<>();
   private final Map<TableName, VisibleWrites> visibleWrites = new HashMap<>();
   private final Map<TableName, Map<String, String>> remoteScanStatesByTable = new HashMap<>();
+  private final Map<String, Optional<String>> avroSchemasByUrl = new HashMap<>();
   private final Map<String, PinnedTables> pinnedKinds = new HashMap<>();
   private ReaderTransactions.@Nullable ReadSnapshot readTransaction;
   private @Nullable UserIdentity queryUser;
@@ -257,12 +259,19 @@ public final class QuerySnapshot implements CatalogSnapshot {
   @Override
   public void requireReadable(TableSnapshot table) {
     pinnedTable(table).requireReadable();
+    JsonSerde.requireKnownProperties(table.storage());
   }
 
   @Override
   public void requireWritable(TableSnapshot table) {
     ForeignObjects.requireWritable(table);
     pinnedTable(table).requireWritable();
+  }
+
+  @Override
+  public Optional<String> readAvroSchema(TableName table, String url) {
+    return avroSchemasByUrl.computeIfAbsent(
+        url, key -> catalog.metastore().avroSchemaFiles().read(url, hdfsUser(table)));
   }
 
   @Override

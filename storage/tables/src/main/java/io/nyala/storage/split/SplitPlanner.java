@@ -2,9 +2,12 @@ package io.nyala.storage.split;
 
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.VirtualColumn;
+import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.Split;
 import io.nyala.spi.source.SplitDetails;
 import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.lzo.LzoIndexFiles;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.text.TextFiles;
 import java.util.ArrayList;
@@ -87,11 +90,6 @@ public final class SplitPlanner {
     /** Adds a file, in several splits if it is large and its format permits that. */
     public void addFile(
         PartitionSnapshot partition, DataFile file, OptionalInt bucket, SplitDetails details) {
-      long size =
-          Math.max(
-              1,
-              Math.min(
-                  targetSplitBytes, file.blockSize() > 0 ? file.blockSize() : targetSplitBytes));
       boolean splittable =
           switch (partition.storage().kind()) {
             case ORC, PARQUET, AVRO, RCFILE -> true;
@@ -99,7 +97,26 @@ public final class SplitPlanner {
                 TextFiles.isSplittable(file.name(), partition.storage(), table.parameters());
             case UNSUPPORTED -> false;
           };
-      add(partition, file, bucket, details, splittable ? size : Long.MAX_VALUE);
+      add(partition, file, bucket, details, splittable ? splitBytes(file) : Long.MAX_VALUE);
+    }
+
+    /** Adds an LZO text file that has an index, by which a reader finds the block of its split. */
+    public void addIndexedLzoFile(PartitionSnapshot partition, DataFile file, OptionalInt bucket) {
+      boolean splittable =
+          VirtualColumn.hasLineOffsets(partition.storage().kind())
+              && TextFiles.hasSplittableLines(partition.storage(), table.parameters());
+      add(
+          partition,
+          file,
+          bucket,
+          KindDetails.PLAIN,
+          splittable ? splitBytes(file) : Long.MAX_VALUE);
+    }
+
+    private long splitBytes(DataFile file) {
+      return Math.max(
+          1,
+          Math.min(targetSplitBytes, file.blockSize() > 0 ? file.blockSize() : targetSplitBytes));
     }
 
     /** Adds a file as one split. */
@@ -113,6 +130,9 @@ public final class SplitPlanner {
         OptionalInt bucket,
         SplitDetails details,
         long size) {
+      if (LzoIndexFiles.isIndex(file.path())) {
+        return;
+      }
       fileCount++;
       bytes += file.length();
       long start = 0;

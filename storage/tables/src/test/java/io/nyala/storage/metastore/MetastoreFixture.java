@@ -1,8 +1,10 @@
 package io.nyala.storage.metastore;
 
+import io.nyala.storage.avro.schema.AvroSchemaFiles;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.testing.StorageFixture;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.hdfs.TemporaryDirectories;
 import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
@@ -13,6 +15,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 
 /** Builds the parts above a metastore client, without any class of the tables above them. */
@@ -21,7 +24,13 @@ public final class MetastoreFixture {
 
   /** Returns a catalog that knows only Hive's own kinds of tables. */
   public static MetastoreCatalog catalog(CatalogRouter router, StorageConfig config) {
-    return new MetastoreCatalog(router, config, new TableClassifier() {}, Set::of);
+    Configuration site = new Configuration(false);
+    return new MetastoreCatalog(
+        router,
+        config,
+        new TableClassifier() {},
+        Set::of,
+        new AvroSchemaFiles(new HdfsAccess(site), Locations.of(site, List.of())));
   }
 
   /** Returns a router without REST catalogs. */

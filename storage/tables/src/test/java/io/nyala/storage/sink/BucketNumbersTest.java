@@ -27,7 +27,7 @@ class BucketNumbersTest {
     Object instant = InstantText.parse(text, ZoneOffset.UTC).orElse(null);
     Vector column = Literals.toVector(new Literal(DataType.TIMESTAMPLOCALTZ, instant));
     int[] found = new int[1];
-    new BucketNumbers(List.of(DataType.TIMESTAMPLOCALTZ), 3)
+    new BucketNumbers(List.of(DataType.TIMESTAMPLOCALTZ), 3, 2)
         .computeBuckets(new ColumnView[] {ColumnView.of(column)}, 1, found);
     assertThat(found[0]).isEqualTo(bucket);
   }

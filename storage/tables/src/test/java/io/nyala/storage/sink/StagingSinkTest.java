@@ -478,7 +478,7 @@ class StagingSinkTest {
       for (List<Object> row :
           read(config(), scan(stored, Map.of()), whole(path, StorageFormats.orc(Map.of())), 64)) {
         VectorBatch one = Rows.batch(List.of(DataType.STRING), List.of(asList(row.get(1))));
-        new BucketNumbers(List.of(DataType.STRING), 4)
+        new BucketNumbers(List.of(DataType.STRING), 4, 2)
             .computeBuckets(new ColumnView[] {ColumnView.of(one.column(0))}, 1, bucket);
         assertThat(file.bucket()).hasValue(bucket[0]);
       }

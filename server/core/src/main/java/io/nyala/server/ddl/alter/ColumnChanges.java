@@ -26,6 +26,7 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.TagPolicies;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.Constraint;
 import io.nyala.storage.metastore.model.StorageDescriptorEditor;
@@ -214,7 +215,7 @@ public final class ColumnChanges {
             : List.of(PartitionSpecs.requirePartition(context, table, partition).name());
     StorageFormat storage = table.storage();
     List<Column> columns =
-        switch (storage.kind()) {
+        switch (SerdeClasses.rowKindOf(storage)) {
           case AVRO -> AvroSchemaColumns.columnsFromSchema(table);
           case JSON -> table.columns();
           default ->

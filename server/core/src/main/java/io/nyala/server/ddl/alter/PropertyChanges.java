@@ -67,7 +67,7 @@ public final class PropertyChanges {
     requireColumnAccess(context, table, set.properties().keySet());
     Map<String, String> properties =
         TransactionalTypeChooser.normalizeKeys(
-            AvroSchemaColumns.authorizeSchemaUrl(context, set.properties()));
+            AvroSchemaColumns.authorizeAndCheckSchemaUrl(context, table.name(), set.properties()));
     TablePropertyChecks.requireChangeable(table, properties.keySet(), properties);
     requireNoFileMove(context, table, properties.keySet(), properties);
     Map<String, @Nullable String> changedProperties = new HashMap<>(properties);

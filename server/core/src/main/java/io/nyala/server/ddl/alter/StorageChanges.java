@@ -26,6 +26,7 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.format.SerdeClasses;
+import io.nyala.storage.jsonserde.JsonSerde;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.NewTable;
@@ -86,7 +87,7 @@ record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler c
       StorageFormat current,
       SetSerdeProperties set) {
     Map<String, String> properties =
-        AvroSchemaColumns.authorizeSchemaUrl(context, set.properties());
+        AvroSchemaColumns.authorizeAndCheckSchemaUrl(context, table.name(), set.properties());
     requireSupportedProperties(table, current, properties);
     return edits -> edits.addSerdeProperties(properties);
   }
@@ -109,7 +110,7 @@ record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler c
             + ". To use another SerDe, copy the rows into a new table");
     StorageFormat format = formatWithSerde(current, set);
     Map<String, String> properties =
-        AvroSchemaColumns.authorizeSchemaUrl(context, set.properties());
+        AvroSchemaColumns.authorizeAndCheckSchemaUrl(context, table.name(), set.properties());
     requireSupportedProperties(table, format, properties);
     return edits -> edits.setSerde(format.serdeLibrary(), properties);
   }
@@ -119,7 +120,8 @@ record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler c
     StorageFormat requestedFormat = requestedFormat(set.storage());
     StorageFormat format =
         requestedFormat.withTableParameters(
-            AvroSchemaColumns.authorizeSchemaUrl(context, requestedFormat.serdeProperties()));
+            AvroSchemaColumns.authorizeAndCheckSchemaUrl(
+                context, table.name(), requestedFormat.serdeProperties()));
     if (format.kind() != StorageFormat.Kind.ORC) {
       requireNotOrc(
           current,
@@ -184,6 +186,7 @@ record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler c
   private static void requireSupportedProperties(
       TableSnapshot table, StorageFormat format, Map<String, String> properties) {
     HiveProperty.requireSupported(table.name(), properties);
+    JsonSerde.requireKnownProperties(format.withTableParameters(properties));
     TextFiles.requireSupportedProperties(
         format.withTableParameters(properties).withTableParameters(table.parameters()));
   }
@@ -225,18 +228,24 @@ record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler c
     return switch (set.serde()) {
       case SerdeClasses.OPEN_CSV_SERDE -> StorageFormats.csv(set.properties());
       case SerdeClasses.LAZY_SIMPLE_SERDE -> StorageFormats.text(set.properties());
-      default ->
-          FileFormat.ofSerde(set.serde(), Optional.of(current.inputFormat()))
-              .orElseThrow(
-                  () ->
-                      new NyalaException(
-                          ErrorCode.NOT_SUPPORTED,
-                          "SET SERDE '"
-                              + set.serde()
-                              + "' is not supported for the input format "
-                              + current.inputFormat()
-                              + "; use SET FILEFORMAT"))
-              .toStorageFormat(current.serdeProperties());
+      default -> {
+        StorageFormat.Kind kind = FileFormat.kindOf(current.inputFormat(), set.serde());
+        if (kind == StorageFormat.Kind.UNSUPPORTED) {
+          throw new NyalaException(
+              ErrorCode.NOT_SUPPORTED,
+              "SET SERDE '"
+                  + set.serde()
+                  + "' is not supported for the input format "
+                  + current.inputFormat()
+                  + "; use SET FILEFORMAT");
+        }
+        yield new StorageFormat(
+            kind,
+            current.inputFormat(),
+            current.outputFormat(),
+            set.serde(),
+            current.serdeProperties());
+      }
     };
   }
 

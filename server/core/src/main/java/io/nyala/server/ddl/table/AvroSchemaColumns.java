@@ -6,9 +6,9 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.storage.avro.schema.AvroSchemaFiles;
 import io.nyala.storage.avro.schema.AvroTableSchema;
 import java.util.HashMap;
 import java.util.List;
@@ -28,20 +28,39 @@ public final class AvroSchemaColumns {
    * Returns the columns of a new table. If the properties contain an Avro schema, the schema's
    * columns replace the columns that the statement declares.
    *
-   * @throws NyalaException DDL_FAILED if the schema has no columns; NOT_SUPPORTED if the properties
-   *     give only the schema's URL and the statement lists no columns
+   * @throws NyalaException DDL_FAILED if the schema has no columns, or if its file is missing and
+   *     the statement lists no columns
    */
   static List<Column> newTableColumns(
+      StatementContext context,
       TableName table,
       StorageFormat storage,
       Map<String, String> parameters,
       List<Column> declaredColumns,
       List<Column> partitionColumns) {
-    if (storage.kind() != StorageFormat.Kind.AVRO) {
-      return declaredColumns;
+    Optional<String> url = AvroTableSchema.effectiveSchemaUrl(storage, parameters);
+    if (url.isEmpty()) {
+      return columnsOfSchema(
+          table, findLiteral(storage, parameters), declaredColumns, partitionColumns);
     }
-    Optional<String> schemaText =
-        AvroTableSchema.findSchemaLiteral(parameters, storage.serdeProperties());
+    Optional<String> schemaText = context.snapshot().readAvroSchema(table, url.get());
+    if (schemaText.isEmpty() && declaredColumns.isEmpty()) {
+      throw AvroSchemaFiles.missingFileError(url.get());
+    }
+    return columnsOfSchema(table, schemaText, declaredColumns, partitionColumns);
+  }
+
+  private static Optional<String> findLiteral(
+      StorageFormat storage, Map<String, String> parameters) {
+    return AvroTableSchema.findSchemaLiteral(parameters, storage.serdeProperties())
+        .filter(text -> storage.kind() == StorageFormat.Kind.AVRO);
+  }
+
+  private static List<Column> columnsOfSchema(
+      TableName table,
+      Optional<String> schemaText,
+      List<Column> declaredColumns,
+      List<Column> partitionColumns) {
     if (schemaText.isPresent()) {
       Set<String> partitionColumnNames =
           partitionColumns.stream().map(Column::name).collect(Collectors.toSet());
@@ -49,24 +68,13 @@ public final class AvroSchemaColumns {
           .filter(column -> !partitionColumnNames.contains(column.name()))
           .toList();
     }
-    if (declaredColumns.isEmpty()
-        && AvroTableSchema.hasSchemaUrlButNoLiteral(parameters, storage.serdeProperties())) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED,
-          "Table "
-              + table
-              + " needs a list of columns: CREATE TABLE does not read avro.schema.url. List the"
-              + " columns, or set "
-              + AvroTableSchema.SCHEMA_LITERAL_KEY
-              + " to the text of the schema");
-    }
     return declaredColumns;
   }
 
   /**
    * If a statement sets the property avro.schema.url, checks that the user may read that URL. This
-   * check is needed because the metastore reads the schema with its own permissions, and shows the
-   * schema to everybody who sees the table.
+   * check is needed because the server and the metastore read the schema with their own
+   * permissions, and show the schema to everybody who sees the table.
    *
    * @return the properties with the URL normalized; callers must store the returned properties
    *     instead of the original ones, because only the normalized URL was authorized
@@ -83,6 +91,16 @@ public final class AvroSchemaColumns {
     context.requireLocationAccess(AccessAction.READ, schemaLocation);
     Map<String, String> authorized = new HashMap<>(properties);
     authorized.put(AvroTableSchema.SCHEMA_URL_KEY, schemaLocation);
+    return authorized;
+  }
+
+  /** Like {@link #authorizeSchemaUrl}, and refuses a file that exists but holds no schema. */
+  public static Map<String, String> authorizeAndCheckSchemaUrl(
+      StatementContext context, TableName table, Map<String, String> properties) {
+    Map<String, String> authorized = authorizeSchemaUrl(context, properties);
+    var unused =
+        AvroTableSchema.schemaUrl(authorized)
+            .flatMap(url -> context.snapshot().readAvroSchema(table, url));
     return authorized;
   }
 
@@ -113,10 +131,9 @@ public final class AvroSchemaColumns {
    * @throws NyalaException DDL_FAILED if the table's schema has no columns
    */
   public static List<Column> columnsFromSchema(TableSnapshot table) {
-    return newTableColumns(
+    return columnsOfSchema(
         table.name(),
-        table.storage(),
-        table.parameters(),
+        findLiteral(table.storage(), table.parameters()),
         table.columns(),
         table.partitionColumns());
   }

@@ -19,7 +19,9 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TableProtection;
 import io.nyala.spi.security.TableProtection.Kind;
 import io.nyala.spi.security.TableProtection.Rule;
+import io.nyala.storage.jsonserde.JsonMembers;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,6 +53,10 @@ public final class PolicyPreservation {
           "quotechar",
           "escapechar",
           "input.regex",
+          "paths",
+          "rename_columns",
+          "dots.in.keys",
+          "case.insensitive",
           "orc.force.positional.evolution",
           "parquet.column.index.access",
           "schema.name-mapping.default",
@@ -116,8 +122,26 @@ public final class PolicyPreservation {
    * position. The values of a dropped last column would appear in the next column that is added.
    */
   public void checkColumnsByPosition(List<Column> columns, Map<String, Set<String>> addedTags) {
+    // A new column could show the JSON member that a protected column shows under another name.
+    boolean mayRevealMember =
+        columns.stream()
+                .anyMatch(
+                    column ->
+                        table.columns().stream()
+                            .noneMatch(
+                                old ->
+                                    old.name().equals(column.name())
+                                        && old.type().equals(column.type())))
+            && JsonMembers.of(table.storage(), table.parameters())
+                .filter(JsonMembers::renamesMembers)
+                .isPresent();
     for (int i = 0; i < table.columns().size(); i++) {
       Column old = table.columns().get(i);
+      if (mayRevealMember) {
+        requireIndependentOfName(
+            old.name(),
+            "change the columns of " + table.name() + ", whose SerDe renames JSON members");
+      }
       if (i < columns.size()) {
         checkColumnChange(old, columns.get(i), addedTags);
       } else {
@@ -233,10 +257,12 @@ public final class PolicyPreservation {
     }
     if (change instanceof SetSerdeProperties set) {
       return changesLayout(
-          isWholeTable ? table.storage().serdeProperties() : Map.of(), set.properties());
+              isWholeTable ? table.storage().serdeProperties() : Map.of(), set.properties())
+          || namesColumn(table, set.properties().keySet());
     }
     if (change instanceof UnsetSerdeProperties unset) {
-      return unset.keys().stream().anyMatch(PolicyPreservation::isLayoutProperty);
+      return unset.keys().stream().anyMatch(PolicyPreservation::isLayoutProperty)
+          || namesColumn(table, unset.keys());
     }
     return change instanceof SetSerde || change instanceof SetFileFormat;
   }
@@ -252,7 +278,13 @@ public final class PolicyPreservation {
   }
 
   private static boolean isLayoutProperty(String key) {
-    return LAYOUT_PROPERTIES.contains(key.toLowerCase(Locale.ROOT));
+    return LAYOUT_PROPERTIES.contains(key.toLowerCase(Locale.ROOT)) || key.startsWith("mapping.");
+  }
+
+  /** The contrib JsonSerde takes a SerDe property with the name of a column as its path. */
+  private static boolean namesColumn(TableSnapshot table, Collection<String> keys) {
+    return table.columns().stream()
+        .anyMatch(column -> keys.stream().anyMatch(column.name()::equalsIgnoreCase));
   }
 
   private void requireIndependentOfName(String column, String action) {

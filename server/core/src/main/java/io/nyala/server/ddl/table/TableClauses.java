@@ -11,7 +11,9 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.format.FileFormat;
+import io.nyala.storage.format.FormatClasses;
 import io.nyala.storage.format.SerdeClasses;
+import io.nyala.storage.jsonserde.JsonSerde;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.text.TextFiles;
 import java.util.ArrayList;
@@ -48,40 +50,66 @@ public final class TableClauses {
    * @throws NyalaException NOT_SUPPORTED if Nyala does not support the format
    */
   public static StorageFormat toStorageFormat(StorageClause clause) {
-    String formatName = clause.fileFormat().orElse("TEXTFILE");
-    Optional<FileFormat> namedFormat = FileFormat.fromKeyword(formatName);
-    Optional<String> effectiveSerde =
-        clause.inputFormat().isPresent()
-            ? clause.serde().or(() -> Optional.of(SerdeClasses.LAZY_SIMPLE_SERDE))
-            : clause.serde();
-    if (effectiveSerde.isPresent() && namedFormat.isPresent()) {
-      String serde = effectiveSerde.get();
-      Optional<String> inputFormat =
-          clause.inputFormat().isPresent() || clause.fileFormat().isEmpty()
-              ? clause.inputFormat()
-              : namedFormat.map(FileFormat::inputFormat);
-      return FileFormat.ofSerde(serde, inputFormat)
-          .orElseThrow(
-              () ->
-                  new NyalaException(
-                      ErrorCode.NOT_SUPPORTED,
-                      "ROW FORMAT SERDE '"
-                          + serde
-                          + "'"
-                          + inputFormat.map(name -> " with the input format " + name).orElse("")
-                          + " is not supported"))
-          .toStorageFormat(clause.serdeProperties());
+    FileFormat files = formatOfFiles(clause);
+    StorageFormat usual = files.toStorageFormat(clause.serdeProperties());
+    // The files of RCFileInputFormat do not tell which of two SerDes wrote them.
+    boolean hasAmbiguousSerde = files == FileFormat.RCFILE && clause.inputFormat().isPresent();
+    String serde =
+        clause.serde().orElse(hasAmbiguousSerde ? SerdeClasses.LAZY_SIMPLE_SERDE : files.serde());
+    String input = clause.inputFormat().orElse(files.inputFormat());
+    StorageFormat format =
+        new StorageFormat(
+            FileFormat.kindOf(input, serde),
+            input,
+            FormatClasses.storedOutputFormat(clause.outputFormat().orElse(files.outputFormat())),
+            serde,
+            usual.serdeProperties());
+    if (format.kind() == StorageFormat.Kind.UNSUPPORTED) {
+      throw FormatClasses.ofSerde(serde).isEmpty()
+          ? unknownSerdeError(serde)
+          : new NyalaException(
+              ErrorCode.NOT_SUPPORTED,
+              "ROW FORMAT SERDE '"
+                  + serde
+                  + "' with the input format "
+                  + input
+                  + " is not supported, because the SerDe cannot read such files. Use STORED AS "
+                  + files
+                  + " without a SerDe");
     }
-    return namedFormat
-        .orElseThrow(
-            () ->
-                new NyalaException(
-                    ErrorCode.NOT_SUPPORTED,
-                    "STORED AS "
-                        + formatName
-                        + " is not supported; use one of "
-                        + FileFormat.storedAsKeywords()))
-        .toStorageFormat(clause.serdeProperties());
+    JsonSerde.requireKnownProperties(format);
+    return format;
+  }
+
+  private static FileFormat formatOfFiles(StorageClause clause) {
+    if (clause.inputFormat().isPresent()) {
+      String input = clause.inputFormat().get();
+      return FormatClasses.ofInputFormat(input)
+          .orElseThrow(() -> unknownFormatError("The input format " + input));
+    }
+    if (clause.fileFormat().isEmpty() && clause.serde().isPresent()) {
+      String serde = clause.serde().get();
+      return FormatClasses.ofSerde(serde).orElseThrow(() -> unknownSerdeError(serde));
+    }
+    String keyword = clause.fileFormat().orElse("TEXTFILE");
+    return FileFormat.fromKeyword(keyword)
+        .orElseThrow(() -> unknownFormatError("STORED AS " + keyword));
+  }
+
+  private static NyalaException unknownFormatError(String format) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        format + " is not supported; use one of " + FileFormat.storedAsKeywords());
+  }
+
+  private static NyalaException unknownSerdeError(String serde) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        "ROW FORMAT SERDE '"
+            + serde
+            + "' is not supported, because Nyala loads no SerDes from jars."
+            + " Use ROW FORMAT DELIMITED, OpenCSVSerde, JsonSerDe or RegexSerDe, or convert the files"
+            + " with Hive");
   }
 
   /**
@@ -148,13 +176,13 @@ public final class TableClauses {
    */
   public static void requireStorable(Column column, StorageFormat storage) {
     TextFiles.requireReadableColumn(column, storage);
-    if (!storage.kind().supports(column.type())) {
+    if (!SerdeClasses.rowKindOf(storage).supports(column.type())) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Column "
               + column.name()
               + ": "
-              + storage.kind()
+              + SerdeClasses.rowKindOf(storage)
               + " files cannot store the type "
               + column.type().hiveName()
               + "; use ORC or TEXTFILE");

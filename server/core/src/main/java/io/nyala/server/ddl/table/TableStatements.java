@@ -512,6 +512,7 @@ public final class TableStatements {
     List<Column> columns =
         queryColumns.isEmpty()
             ? AvroSchemaColumns.newTableColumns(
+                context,
                 name,
                 storage,
                 parameters,

@@ -1,6 +1,7 @@
 package io.nyala.storage.avro.schema;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.ArrayType;
 import io.nyala.spi.type.DataType.CharType;
@@ -59,6 +60,16 @@ public final class AvroTableSchema {
       Map<String, String> parameters, Map<String, String> serdeProperties) {
     return findSchemaLiteral(parameters, serdeProperties).isEmpty()
         && findProperty(SCHEMA_URL_KEY, parameters, serdeProperties).isPresent();
+  }
+
+  /** Returns the URL that defines the columns of an Avro table without a schema literal. */
+  public static Optional<String> effectiveSchemaUrl(
+      StorageFormat storage, Map<String, String> parameters) {
+    Map<String, String> serdeProperties = storage.serdeProperties();
+    return storage.kind() == StorageFormat.Kind.AVRO
+            && findSchemaLiteral(parameters, serdeProperties).isEmpty()
+        ? findProperty(SCHEMA_URL_KEY, parameters, serdeProperties)
+        : Optional.empty();
   }
 
   /** Returns the schema's URL from the properties of a table or serde. */

@@ -50,7 +50,7 @@ public final class AvroWriteSchema {
           table,
           "its Avro schema is given only by the property "
               + AvroTableSchema.SCHEMA_URL_KEY
-              + ", which this server does not read. Set "
+              + ", which only INSERT, LOAD DATA and CREATE TABLE AS read. Set "
               + AvroTableSchema.SCHEMA_LITERAL_KEY
               + " to the text of the schema");
     }

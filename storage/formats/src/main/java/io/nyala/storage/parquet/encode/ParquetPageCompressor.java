@@ -2,12 +2,14 @@ package io.nyala.storage.parquet.encode;
 
 import io.airlift.compress.Compressor;
 import io.airlift.compress.lz4.Lz4Compressor;
+import io.airlift.compress.lzo.LzoHadoopStreams;
 import io.airlift.compress.snappy.SnappyCompressor;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.storage.format.ByteOutputBuffer;
 import io.nyala.storage.format.NativeCodecs;
 import io.nyala.storage.format.ZstdChunkCompressor;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.parquet.bytes.BytesInput;
 import org.apache.parquet.compression.CompressionCodecFactory.BytesInputCompressor;
@@ -19,6 +21,9 @@ import org.xerial.snappy.Snappy;
  * next call. Call {@link #release} after each series of pages. Not thread-safe.
  */
 public final class ParquetPageCompressor implements BytesInputCompressor {
+  /** Old versions of Hadoop's LzoCodec cannot read larger blocks. */
+  private static final int LZO_BLOCK_BYTES = 64 << 10;
+
   private final CompressionCodecName codec;
   private final ZstdChunkCompressor zstd;
   private final ByteOutputBuffer page = new ByteOutputBuffer();
@@ -41,6 +46,12 @@ public final class ParquetPageCompressor implements BytesInputCompressor {
       case ZSTD -> zstd.compress(page.array(), 0, page.size(), compressed);
       case SNAPPY -> compressSnappy();
       case LZ4_RAW -> compressInJava(new Lz4Compressor());
+      case LZO -> {
+        try (OutputStream blocks =
+            new LzoHadoopStreams(LZO_BLOCK_BYTES).createOutputStream(compressed)) {
+          blocks.write(page.array(), 0, page.size());
+        }
+      }
       case GZIP -> {
         try (GZIPOutputStream zip = new GZIPOutputStream(compressed, 8 << 10)) {
           zip.write(page.array(), 0, page.size());

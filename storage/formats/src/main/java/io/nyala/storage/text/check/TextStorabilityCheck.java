@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.storage.format.FileFormat;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.text.TextEncoding;
 import io.nyala.storage.text.TextFiles;
 import io.nyala.storage.text.TextLayout;
@@ -47,7 +48,7 @@ public final class TextStorabilityCheck {
   public TextStorabilityCheck(StorageFormat format) {
     StorageFormat.Kind kind = FileFormat.kindOf(format.inputFormat(), format.serdeLibrary());
     boolean escapesLineBreaks = false;
-    if (kind == StorageFormat.Kind.TEXT || kind == StorageFormat.Kind.SEQUENCE) {
+    if (SerdeClasses.rowKindOf(format.withKind(kind)) == StorageFormat.Kind.TEXT) {
       TextLayout layout = TextLayout.of(format);
       nullMarker =
           layout.nullMarkerBytes() == null ? null : new String(layout.nullMarkerBytes(), UTF_8);

@@ -124,9 +124,27 @@ public record HiveProperty(
               "json.stringify.complex.fields",
               "JSON files. false refuses to read a JSON object into a STRING column."),
           honouredAndAffectsReading(
+              "mapping.*", "OpenX JsonSerDe. The member that holds a column or field."),
+          honouredAndAffectsReading(
+              "ignore.malformed.json", "OpenX JsonSerDe. true reads invalid lines as NULLs."),
+          honouredAndAffectsReading(
+              "use.null.for.invalid.data",
+              "OpenX JsonSerDe. true reads values that do not fit as NULL."),
+          honouredAndAffectsReading(
+              "dots.in.keys", "OpenX JsonSerDe. true reads the member a.b as a_b."),
+          honouredAndAffectsReading(
+              "case.insensitive", "OpenX JsonSerDe. false keeps the case of names."),
+          honoured("explicit.null", "OpenX JsonSerDe. true also writes columns that are NULL."),
+          honouredAndAffectsReading(
+              "paths", "Amazon's JsonSerde. The path of each column, such as id, user.name."),
+          honouredAndAffectsReading(
+              "rename_columns", "Contrib JsonSerde. Pairs of a member and a column."),
+          honouredAndAffectsReading(
+              "errors.ignore", "Proofpoint's JsonSerde. true reads invalid lines as NULLs."),
+          honouredAndAffectsReading(
               "orc.force.positional.evolution",
               "ORC files. false matches columns by name, not by position."),
-          honoured("orc.compress", "ORC files. ZSTD, ZLIB, SNAPPY, LZ4, NONE."),
+          honoured("orc.compress", "ORC files. ZSTD, ZLIB, SNAPPY, LZ4, LZO, NONE."),
           honoured("orc.compress.size", "ORC files."),
           honoured("orc.stripe.size", "ORC files."),
           honoured("orc.stripe.row.count", "ORC files."),
@@ -154,7 +172,7 @@ public record HiveProperty(
           honouredAndAffectsReading(
               "parquet.column.index.access",
               "Parquet files. true matches columns by position, not by name."),
-          honoured("parquet.compression", "Parquet files. ZSTD, SNAPPY, GZIP, LZ4, NONE."),
+          honoured("parquet.compression", "Parquet files. ZSTD, SNAPPY, GZIP, LZ4, LZO, NONE."),
           honoured("parquet.compression.codec.zstd.level", "Parquet files. The default is 3."),
           honoured("parquet.block.size", "Parquet files."),
           honoured("parquet.page.size", "Parquet files."),
@@ -167,8 +185,7 @@ public record HiveProperty(
               "Settings of the Parquet library, which Hive does not read from table properties."),
           honouredAndAffectsReading("avro.schema.literal", "Avro files."),
           honouredAndAffectsReading(
-              "avro.schema.url",
-              "Avro files. URL of the schema. To write to the table, set avro.schema.literal."),
+              "avro.schema.url", "Avro files. Path of the schema in HDFS or an object store."),
           honoured(
               "avro.schema.name",
               "Avro files. Name of the record, if the schema is derived from the table's columns."),
@@ -191,10 +208,11 @@ public record HiveProperty(
           storedWithoutEffect("avro.*", "Other Avro settings, which apply to HBase tables."),
           honoured(
               "mapreduce.output.fileoutputformat.compress.codec",
-              "Sequence and RC files. Class name of a Hadoop codec."),
+              "Text, sequence and RC files. Class name of a Hadoop codec."),
           honoured(
               "mapreduce.output.fileoutputformat.compress.type",
               "Sequence files. Compression unit: BLOCK, RECORD or NONE."),
+          honoured("hive.output.file.extension", "Extension of new files, such as .csv."),
           honoured(
               "immutable",
               "true allows INSERT INTO only while the table or the target partition is empty."),
@@ -209,7 +227,7 @@ public record HiveProperty(
               "Marks an external table that was created without the keyword EXTERNAL."),
           honoured(
               "bucketing_version",
-              "How rows are distributed to buckets; only tables with version 2 can be written."),
+              "How rows are distributed to buckets: 1 by hash(), 2 by murmur_hash()."),
           honoured(
               "discover.partitions",
               "true makes the metastore add partitions for new directories."),

@@ -17,6 +17,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeNameParser;
+import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
@@ -86,7 +87,8 @@ public final class MetastoreObjects {
             table.getOwner() == null ? "" : table.getOwner(),
             descriptor.getLocation() == null ? "" : descriptor.getLocation(),
             storage,
-            toColumns(descriptor.getCols(), storage.kind() == StorageFormat.Kind.CSV),
+            toColumns(
+                descriptor.getCols(), SerdeClasses.rowKindOf(storage) == StorageFormat.Kind.CSV),
             toColumns(table.getPartitionKeys(), false),
             toBucketSpec(descriptor, parameters),
             parameters,

@@ -4,6 +4,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.StorageFormat.Kind;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.storage.format.FileFormat;
+import io.nyala.storage.format.FormatClasses;
 import java.util.Map;
 import org.apache.hadoop.hive.metastore.api.SerDeInfo;
 import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
@@ -13,16 +14,6 @@ import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
  * writers support.
  */
 public final class StorageFormats {
-  private static final String TEXT_OUTPUT_FORMAT =
-      "org.apache.hadoop.hive.ql.io.HiveIgnoreKeyTextOutputFormat";
-
-  /**
-   * An older class for text output. {@link #toStorageDescriptor} replaces it with {@link
-   * #TEXT_OUTPUT_FORMAT}.
-   */
-  private static final String OLD_TEXT_OUTPUT_FORMAT =
-      "org.apache.hadoop.hive.ql.io.IgnoreKeyTextOutputFormat";
-
   private StorageFormats() {}
 
   /** Returns the format of STORED AS ORC. */
@@ -97,10 +88,7 @@ public final class StorageFormats {
   public static StorageDescriptor toStorageDescriptor(StorageFormat format) {
     StorageDescriptor descriptor = new StorageDescriptor();
     descriptor.setInputFormat(format.inputFormat());
-    descriptor.setOutputFormat(
-        format.outputFormat().equals(OLD_TEXT_OUTPUT_FORMAT)
-            ? TEXT_OUTPUT_FORMAT
-            : format.outputFormat());
+    descriptor.setOutputFormat(FormatClasses.storedOutputFormat(format.outputFormat()));
     SerDeInfo serde = new SerDeInfo();
     serde.setSerializationLib(format.serdeLibrary());
     serde.setParameters(new java.util.HashMap<>(format.serdeProperties()));
