@@ -65,7 +65,10 @@ abstract class FormatFixture {
 
   static List<Path> filesIn(Path parent) throws IOException {
     try (Stream<Path> files = Files.list(parent)) {
-      return files.filter(file -> !file.getFileName().toString().matches("[._].*")).sorted().toList();
+      return files
+          .filter(file -> !file.getFileName().toString().matches("[._].*"))
+          .sorted()
+          .toList();
     }
   }
 }

@@ -20,14 +20,30 @@ class OldBucketsTest extends FormatFixture {
         from (select explode(array(1, 2, 3, 4, 5, 6)) i) x\
         """);
     Map<String, String> bucketsInHive =
-        Map.of("i, ti, si, b, bo", "163021", "f, d, de", "512204", "s, v, c, bi", "164205", "dt, ts", "401223");
+        Map.of(
+            "i, ti, si, b, bo",
+            "163021",
+            "f, d, de",
+            "512204",
+            "s, v, c, bi",
+            "164205",
+            "dt, ts",
+            "401223");
     bucketsInHive.forEach(
         (columns, buckets) -> {
           String table = "t" + buckets;
           run(
-              "create table " + table + " (i int, ti tinyint, si smallint, b bigint, bo boolean, f float, d double, de decimal(9,2), s string, v varchar(5), c char(5), bi binary, dt date, ts timestamp) clustered by (" + columns + ") into 7 buckets tblproperties ('bucketing_version'='1')",
+              "create table "
+                  + table
+                  + " (i int, ti tinyint, si smallint, b bigint, bo boolean, f float, d double, de decimal(9,2), s string, v varchar(5), c char(5), bi binary, dt date, ts timestamp) clustered by ("
+                  + columns
+                  + ") into 7 buckets tblproperties ('bucketing_version'='1')",
               "insert into " + table + " select * from src");
-          String found = run("select regexp_extract(input__file__name, '/00000(.)_0', 1) from " + table + " order by i");
+          String found =
+              run(
+                  "select regexp_extract(input__file__name, '/00000(.)_0', 1) from "
+                      + table
+                      + " order by i");
           assertThat(found.replaceAll("\\D", "")).as(columns).isEqualTo(buckets);
         });
   }
@@ -38,6 +54,9 @@ class OldBucketsTest extends FormatFixture {
         "create table src as select pos i, repeat('x', 20) s from (select posexplode(split(space(499), ' '))) x",
         "create table t (i int) clustered by (i) sorted by (i) into 4 buckets tblproperties ('bucketing_version'='1')",
         "insert into t select i from src");
-    assertThat(run("select count(*), count(distinct input__file__name) from t where input__file__name like concat('%/00000', i % 4, '_0%')")).isEqualTo("[[500, 4]]");
+    assertThat(
+            run(
+                "select count(*), count(distinct input__file__name) from t where input__file__name like concat('%/00000', i % 4, '_0%')"))
+        .isEqualTo("[[500, 4]]");
   }
 }

@@ -201,6 +201,9 @@ final class PolicyBindingTest {
         "alter table masked set tblproperties ('serialization.last.column.takes.rest' = 'true')",
         "alter table masked set serde 'org.apache.hadoop.hive.serde2.OpenCSVSerde'",
         "alter table masked set fileformat orc",
+"alter table masked set serdeproperties ('mapping.id' = 'ssn')",
+"alter table masked set tblproperties ('paths' = 'ssn, id')",
+"alter table masked set serdeproperties ('id' = '$.ssn')",
         "alter table masked_parts partition (p = 2) set serdeproperties ('field.delim' = '|')",
       })
   void dataCannotLeaveItsPolicy(String sql) {

@@ -202,7 +202,7 @@ class AvroSchemaTest {
   }
 
   @Test
-void aSchemaAtAnAddress() throws IOException {
+  void aSchemaAtAnAddress() throws IOException {
     Path schema = directory.resolve("schema.avsc");
     String create = create("", "avro.schema.url", "file:" + schema);
     assertThat(client.ask(create).error()).contains("does not exist");

@@ -1,6 +1,5 @@
 package io.nyala.storage.plain;
 
-import org.apache.hadoop.security.AccessControlException;
 import io.nyala.spi.catalog.PartitionId;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.StorageFormat;
@@ -30,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.hadoop.security.AccessControlException;
 
 /**
  * Reads plain tables by listing the directories of their partitions. Other kinds with Hive's
@@ -173,7 +173,8 @@ public class PinnedPlainTables implements PinnedTables {
                     StorageFormats.withRealFileKind(table.storage()), table.parameters())
                 .flatMap(url -> query.readAvroSchema(name, url));
           } catch (NyalaException e) {
-            if (e.code() != ErrorCode.DDL_FAILED && !(e.getCause() instanceof AccessControlException)) {
+            if (e.code() != ErrorCode.DDL_FAILED
+                && !(e.getCause() instanceof AccessControlException)) {
               throw e;
             }
             return Optional.empty();
