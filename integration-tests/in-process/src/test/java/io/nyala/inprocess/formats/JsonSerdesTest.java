@@ -3,10 +3,7 @@ package io.nyala.inprocess.formats;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.StatementOutcome;
-import io.nyala.planner.testing.TestAccessControl;
-import io.nyala.spi.security.AccessAction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

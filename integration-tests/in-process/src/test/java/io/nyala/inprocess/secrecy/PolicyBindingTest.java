@@ -84,7 +84,8 @@ final class PolicyBindingTest {
         filter("default/owned", filterItem("{OWNER}", ""), filterItem("{USER}", "id = 1")),
         denial("default/blind/ssn", "{OWNER}"),
         mask(
-            "default/masked,masked_view,masked_ice,masked_parts/ssn", maskItem("bob", "MASK_NULL")),
+            "default/masked,masked_view,masked_ice,masked_parts,masked_json/ssn",
+            maskItem("bob", "MASK_NULL")),
         filter("default/filtered,filtered_ice,filtered_view", filterItem("bob", "id = 1")),
         filter("default/filtered_parts", filterItem("bob", "p = 1")),
         denial("default/denied/ssn", "bob"),
@@ -107,6 +108,9 @@ final class PolicyBindingTest {
       create(table, "");
     }
     create("masked_ice", "stored by iceberg");
+    create(
+        "masked_json",
+        "row format serde 'org.openx.data.jsonserde.JsonSerDe' with serdeproperties ('mapping.ssn' = 'number')");
     create("filtered_ice", "stored by iceberg");
     for (String table : List.of("masked_parts", "filtered_parts", "open_parts")) {
       run("create external table " + table + " (id int, ssn string) partitioned by (p int)");
@@ -201,9 +205,10 @@ final class PolicyBindingTest {
         "alter table masked set tblproperties ('serialization.last.column.takes.rest' = 'true')",
         "alter table masked set serde 'org.apache.hadoop.hive.serde2.OpenCSVSerde'",
         "alter table masked set fileformat orc",
-"alter table masked set serdeproperties ('mapping.id' = 'ssn')",
-"alter table masked set tblproperties ('paths' = 'ssn, id')",
-"alter table masked set serdeproperties ('id' = '$.ssn')",
+        "alter table masked_json add columns (`number` string)",
+        "alter table masked set serdeproperties ('mapping.id' = 'ssn')",
+        "alter table masked set tblproperties ('paths' = 'ssn, id')",
+        "alter table masked set serdeproperties ('id' = '$.ssn')",
         "alter table masked_parts partition (p = 2) set serdeproperties ('field.delim' = '|')",
       })
   void dataCannotLeaveItsPolicy(String sql) {

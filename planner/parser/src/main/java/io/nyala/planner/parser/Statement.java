@@ -78,12 +78,17 @@ public sealed interface Statement
    * INSERT OVERWRITE DIRECTORY: writes files that belong to no table.
    *
    * @param path the path as written; it is normalized before policies are checked
+   * @param local whether the directory is on the coordinator's disk
    */
   record InsertDirectory(
-      Location location, String path, DefinitionStatement.StorageClause storage, Query source)
+      Location location,
+      String path,
+      boolean local,
+      DefinitionStatement.StorageClause storage,
+      Query source)
       implements Write {
     public InsertDirectory withPath(String newPath) {
-      return new InsertDirectory(location, newPath, storage, source);
+      return new InsertDirectory(location, newPath, local, storage, source);
     }
   }
 

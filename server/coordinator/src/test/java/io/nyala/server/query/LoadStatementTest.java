@@ -31,6 +31,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,7 +102,8 @@ class LoadStatementTest {
         new FileMerges(
             storage.hdfs(), storage.files().smallFileMerger(), new StatementProbe.NoRunner()),
         context,
-        (LoadData) new StatementParser(GrammarLimits.DEFAULT).parse(text));
+        (LoadData) new StatementParser(GrammarLimits.DEFAULT).parse(text),
+        Optional.empty());
   }
 
   @Test

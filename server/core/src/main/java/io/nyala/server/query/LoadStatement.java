@@ -16,7 +16,6 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
-import io.nyala.server.upload.StatementUpload;
 import io.nyala.server.write.CommitPoint;
 import io.nyala.server.write.OpenTarget;
 import io.nyala.server.write.WriteRunner;
@@ -114,6 +113,7 @@ final class LoadStatement {
   /**
    * Checks the user's privileges, the source path and the target table.
    *
+   * @param upload the files of LOAD DATA LOCAL, if they have arrived
    * @throws NyalaException ACCESS_DENIED, TABLE_NOT_FOUND, WRITE_TO_VIEW, or SEMANTIC_ERROR if
    *     there are no files
    */
@@ -124,7 +124,8 @@ final class LoadStatement {
       SourceFiles serviceFiles,
       FileMerges fileMerges,
       StatementContext context,
-      LoadData statement) {
+      LoadData statement,
+      Optional<UploadDirectory> upload) {
     this.hdfs = hdfs;
     this.catalog = catalog;
     this.fileMerges = fileMerges;
@@ -136,8 +137,7 @@ final class LoadStatement {
     this.sourceFiles = serviceFiles.asUser(hdfsUser);
     if (statement.local()) {
       this.table = context.authorizedLoadTarget(context.resolve(statement.table()));
-      Optional<UploadDirectory> upload =
-          context.session().upload().flatMap(StatementUpload::receivedDirectory);
+
       // Before the client has uploaded its files, the statement is only validated. A placeholder
       // path then stands in for the upload directory.
       this.sourcePaths =

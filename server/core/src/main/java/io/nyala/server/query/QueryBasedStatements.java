@@ -32,6 +32,8 @@ import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.export.RowRewriter;
 import io.nyala.server.export.TableExportStatements;
+import io.nyala.server.localfile.LocalSource;
+import io.nyala.server.localfile.LocalTarget;
 import io.nyala.server.merge.FileMerges;
 import io.nyala.server.query.InsertRunner.WriteSource;
 import io.nyala.server.query.correction.CorrectedRun;
@@ -58,6 +60,7 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.commit.TableMarks;
+import io.nyala.storage.load.UploadDirectory;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.service.CatalogEditors;
@@ -70,6 +73,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -343,10 +347,10 @@ final class QueryBasedStatements {
       List<Statement.Write> writeStatements, StatementScope scope, Consumer<Analysis> check) {
     StatementContext context = scope.context();
     List<PlannerContext> contexts = plannerContexts.createContexts(context, writeStatements.size());
+    Map<Integer, LocalTarget> localTargets = new TreeMap<>();
     List<Analysis> analyses =
         planner.analyzeMultiInsert(
-            writeStatements.stream().map(insert -> authorizeDirectory(insert, context)).toList(),
-            contexts);
+            authorizeDirectories(writeStatements, context, localTargets), contexts);
     analyses.forEach(check);
     List<WriteSource> sources = new ArrayList<>();
     for (int i = 0; i < writeStatements.size(); i++) {
@@ -358,7 +362,7 @@ final class QueryBasedStatements {
     return writeStatements.get(0) instanceof RowChange change
         ? writes.compileRowChange(
             change, sources.get(0), () -> plannerContexts.createContexts(context, 2).get(1))
-        : writes.compileInserts(sources);
+        : writes.compileInserts(sources, localTargets);
   }
 
   /**
@@ -400,43 +404,67 @@ final class QueryBasedStatements {
   }
 
   /**
-   * Normalizes the path of an INSERT OVERWRITE DIRECTORY, because policies match normalized paths,
-   * and checks that the user may write to it. Returns other statements unchanged.
+   * Normalizes the path of each INSERT OVERWRITE DIRECTORY, because policies match normalized
+   * paths, and checks that the user may write to it. Returns other statements unchanged.
+   *
+   * @param localTargets receives the LOCAL directories, by the position of their statement
    */
-  private static Statement.Write authorizeDirectory(
-      Statement.Write write, StatementContext context) {
-    if (!(write instanceof Statement.InsertDirectory directory)) {
-      return write;
+  private List<Statement.Write> authorizeDirectories(
+      List<? extends Statement.Write> statements,
+      StatementContext context,
+      Map<Integer, LocalTarget> localTargets) {
+    List<Statement.Write> authorized = new ArrayList<>();
+    for (Statement.Write write : statements) {
+      if (!(write instanceof Statement.InsertDirectory directory)) {
+        authorized.add(write);
+      } else if (directory.local()) {
+        LocalTarget target = new LocalTarget(fileServices, context, directory.path());
+        localTargets.put(authorized.size(), target);
+        authorized.add(directory.withPath(target.url()));
+      } else {
+        String location = context.locations().normalize(directory.path());
+        context.requireLocationAccess(AccessAction.WRITE, location);
+        authorized.add(directory.withPath(location));
+      }
     }
-    String location = context.locations().normalize(directory.path());
-    context.requireLocationAccess(AccessAction.WRITE, location);
-    return directory.withPath(location);
+    return authorized;
   }
 
   private CompiledStatement compileLoadData(StatementScope scope, Statement.LoadData statement) {
     StatementContext context = scope.context();
-    Optional<StatementUpload> awaited =
-        statement.local()
-            ? Optional.of(UploadingStatement.requireUpload(context, fileServices.uploads()))
-                .filter(upload -> upload.receivedDirectory().isEmpty())
-            : Optional.empty();
-    // If the client has not uploaded its files yet, this compilation only checks the privileges and
-    // the target table.
-    CompiledStatement compiled =
-        compileLoadData(
-            scope,
-            new LoadStatement(
-                catalog,
-                commits.formats(),
-                fileServices.hdfs(),
-                fileServices.sourceFiles(),
-                fileMerges,
-                context,
-                statement));
-    return awaited.isEmpty()
+    Function<Optional<UploadDirectory>, CompiledStatement> compile =
+        files -> compileLoadData(scope, newLoad(context, statement, files));
+    if (!statement.local()) {
+      return compile.apply(Optional.empty());
+    }
+    // Until the files have arrived, a compilation only checks the privileges and the target table.
+    if (context.session().upload().isEmpty() && fileServices.uploads().limits().maxBytes() > 0) {
+      Optional<LocalSource> source = LocalSource.find(fileServices, context, statement.path());
+      if (source.isPresent()) {
+        return source
+            .get()
+            .stage(compile.apply(Optional.empty()), files -> compile.apply(Optional.of(files)));
+      }
+    }
+    StatementUpload upload = UploadingStatement.requireUpload(context, fileServices.uploads());
+    Optional<UploadDirectory> received = upload.receivedDirectory();
+    CompiledStatement compiled = compile.apply(received);
+    return received.isPresent()
         ? compiled
-        : new UploadingStatement(
-            fileServices.uploads(), awaited.get(), context.user(), scope.listener());
+        : new UploadingStatement(fileServices.uploads(), upload, context.user(), scope.listener());
+  }
+
+  private LoadStatement newLoad(
+      StatementContext context, Statement.LoadData statement, Optional<UploadDirectory> files) {
+    return new LoadStatement(
+        catalog,
+        commits.formats(),
+        fileServices.hdfs(),
+        fileServices.sourceFiles(),
+        fileMerges,
+        context,
+        statement,
+        files);
   }
 
   private CompiledStatement compileLoadData(StatementScope scope, LoadStatement load) {
@@ -596,9 +624,7 @@ final class QueryBasedStatements {
     List<? extends Statement> explained =
         explain.statement().writes().isEmpty()
             ? List.of(explain.statement())
-            : explain.statement().writes().stream()
-                .map(write -> authorizeDirectory(write, context))
-                .toList();
+            : authorizeDirectories(explain.statement().writes(), context, new TreeMap<>());
     return explainPlans(
         explain, explained, plannerContexts.createContexts(context, explained.size()), scope);
   }
@@ -611,15 +637,7 @@ final class QueryBasedStatements {
       Statement.Explain explain, Statement.LoadData statement, StatementScope scope) {
     StatementContext context = scope.context();
     PlannerContext plannerContext = plannerContexts.createContexts(context, 1).get(0);
-    LoadStatement load =
-        new LoadStatement(
-            catalog,
-            commits.formats(),
-            fileServices.hdfs(),
-            fileServices.sourceFiles(),
-            fileMerges,
-            context,
-            statement);
+    LoadStatement load = newLoad(context, statement, Optional.empty());
     return load.movesFiles()
         ? ExplainStatement.of(load.explainLines())
         : explainPlans(

@@ -13,6 +13,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.load.SourceFiles.SourceFile;
 import io.nyala.storage.load.UploadDirectories;
 import io.nyala.storage.load.UploadDirectory;
+import io.nyala.storage.local.LocalDirectories;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -68,7 +69,9 @@ final class UploadingStatement implements CompiledStatement {
                 new NyalaException(
                     ErrorCode.NOT_SUPPORTED,
                     "Not supported: LOAD DATA LOCAL from this client, because the client does not"
-                        + " send the files and the server reads no local files. Use 'nyala beeline'"
+                        + " send the files and the server reads no local files outside "
+                        + LocalDirectories.KEY_NAME
+                        + ". Use 'nyala beeline'"
                         + " or Nyala's JDBC driver with the property localDirectories. Or copy the"
                         + " files to HDFS and leave out LOCAL"));
   }

@@ -7,6 +7,7 @@ import io.nyala.planner.context.PlannerContext;
 import io.nyala.planner.parser.RowChange;
 import io.nyala.planner.parser.Statement;
 import io.nyala.server.ddl.table.TableClauses;
+import io.nyala.server.localfile.LocalTarget;
 import io.nyala.server.query.InsertRunner.PlannedWrite;
 import io.nyala.server.query.InsertRunner.WriteSource;
 import io.nyala.server.statement.CompiledStatement;
@@ -46,6 +47,7 @@ import io.nyala.storage.write.TableWrite;
 import io.nyala.storage.write.WriteProtocol;
 import io.nyala.storage.write.WriteTarget;
 import io.nyala.storage.write.WriteTarget.Mode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +72,41 @@ record WriteStatements(
     return compile(
         sources.stream().map(source -> new PlannedWrite(targetOfInsert(source), source)).toList(),
         () -> {});
+  }
+
+  /**
+   * Compiles INSERTs of which some write to the coordinator's disk.
+   *
+   * @param localTargets the local directories, by the position of their INSERT
+   */
+  CompiledStatement compileInserts(
+      List<WriteSource> sources, Map<Integer, LocalTarget> localTargets) {
+    CompiledStatement checked = compileInserts(sources);
+    if (localTargets.isEmpty()) {
+      return checked;
+    }
+    return LocalTarget.stage(
+        checked,
+        localTargets,
+        position -> {
+          WriteSource source = sources.get(position);
+          return NewFileSettings.of(source.scope().context(), targetOfInsert(source).table())
+              .extension();
+        },
+        locations -> {
+          List<PlannedWrite> writes = new ArrayList<>();
+          for (WriteSource source : sources) {
+            Analysis.WriteDestination write = source.analysis().destination().orElseThrow();
+            if (localTargets.containsKey(writes.size())
+                && write instanceof Analysis.InsertDirectory local) {
+              write =
+                  new Analysis.InsertDirectory(
+                      locations.apply(writes.size()), local.storage(), local.columns());
+            }
+            writes.add(new PlannedWrite(targetOfInsert(write, source.queryId()), source));
+          }
+          return compile(writes, () -> {});
+        });
   }
 
   /** Compiles the INSERT that replaces a LOAD DATA. */

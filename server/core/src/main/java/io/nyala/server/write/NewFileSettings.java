@@ -86,4 +86,9 @@ public record NewFileSettings(
               + " other files with the table's input format");
     }
   }
+
+  /** Returns the extension of new files, such as {@code .gz}; empty if they have none. */
+  public String extension() {
+    return TextCompression.extensionOfNewFiles(storage.withTableParameters(parameters));
+  }
 }

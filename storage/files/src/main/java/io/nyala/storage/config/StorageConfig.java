@@ -93,7 +93,7 @@ public record StorageConfig(
       ConfigKey.string(
           "nyala.local.directories",
           "",
-          "Directories on the coordinator's disk, separated by commas, whose files statements such as ADD JAR may name. A user also needs the privilege on the file: URL. List no directory that holds keytabs or configuration files.");
+          "Directories on the coordinator's disk, separated by commas, that ADD JAR, ADD FILE, LOAD DATA LOCAL and INSERT OVERWRITE LOCAL DIRECTORY may name. A user also needs the privilege on the file: URL. List no directory that holds keytabs or configuration files.");
 
   /**
    * Returns all keys, for generating the configuration reference and for validating {@code

@@ -463,7 +463,6 @@ class StatementParserTest {
         "select count(distinct *) from t",
         "from t select a select b",
         "from t insert into x select a select b",
-        "insert overwrite local directory '/x' select 1",
         "create table t (a int) stored by 'org.example.Handler'",
         "create table t (a int) row format delimited fields terminated by ',' lines terminated by"
             + " ';'",

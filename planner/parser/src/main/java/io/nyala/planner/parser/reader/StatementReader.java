@@ -202,17 +202,13 @@ final class StatementReader {
           insert, "a SELECT that shares its FROM clause with another SELECT or INSERT");
     }
     List<ASTNode> clauses = children(target).subList(1, target.getChildCount());
-    if (clauses.stream().anyMatch(clause -> clause.getType() == HiveParser.KW_LOCAL)) {
-      throw treeReader.notSupported(
-          insert,
-          "INSERT OVERWRITE LOCAL DIRECTORY, because the server does not write to its local file"
-              + " system. Use a"
-              + " directory in HDFS");
-    }
+    List<ASTNode> storage =
+        clauses.stream().filter(clause -> clause.getType() != HiveParser.KW_LOCAL).toList();
     return new Statement.InsertDirectory(
         treeReader.location(target.child(0)),
         treeReader.stringValue(target.child(0)),
-        new TableDefinitionReader(treeReader, queryReader).readStorageClauses(clauses),
+        storage.size() < clauses.size(),
+        new TableDefinitionReader(treeReader, queryReader).readStorageClauses(storage),
         queryReader.readSourceQuery(node, insert));
   }
 

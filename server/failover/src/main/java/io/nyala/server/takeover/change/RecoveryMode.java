@@ -98,6 +98,13 @@ enum RecoveryMode {
     if (statement instanceof AlterStatement.AlterTable alter) {
       return of(alter);
     }
+    if (statement instanceof Statement any
+        && any.writes().stream()
+            .anyMatch(
+                write ->
+                    write instanceof Statement.InsertDirectory directory && directory.local())) {
+      return UNTRACEABLE; // The files are copied to this coordinator's disk after the commit.
+    }
     if (statement instanceof DefinitionStatement.CreateTable create) {
       return oneStepIf(create.constraints().isEmpty());
     }
