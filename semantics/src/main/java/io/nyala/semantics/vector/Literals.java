@@ -46,7 +46,8 @@ public final class Literals {
     return builder.build();
   }
 
-  private static void writeValue(
+  /** Sets a position of a builder to a value as a {@link Literal} holds it. */
+  public static void writeValue(
       FlatVectorBuilder builder, int position, DataType type, @Nullable Object value) {
     if (value == null) {
       builder.setNull(position);

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -37,23 +36,17 @@ public final class ForeignObjects {
           new Signature(
               "a Paimon table", "paimon|org\\.apache\\.(paimon|flink\\.table\\.store)\\..*"));
 
-  /** Matches the providers whose files Hive can read. Group 1 is the format. */
-  private static final Pattern FILE_PROVIDER =
-      Pattern.compile(
-          "(?:org\\.apache\\.spark\\.sql\\.(?:[\\w.]*\\.)?|com\\.databricks\\.spark\\.)?(parquet|orc|avro)(?:\\.\\w+)?");
-
   /** The options with which Spark reads only some of a directory's files. */
   private static final Set<String> FILE_FILTER_OPTIONS =
       Set.of("pathglobfilter", "modifiedbefore", "modifiedafter");
 
   /** The settings of Spark that give the text of a view another meaning. */
-  private static final List<Map.Entry<String, String>> UNSUPPORTED_VIEW_SETTINGS =
-      List.of(
-          Map.entry("spark.sql.caseSensitive", "true"),
-          Map.entry("spark.sql.ansi.doubleQuotedIdentifiers", "true"),
-          Map.entry("spark.sql.parser.escapedStringLiterals", "true"),
-          Map.entry("spark.sql.groupByOrdinal", "false"),
-          Map.entry("spark.sql.orderByOrdinal", "false"));
+  private static final Pattern UNSUPPORTED_VIEW_SETTING =
+      Pattern.compile(
+          "(?i)spark\\.sql\\.(?:(?:caseSensitive|ansi\\.doubleQuotedIdentifiers|parser\\.escapedStringLiterals"
+              + "|parser\\.quotedRegexColumnNames|function\\.\\w+AsString)=true"
+              + "|(?:groupByOrdinal|orderByOrdinal|decimalOperations\\.allowPrecisionLoss)=false"
+              + "|legacy\\.(?!parquet|avro|orc|csv|json|create|sizeOfNull|allow\\w*(?:Location|CTAS)).*=true)");
 
   private ForeignObjects() {}
 
@@ -65,12 +58,13 @@ public final class ForeignObjects {
     if (table.traits().isClaimed()) {
       return table;
     }
-    boolean isForeign = !table.isView() && describeTable(table).isPresent();
-    return table.withTraits(
-        isForeign
-            ? TableTraits.foreign(table.parameters())
-            : TableTraits.ofHive(table.kind(), table.parameters()),
-        table.columns());
+    TableTraits traits = TableTraits.ofHive(table.kind(), table.parameters());
+    if (!table.isView() && describeTable(table).isPresent()) {
+      traits = TableTraits.foreign(table.parameters());
+    } else if (!table.isView() && hasSparkLayout(table)) {
+      traits = TableTraits.SPARK_LAYOUT;
+    }
+    return table.withTraits(traits, table.columns());
   }
 
   /** Returns what a foreign object is, such as "a Hudi table"; empty for any other object. */
@@ -81,16 +75,44 @@ public final class ForeignObjects {
     if (table.location().isEmpty() && table.parameters().containsKey(SERVER_PLANNING_PARAMETER)) {
       return Optional.of("a table whose REST catalog requires server-side scan planning");
     }
-    return table.traits().isForeign() ? describeTable(table) : Optional.empty();
+    return table.traits().isForeign()
+        ? describeTable(table)
+            .or(() -> Optional.of("a data source table of Spark whose schema is damaged"))
+        : Optional.empty();
   }
 
   /**
-   * Refuses a foreign object.
+   * Refuses a foreign object, and a table in Spark's own layout, which can only be read.
    *
-   * @param action completes "Cannot … db.table", such as "read"
+   * @param action completes "Cannot … db.table", such as "alter"
    * @throws NyalaException NOT_SUPPORTED
    */
   public static void requireSupported(TableSnapshot table, String action) {
+    requireReadable(table, action);
+    if (table.traits().equals(TableTraits.SPARK_LAYOUT)) {
+      throw refusal(
+          table,
+          action,
+          "it is a data source table of Spark (USING "
+              + SparkProperties.provider(table.parameters()).orElseThrow()
+              + ") in Spark's own layout, which can only be read. Run the statement in Spark, or copy the rows with CREATE TABLE AS");
+    }
+  }
+
+  /** Like {@link #requireSupported}, for adding or dropping partitions in the metastore. */
+  public static void requireStoredPartitions(TableSnapshot table, String action) {
+    requireReadable(table, action);
+    if (SparkProperties.findsPartitionsByDirectories(table)
+        && SparkProperties.hasSparkFiles(table)) {
+      throw refusal(
+          table,
+          action,
+          "Spark finds its partitions by their directories, and so does Nyala. Add or remove the directories");
+    }
+  }
+
+  /** Like {@link #requireSupported}, but refuses only a foreign object. */
+  public static void requireReadable(TableSnapshot table, String action) {
     Optional<String> description = describe(table);
     if (description.isPresent()) {
       throw refusal(
@@ -125,7 +147,8 @@ public final class ForeignObjects {
       throw refusal(
           table,
           action,
-          "Spark reads it from the directory in the SerDe property 'path', which is not the table's location. Set both with ALTER TABLE … SET LOCATION");
+          "Spark reads it from the directory in the SerDe property 'path', which is not the table's location. Set both with ALTER TABLE … SET LOCATION"
+              + (table.traits().equals(TableTraits.SPARK_LAYOUT) ? " in Spark" : ""));
     }
   }
 
@@ -166,27 +189,40 @@ public final class ForeignObjects {
     }
     return provider.flatMap(
         name ->
-            sparkObstacle(table, name)
+            sparkObstacle(table)
                 .map(obstacle -> "a data source table of Spark (USING " + name + ") " + obstacle));
   }
 
-  private static Optional<String> sparkObstacle(TableSnapshot table, String provider) {
+  /** Returns whether only Spark's properties tell how to read a table. */
+  private static boolean hasSparkLayout(TableSnapshot table) {
+    return SparkProperties.fileKind(table.parameters())
+        .filter(
+            kind ->
+                kind == StorageFormat.Kind.CSV
+                    || kind == StorageFormat.Kind.JSON
+                    || !table
+                        .storage()
+                        .serdeLibrary()
+                        .toUpperCase(Locale.ROOT)
+                        .contains(kind.name())
+                    || hasPlaceholderColumns(table)
+                    || SparkProperties.isPlaceholderLocation(table.location())
+                    || SparkProperties.findsPartitionsByDirectories(table))
+        .isPresent();
+  }
+
+  private static Optional<String> sparkObstacle(TableSnapshot table) {
     Map<String, String> parameters = table.parameters();
-    Matcher format = FILE_PROVIDER.matcher(provider);
-    boolean hasHiveFormat =
-        format.matches()
-            && table.storage().serdeLibrary().toLowerCase(Locale.ROOT).contains(format.group(1));
-    if (!hasHiveFormat || hasPlaceholderColumns(table)) {
+    if (SparkProperties.fileKind(parameters).isEmpty()) {
+      return Optional.of("whose format is not Parquet, ORC, Avro, CSV or JSON");
+    }
+    String schema = SparkProperties.schema(parameters);
+    if (hasSparkLayout(table)
+        && (schema.isEmpty() || TransactionalType.of(parameters) != TransactionalType.NONE)) {
       return Optional.of("whose format or columns the metastore does not describe");
     }
-    if (parameters.containsKey(SparkProperties.SCHEMA + ".partCol.0")
-        && !(table.isPartitioned()
-            && "catalog".equals(parameters.get("spark.sql.partitionProvider")))) {
-      return Optional.of(
-          "whose partitions are not in the metastore until Spark runs MSCK REPAIR TABLE");
-    }
-    if (SparkProperties.schema(parameters).contains("\"EXISTS_DEFAULT\":")) {
-      return Optional.of("with default values that its files may lack");
+    if (schema.contains("\"__COLLATIONS\"")) {
+      return Optional.of("with a collation");
     }
     return table.storage().serdeProperties().keySet().stream()
         .filter(key -> FILE_FILTER_OPTIONS.contains(key.toLowerCase(Locale.ROOT)))
@@ -199,7 +235,7 @@ public final class ForeignObjects {
    * Spark stores the column {@code col array<string>} in place of columns that Hive cannot
    * represent.
    */
-  private static boolean hasPlaceholderColumns(TableSnapshot table) {
+  public static boolean hasPlaceholderColumns(TableSnapshot table) {
     List<Column> columns = table.columns();
     if (columns.size() != 1) {
       return columns.isEmpty();
@@ -241,12 +277,15 @@ public final class ForeignObjects {
     if (hasPlaceholderColumns(view)) {
       return Optional.of("a view of Spark whose columns the metastore does not describe");
     }
-    return UNSUPPORTED_VIEW_SETTINGS.stream()
-        .filter(
-            setting ->
-                setting
-                    .getValue()
-                    .equalsIgnoreCase(parameters.get("view.sqlConfig." + setting.getKey())))
+    return parameters.entrySet().stream()
+        .filter(property -> property.getKey().startsWith(SparkProperties.VIEW_SETTING_PREFIX))
+        .map(
+            property ->
+                property.getKey().substring(SparkProperties.VIEW_SETTING_PREFIX.length())
+                    + "="
+                    + property.getValue())
+        .filter(UNSUPPORTED_VIEW_SETTING.asMatchPredicate())
+        .sorted()
         .findFirst()
         .map(setting -> "a view of Spark with the setting " + setting);
   }

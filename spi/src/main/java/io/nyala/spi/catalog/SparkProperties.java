@@ -1,11 +1,15 @@
 package io.nyala.spi.catalog;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Reads the properties in which Spark describes its tables and views. For a data source table,
@@ -20,6 +24,9 @@ public final class SparkProperties {
   /** Spark's name for the catalog of the metastore. */
   public static final String SESSION_CATALOG = "spark_catalog";
 
+  /** Precedes the settings of the session that created a view. */
+  public static final String VIEW_SETTING_PREFIX = "view.sqlConfig.";
+
   private static final List<String> VIEW_PREFIXES =
       List.of(
           PREFIX,
@@ -28,7 +35,12 @@ public final class SparkProperties {
           "view.query.out.",
           "view.referredTemp",
           "view.schemaMode",
-          "view.sqlConfig.");
+          VIEW_SETTING_PREFIX);
+
+  /** Matches the providers whose files can be read. Group 1 is the format. */
+  private static final Pattern FILE_PROVIDER =
+      Pattern.compile(
+          "(?:org\\.apache\\.spark\\.sql\\.(?:[\\w.]*\\.)?|com\\.databricks\\.spark\\.)?(parquet|orc|avro|csv|json)(?:\\.\\w+)?");
 
   private SparkProperties() {}
 
@@ -46,6 +58,49 @@ public final class SparkProperties {
     return provider(table.parameters()).isPresent()
         && !table.isView()
         && table.has(TableCapability.HIVE_PARTITIONS);
+  }
+
+  /** Returns the format of a data source table's files; empty for any other provider or table. */
+  public static Optional<StorageFormat.Kind> fileKind(Map<String, String> parameters) {
+    return provider(parameters)
+        .map(FILE_PROVIDER::matcher)
+        .filter(Matcher::matches)
+        .map(format -> StorageFormat.Kind.valueOf(format.group(1).toUpperCase(Locale.ROOT)));
+  }
+
+  /** Returns whether a table is a data source table whose files are read by Spark's rules. */
+  public static boolean hasSparkFiles(TableSnapshot table) {
+    return table.traits().equals(TableTraits.SPARK_LAYOUT)
+        || (table.traits().format().equals(TableTraits.PLAIN_FORMAT)
+            && provider(table.parameters()).isPresent());
+  }
+
+  /** Returns the names of the partition columns in lower case. */
+  public static List<String> partitionColumns(Map<String, String> parameters) {
+    return numbered(parameters, SCHEMA + ".partCol.").stream()
+        .map(name -> name.toLowerCase(Locale.ROOT))
+        .toList();
+  }
+
+  /** Returns whether a data source table has partitions that the metastore does not list. */
+  public static boolean findsPartitionsByDirectories(TableSnapshot table) {
+    return table.parameters().containsKey(SCHEMA + ".partCol.0")
+        && !(table.isPartitioned()
+            && "catalog".equals(table.parameters().get("spark.sql.partitionProvider")));
+  }
+
+  /** Returns whether Spark has made up a location, because Hive cannot read the table's files. */
+  public static boolean isPlaceholderLocation(String location) {
+    return location.endsWith("-__PLACEHOLDER__");
+  }
+
+  /** Returns the directory from which Spark reads a data source table. */
+  public static Optional<String> path(Map<String, String> serdeProperties) {
+    return serdeProperties.keySet().stream()
+        .filter(SparkProperties::isPathKey)
+        .max(Comparator.naturalOrder())
+        .map(serdeProperties::get)
+        .filter(path -> !path.isEmpty());
   }
 
   /**
@@ -67,7 +122,7 @@ public final class SparkProperties {
    */
   public static boolean hasOtherPath(TableSnapshot table) {
     return isDataSourceTable(table)
-        && !table.isPartitioned()
+        && (!table.isPartitioned() || findsPartitionsByDirectories(table))
         && table.storage().serdeProperties().entrySet().stream()
             .anyMatch(
                 property ->
@@ -104,6 +159,18 @@ public final class SparkProperties {
     return parts.isEmpty() && databaseOfSpark2 != null
         ? List.of(SESSION_CATALOG, databaseOfSpark2)
         : parts;
+  }
+
+  /**
+   * Returns whether Spark reads a view in ANSI mode, which is the default since Spark 4.
+   *
+   * @param property returns a property of the view, or the empty string
+   */
+  public static boolean isAnsiView(UnaryOperator<String> property) {
+    String setting = property.apply(VIEW_SETTING_PREFIX + "spark.sql.ansi.enabled");
+    return setting.isEmpty()
+        ? property.apply("spark.sql.create.version").startsWith("4.")
+        : Boolean.parseBoolean(setting);
   }
 
   /** Returns the column names that a view's query had when Spark created the view. */

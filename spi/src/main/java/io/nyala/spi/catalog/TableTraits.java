@@ -44,6 +44,14 @@ public record TableTraits(
           METASTORE_TRANSACTIONS,
           ROW_CHANGES);
 
+  /** A data source table that only Spark's properties describe. It can only be read. */
+  public static final TableTraits SPARK_LAYOUT =
+      new TableTraits(
+          "spark",
+          "%s, a data source table in Spark's own layout. Run the statement in Spark",
+          EnumSet.of(FILES, HIVE_PARTITIONS, PUSHED_CONDITIONS),
+          List.of(VirtualColumn.INPUT__FILE__NAME));
+
   /** Statements refuse views with errors of their own, so no capability is withheld. */
   private static final TableTraits VIEW =
       new TableTraits("view", "the view %s. Name a table", PLAIN.capabilities, List.of());
@@ -76,7 +84,7 @@ public record TableTraits(
    * not its rows. If the table is declared transactional, its writers rely on the metastore's
    * locks, so DROP TABLE and ALTER TABLE must take them too.
    */
-  static TableTraits foreign(Map<String, String> parameters) {
+  public static TableTraits foreign(Map<String, String> parameters) {
     String refusal = "table %s, which has a foreign format. Use the engine that created it";
     return TransactionalType.of(parameters) == TransactionalType.NONE
         ? hive(FOREIGN_FORMAT, refusal)

@@ -58,6 +58,7 @@ import io.nyala.storage.metastore.statistics.StatisticsStore;
 import io.nyala.storage.plain.ForeignFormat;
 import io.nyala.storage.plain.PlainFormat;
 import io.nyala.storage.plain.PlainWrites;
+import io.nyala.storage.plain.SparkFormat;
 import io.nyala.storage.remote.table.RemoteFormat;
 import io.nyala.storage.service.CatalogEditors;
 import io.nyala.storage.service.CommitServices;
@@ -270,6 +271,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     formats.register(
         new PlainFormat(splitPlanner, new PlainWrites(writeTransactions, catalog, tableMarks)));
     formats.register(new ForeignFormat(tableMarks));
+    formats.register(new SparkFormat(splitPlanner));
     formats.register(new AcidFormat(splitPlanner, new AcidWrites(acidWriter, catalog, tableMarks)));
     TableProviders.ALL.forEach(this::addKind);
   }

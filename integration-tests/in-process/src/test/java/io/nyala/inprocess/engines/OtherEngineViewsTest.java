@@ -81,7 +81,9 @@ final class OtherEngineViewsTest {
       delimiter = '|',
       value = {
         "hashed | select hash(a) h from t | function hash",
-        "monthly | select add_months('2019-02-28', a) h from t | function add_months",
+        "printed | select cast(date '2020-01-02' - date '2020-01-01' as string) h | other results",
+        "parted | select date_part('second', current_timestamp) h | function date_part",
+        "named | select length(user()) h | function user",
         "elsewhere | select a h from lake.other.t | catalog lake",
         "lost | select * from t | does not return the columns"
       })

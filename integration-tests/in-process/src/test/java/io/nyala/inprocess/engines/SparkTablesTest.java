@@ -1,10 +1,15 @@
 package io.nyala.inprocess.engines;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.security.AccessAction;
+import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.TableEditor;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -146,21 +151,78 @@ final class SparkTablesTest {
   }
 
   @Test
-  void tablesWhoseRowsAreNotTheirFilesAreRefused() throws Exception {
-    create("discovered");
-    lab.server.alter("discovered", Map.of(SparkProperties.SCHEMA + ".partCol.0", "p"));
-    lab.assertRefused("discovered", "MSCK REPAIR", "select * from $");
-    create("defaulted");
-    lab.server.alter(
-        "defaulted",
-        Map.of(SparkProperties.SCHEMA, SCHEMA.replace("{}", "{\"EXISTS_DEFAULT\":\"5\"}")));
-    lab.assertRefused("defaulted", "default values", "select * from $");
+  void tablesWithoutAUsableSchemaAreRefused() {
+    create("damaged");
+    lab.server.alter("damaged", Map.of(SparkProperties.SCHEMA + ".partCol.0", "missing"));
+    lab.assertRefused("damaged", "schema is damaged", "select * from $");
     lab.run(
         "create table placeholder (col array<string>) stored as parquet tblproperties ('spark.sql.sources.provider' = 'parquet')");
     lab.assertRefused("placeholder", "does not describe", "select * from $");
-    create("streamed");
-    Files.createDirectory(directory.resolve("streamed/_spark_metadata"));
-    lab.run("refresh streamed");
-    lab.assertRefused("streamed", "stream of Spark", "select * from $", "insert into $ values (2)");
+  }
+
+  private static String declaration(String name, String location, Path path) {
+    return "create table %s (col array<string>) row format serde 'org.apache.hadoop.hive.serde2.lazy.LazySimpleSerDe' with serdeproperties ('path' = '%s') stored as sequencefile %s tblproperties ('spark.sql.sources.provider' = 'csv', '%s' = '%s')"
+        .formatted(name, path, location, SparkProperties.SCHEMA, SCHEMA);
+  }
+
+  private static Path directoryWithOneRow(String name) throws IOException {
+    Path data = Files.createDirectories(directory.resolve(name));
+    Files.writeString(data.resolve("rows.csv"), "7\n");
+    return data;
+  }
+
+  @Test
+  void pathOfADeclaredTableIsItsLocation() throws IOException {
+    Path data = directoryWithOneRow("declared_data");
+    lab.run(declaration("declared", "", data));
+    assertThat(lab.rows("select id from declared")).isEqualTo("[[7]]");
+    assertThat(lab.table("declared").location()).endsWith("/declared_data");
+    assertThat(CatalogEditor.isManagedOrPurged(lab.table("declared"))).isFalse();
+  }
+
+  @Test
+  void pathNeedsTheRightsOfALocation() throws IOException {
+    Path data = directoryWithOneRow("secret_data");
+    TestAccessControl policies =
+        new TestAccessControl().allow("ann", AccessAction.CREATE, "default/taken");
+    assertThat(lab.server.client("ann", policies).ask(declaration("taken", "", data)).error())
+        .startsWith("ACCESS_DENIED")
+        .contains("secret_data");
+  }
+
+  @Test
+  void noChangeMakesATableFollowItsPath() throws IOException {
+    Path data = directoryWithOneRow("other_data");
+    lab.run(
+        "create external table lure (id int) stored as parquet location '"
+            + directory
+            + "/lure-__PLACEHOLDER__'",
+        "alter table lure set serdeproperties ('path' = '" + data + "')");
+    for (String provider : List.of("csv", "parquet", "delta")) {
+      lab.assertRefused(
+          "lure",
+          "Cannot",
+          "alter table $ set tblproperties ('spark.sql.sources.provider' = '"
+              + provider
+              + "', '"
+              + SparkProperties.SCHEMA
+              + "' = '"
+              + SCHEMA
+              + "')");
+      assertThatThrownBy(
+              () -> lab.server.alter("lure", Map.of("spark.sql.sources.provider", provider)))
+          .hasMessageContaining("would replace its location");
+    }
+  }
+
+  @Test
+  void pathThatWasStoredWithoutACheckIsNotFollowed() throws IOException {
+    Path data = directoryWithOneRow("planted_data");
+    lab.run(
+        "create table planted (col array<string>) stored as sequencefile",
+        "alter table planted set serdeproperties ('path' = '" + data + "')");
+    lab.server.alter(
+        "planted", Map.of("spark.sql.sources.provider", "csv", SparkProperties.SCHEMA, SCHEMA));
+    lab.assertRefused("planted", "not the table's location", "explain select * from $");
   }
 }

@@ -63,7 +63,8 @@ public record CatalogCacheConfig(
   public enum CacheShare {
     TABLES(25),
     TABLE_LISTINGS(11),
-    FILE_LISTINGS(19),
+    FILE_LISTINGS(18),
+    STREAM_LOGS(1),
     RECENT_LISTINGS(7),
     TRANSACTIONAL_LISTINGS(9),
     ORC_ROW_COUNTS(1),

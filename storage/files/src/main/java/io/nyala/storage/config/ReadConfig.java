@@ -15,6 +15,7 @@ import java.util.List;
  * @param useBuiltInOrcDecoders whether Nyala's own decoders read the ORC files that they support;
  *     if false, the ORC library reads all of them
  * @param orcWriterZone time zone of ORC files that do not record their writer's time zone
+ * @param sparkZone time zone in which the timestamps of Spark's data source tables are shown
  * @param fileCacheBytes size of each executor's on-heap cache of ORC and Parquet data; 0 means 10
  *     percent of the heap
  */
@@ -24,6 +25,7 @@ public record ReadConfig(
     int maxLineBytes,
     boolean useBuiltInOrcDecoders,
     ZoneId orcWriterZone,
+    ZoneId sparkZone,
     long fileCacheBytes) {
   private static final ConfigKey<Long> SPLIT_TARGET_BYTES =
       ConfigKey.longInteger(
@@ -65,6 +67,12 @@ public record ReadConfig(
               + " zone, such as files written by Hive before 0.14. With a wrong value, timestamps"
               + " in these files can be an hour off for half of the year, because of daylight"
               + " saving time.");
+  private static final ConfigKey<ZoneId> SPARK_ZONE =
+      ConfigKey.timeZone(
+          "nyala.spark.timezone",
+          "UTC",
+          "Time zone in which the TIMESTAMP columns of Spark's data source tables are shown. Set it"
+              + " to the site's spark.sql.session.timeZone, on coordinators and executors.");
   private static final ConfigKey<Long> FILE_CACHE =
       ConfigKey.longInteger(
           "nyala.storage.cache.bytes",
@@ -82,6 +90,7 @@ public record ReadConfig(
           MAX_LINE_BYTES,
           BUILT_IN_ORC_DECODERS,
           ORC_WRITER_ZONE,
+          SPARK_ZONE,
           FILE_CACHE);
 
   static ReadConfig from(SiteConfiguration site) {
@@ -91,6 +100,7 @@ public record ReadConfig(
         site.get(MAX_LINE_BYTES),
         site.get(BUILT_IN_ORC_DECODERS),
         site.get(ORC_WRITER_ZONE),
+        site.get(SPARK_ZONE),
         site.get(FILE_CACHE));
   }
 }

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * split that contains its midpoint.
  */
 public final class ParquetReaders {
+  /** A scan with this table parameter gets INT96 timestamps in UTC, whoever wrote them. */
+  public static final String INSTANTS_PARAMETER = "nyala.parquet.instants";
+
   private static final int BLOOM_FILTER_BLOCK_BYTES = 32;
 
   /**
@@ -163,10 +166,12 @@ public final class ParquetReaders {
     ScanSpec scan =
         scanForFile.choose(() -> ParquetColumnResolver.describeFields(metadata.getSchema(), 0));
     WriterTimeRules timeRules = WriterTimeRules.of(metadata, split.details());
+    timeRules =
+        scan.tableParameters().containsKey(INSTANTS_PARAMETER) ? timeRules.asInstants() : timeRules;
     List<FileColumn> columns =
         ParquetColumnResolver.resolveColumns(footer, scan, timeRules, split.path(), arrays);
     RowGroupOrder order =
-        bound.map(topN -> new RowGroupOrder(topN, scan, columns, timeRules)).orElse(null);
+        bound.isEmpty() ? null : new RowGroupOrder(bound.get(), scan, columns, timeRules);
     ParquetReadOptions.Builder options = newReadOptionsBuilder();
     FilterPredicate conditions = ParquetConditions.of(scan, columns, timeRules);
     FilterCompat.Filter filter =

@@ -83,6 +83,13 @@ record WriterTimeRules(
     return new WriterTimeRules(zone, int96Convention, false, false);
   }
 
+  /** Returns a copy of these rules that does not convert INT96 timestamps to the writer's zone. */
+  WriterTimeRules asInstants() {
+    return int96Convention == Int96Convention.LEGACY_INSTANT || hasLegacyInt64Timestamps
+        ? this
+        : new WriterTimeRules(ZoneOffset.UTC, int96Convention, hasJulianDates, false);
+  }
+
   /**
    * Returns whether applying these rules may change any value of a column chunk. INT96 columns have
    * no statistics, so for them only the writer's time zone is checked.

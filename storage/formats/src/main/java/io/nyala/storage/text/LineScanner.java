@@ -61,7 +61,7 @@ public final class LineScanner implements LineSource {
   }
 
   /** Sets the end offset of the split. Lines that start at or after it belong to the next split. */
-  void setEndOffset(long offset) {
+  public void setEndOffset(long offset) {
     endOffset = Math.max(offset, firstLineOffset + 1);
   }
 

@@ -12,6 +12,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.storage.cache.HeapSizes;
 import io.nyala.storage.metastore.model.MetastoreObjects;
+import io.nyala.storage.metastore.model.SparkDefinitions;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
 import java.util.ArrayList;
@@ -88,7 +89,11 @@ final class CachedPartitions {
         values[i] =
             literalsByColumn
                 .get(i)
-                .computeIfAbsent(texts.get(i), text -> PartitionValues.parse(column.type(), text));
+                .computeIfAbsent(
+                    texts.get(i),
+                    text ->
+                        SparkDefinitions.partitionValue(
+                            table, PartitionValues.parse(column.type(), text)));
       }
       String name = PartitionNames.buildName(keys, texts);
       parsed.add(

@@ -40,7 +40,7 @@ public final class CachedTable {
   private final Table metastoreTable;
   private final TableSnapshot snapshot;
   private final long loadedNanos;
-  private final boolean mayChangeWithoutEvent;
+  private volatile boolean mayChangeWithoutEvent;
   private final long tableBytes;
 
   /** The partitions of a table in the metastore. Set once, under the lock of this object. */
@@ -121,6 +121,13 @@ public final class CachedTable {
 
   boolean mayChangeWithoutEvent() {
     return mayChangeWithoutEvent;
+  }
+
+  /**
+   * Notes that the table's partitions are not the metastore's, so that cached plans must expire.
+   */
+  public void expireByAge() {
+    mayChangeWithoutEvent = true;
   }
 
   public TableSnapshot snapshot() {

@@ -2,6 +2,7 @@ package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.RemoteTableKind;
+import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.storage.config.PropertySecrets;
@@ -180,6 +181,7 @@ public final class TableDescription {
     Map<String, String> shown = PropertySecrets.ofSite().hideIn(properties);
     if (!mayReadAllData) {
       shown.keySet().removeAll(KEYS_THAT_REVEAL_DATA);
+      shown.keySet().removeIf(key -> key.startsWith(SparkProperties.SCHEMA));
     }
     return shown;
   }

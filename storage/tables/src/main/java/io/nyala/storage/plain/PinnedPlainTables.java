@@ -1,5 +1,6 @@
 package io.nyala.storage.plain;
 
+import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.PartitionId;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.StorageFormat;
@@ -48,6 +49,11 @@ public class PinnedPlainTables implements PinnedTables {
   @Override
   public List<List<DataFile>> files(TableSnapshot table, List<PartitionSnapshot> partitions) {
     return query.plainFiles(table, partitions);
+  }
+
+  @Override
+  public InsertRules insertRules(TableSnapshot table, InsertRules stored) {
+    return SparkTableFiles.withDefaults(table, stored);
   }
 
   @Override
@@ -122,7 +128,7 @@ public class PinnedPlainTables implements PinnedTables {
               .map(DataFile::path)
               .filter(LzoIndexFiles::isIndex)
               .collect(Collectors.toSet());
-      for (DataFile file : files.get(i)) {
+      for (DataFile file : SparkTableFiles.selectRead(table, partition, files.get(i))) {
         OptionalInt bucket =
             hasReliableBuckets ? BucketFileNames.bucketOf(file.name()) : OptionalInt.empty();
         if (bucket.isPresent()

@@ -27,7 +27,7 @@ import org.apache.hadoop.security.AccessControlException;
  * files damages the other program's table. Thread-safe; blocks on the NameNode.
  */
 public final class ForeignDirectories {
-  private static final String STREAM_LOG = "_spark_metadata";
+  static final String STREAM_LOG = "_spark_metadata";
   private static final List<String> TABLE_LOGS = List.of("_delta_log", ".hoodie");
   private static final Map<String, String> OWNERS_BY_ENTRY =
       Map.of(
@@ -69,7 +69,7 @@ public final class ForeignDirectories {
    */
   void requireCompleteListing(
       String user, TableSnapshot table, List<String> locations, List<List<DataFile>> files) {
-    ForeignObjects.requireSupported(table, "use the files of");
+    ForeignObjects.requireReadable(table, "use the files of");
     if (files.stream().allMatch(List::isEmpty)) {
       ForeignObjects.requireOneDirectory(table, "read");
     }
@@ -85,10 +85,19 @@ public final class ForeignDirectories {
     for (String root : roots) {
       TABLE_LOGS.forEach(log -> requireRecentlyAbsent(user, table.name(), root, log));
     }
-    // Spark ignores a stream's log when it reads a Hive table.
-    if (SparkProperties.isDataSourceTable(table)) {
-      requireRecentlyAbsent(user, table.name(), table.location(), STREAM_LOG);
-    }
+  }
+
+  /**
+   * Returns whether a data source table has the log of a stream. Spark ignores it in Hive tables.
+   */
+  boolean isWrittenByStream(String user, TableSnapshot table) {
+    return !wasRecentlyAbsent(table.location(), STREAM_LOG)
+        && exists(user, table.location(), STREAM_LOG);
+  }
+
+  /** Checks that no stream writes a data source table. */
+  void requireNoStream(String user, TableSnapshot table) {
+    requireAbsent(user, filesOf(table.name()), table.location(), STREAM_LOG);
   }
 
   /** Like {@link #requireCompleteListing}, for a listing that may have ended before a log. */
@@ -116,7 +125,7 @@ public final class ForeignDirectories {
                 .map(PartitionSnapshot::location)
                 .filter(location -> !location.startsWith(belowTable))));
     if (SparkProperties.isDataSourceTable(table)) {
-      requireAbsent(user, subject, table.location(), STREAM_LOG);
+      requireNoStream(user, table);
     }
   }
 
@@ -178,29 +187,39 @@ public final class ForeignDirectories {
   }
 
   private void requireRecentlyAbsent(String user, TableName table, String root, String log) {
-    Long checkedNanos = absentLogs.get(root + "/" + log);
-    if (checkedNanos == null || System.nanoTime() - checkedNanos > MAX_AGE_NANOS) {
+    if (!wasRecentlyAbsent(root, log)) {
       requireAbsent(user, filesOf(table), root, log);
     }
   }
 
+  private boolean wasRecentlyAbsent(String root, String log) {
+    Long checkedNanos = absentLogs.get(root + "/" + log);
+    return checkedNanos != null && System.nanoTime() - checkedNanos <= MAX_AGE_NANOS;
+  }
+
   private void requireAbsent(String user, String subject, String root, String log) {
+    if (exists(user, root, log)) {
+      throw refusal(subject, log);
+    }
+  }
+
+  private boolean exists(String user, String root, String log) {
     String path = root + "/" + log;
     long requestNanos = System.nanoTime();
     try {
       if (hdfs.asUser(user).statusOrNull(new Path(path)) != null) {
         absentLogs.remove(path);
-        throw refusal(subject, log);
+        return true;
       }
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.ACCESS_DENIED || e.getCause() instanceof AccessControlException) {
         // The root is a file, or the user cannot enter it and so cannot reach the files in it.
-        return;
+        return false;
       }
       throw e;
     }
-
     absentLogs.put(path, requestNanos);
+    return false;
   }
 
   /** Removes the trailing path elements of the form {@code key=value}. */

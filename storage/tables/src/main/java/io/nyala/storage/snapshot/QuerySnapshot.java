@@ -8,6 +8,7 @@ import io.nyala.spi.catalog.IcebergLayout;
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.PartitionId;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -29,6 +30,7 @@ import io.nyala.storage.metastore.VisibleWrites;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.DataFile;
+import io.nyala.storage.spark.SparkReaders;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,6 +69,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
   private final Catalog catalog;
   private final TemporaryNames temporaryNames;
   private final String hdfsUser;
+  private final SparkListings sparkListings;
   private final Map<TableName, Optional<CachedTable>> pinnedTables = new HashMap<>();
   private final Map<String, List<DataFile>> filesByLocation = new HashMap<>();
   private final Map<VersionedFilesKey, List<TransactionalDataFile>> versionedFiles =
@@ -103,6 +106,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
     this.hdfsUser = hdfsUser;
     this.catalog = catalog;
     this.temporaryNames = temporaryNames;
+    this.sparkListings = new SparkListings(catalog, hdfsUser);
   }
 
   @Override
@@ -223,7 +227,9 @@ public final class QuerySnapshot implements CatalogSnapshot {
       // write that the transaction sees.
       getOrBeginReadTransaction();
     }
-    List<PartitionId> all = pinnedTable(table).partitionIds();
+    Optional<List<PartitionId>> ofSpark = sparkListings.partitions(table);
+    ofSpark.ifPresent(found -> pinnedTable(table).expireByAge());
+    List<PartitionId> all = ofSpark.orElseGet(pinnedTable(table)::partitionIds);
     Predicate<PartitionId> restriction = partitionRestrictions.get(table.name());
     return restriction == null ? all : all.stream().filter(restriction).toList();
   }
@@ -260,11 +266,15 @@ public final class QuerySnapshot implements CatalogSnapshot {
   public void requireReadable(TableSnapshot table) {
     pinnedTable(table).requireReadable();
     JsonSerde.requireKnownProperties(table.storage());
+    if (SparkProperties.hasSparkFiles(table)) {
+      SparkReaders.requireReadable(table);
+    }
   }
 
   @Override
   public void requireWritable(TableSnapshot table) {
     ForeignObjects.requireWritable(table);
+    sparkListings.requireWritable(table);
     pinnedTable(table).requireWritable();
   }
 
@@ -404,7 +414,9 @@ public final class QuerySnapshot implements CatalogSnapshot {
     String location = partition.location();
     String user = hdfsUser(table.name());
     List<DataFile> files = filesByLocation.get(location);
-    if (files == null && !catalog.listings().hadAtMost(user, location, count)) {
+    if (files == null
+        && !catalog.listings().hadAtMost(user, location, count)
+        && !sparkListings.isWrittenByStream(table)) {
       catalog
           .metastore()
           .tablesByLocation()
@@ -647,6 +659,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   private List<List<DataFile>> listFiles(TableSnapshot table, List<String> locations) {
+    boolean isStream = sparkListings.isWrittenByStream(table);
     for (int attempt = 0; attempt < MAX_LISTING_ATTEMPTS; attempt++) {
       List<List<DataFile>> found = tryListFiles(table.name(), locations);
       if (found != null) {
@@ -654,7 +667,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
             .listings()
             .foreignDirectories()
             .requireCompleteListing(hdfsUser(table.name()), table, locations, found);
-        return found;
+        return isStream ? sparkListings.withoutUncommitted(table, locations, found) : found;
       }
     }
     throw new NyalaException(

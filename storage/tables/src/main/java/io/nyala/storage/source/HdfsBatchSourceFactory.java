@@ -19,6 +19,7 @@ import io.nyala.storage.avro.AvroReader;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.filesystem.FileIdentity;
 import io.nyala.storage.format.FileReader;
+import io.nyala.storage.format.FileScanChooser;
 import io.nyala.storage.format.deletes.DeletedRowsCache;
 import io.nyala.storage.hdfs.FileCache;
 import io.nyala.storage.hdfs.FileCache.FileVersion;
@@ -28,9 +29,12 @@ import io.nyala.storage.hdfs.TailPrefetchFileSystem;
 import io.nyala.storage.orc.OrcReaders;
 import io.nyala.storage.parquet.ParquetReaders;
 import io.nyala.storage.rcfile.RcFileReader;
+import io.nyala.storage.spark.SparkReaders;
+import io.nyala.storage.spark.SparkReaders.ColumnarOpener;
 import io.nyala.storage.text.TextReader;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -183,34 +187,24 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
               + " Remove these columns from the query");
     }
     Configuration hadoop = hdfs.configuration();
-    int batchSize = context.batchSize();
+    boolean isOfSpark = SparkReaders.appliesTo(split.storage(), scan.tableParameters());
     FileOpener opener =
         switch (split.storage().kind()) {
-          case ORC ->
+          case ORC, PARQUET, AVRO ->
               (files, memory) -> {
-                FileReader reader =
-                    OrcReaders.open(
-                        files, hadoop, config, fields -> scan, split, batchSize, memory);
-                if (context.bound().filter(bound -> !bound.isAscending()).isPresent()) {
-                  reader.preferLastRows();
-                }
-                return reader;
+                ColumnarOpener file =
+                    (chooser, task) -> openColumnar(files, chooser, split, task, memory);
+                return isOfSpark
+                    ? SparkReaders.openColumnar(config, scan, split, context, file)
+                    : file.open(fields -> scan, context);
               };
-          case PARQUET ->
-              (files, memory) ->
-                  ParquetReaders.open(
-                      files,
-                      fields -> scan,
-                      context.bound(),
-                      split,
-                      batchSize,
-                      memory,
-                      context.idleArrays());
-          case AVRO -> (files, memory) -> AvroReader.open(files, scan, split, batchSize);
           case RCFILE ->
               (files, memory) -> RcFileReader.open(files, config, scan, split, context, memory);
           case TEXT, CSV, JSON, SEQUENCE ->
-              (files, memory) -> TextReader.open(files, hadoop, config, scan, split, context);
+              (files, memory) ->
+                  isOfSpark
+                      ? SparkReaders.openText(files, hadoop, config, scan, split, context)
+                      : TextReader.open(files, hadoop, config, scan, split, context);
           case UNSUPPORTED ->
               throw new NyalaException(
                   ErrorCode.NOT_SUPPORTED,
@@ -221,6 +215,29 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
                       + " cannot be read, because Nyala does not support this format");
         };
     return start(scan, split, context, opener);
+  }
+
+  private FileReader openColumnar(
+      FileSystem files,
+      FileScanChooser scan,
+      Split split,
+      SourceContext context,
+      MemoryContext memory)
+      throws IOException {
+    int batchSize = context.batchSize();
+    if (split.storage().kind() == StorageFormat.Kind.AVRO) {
+      return AvroReader.open(files, scan.choose(List::of), split, batchSize);
+    }
+    if (split.storage().kind() == StorageFormat.Kind.PARQUET) {
+      return ParquetReaders.open(
+          files, scan, context.bound(), split, batchSize, memory, context.idleArrays());
+    }
+    FileReader reader =
+        OrcReaders.open(files, hdfs.configuration(), config, scan, split, batchSize, memory);
+    if (context.bound().filter(bound -> !bound.isAscending()).isPresent()) {
+      reader.preferLastRows();
+    }
+    return reader;
   }
 
   /** Opens a source for a file that a kind of table reads with a reader of its own. */

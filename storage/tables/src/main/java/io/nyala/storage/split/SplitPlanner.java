@@ -9,6 +9,7 @@ import io.nyala.spi.source.SplitDetails;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.lzo.LzoIndexFiles;
 import io.nyala.storage.partition.DataFile;
+import io.nyala.storage.spark.SparkReaders;
 import io.nyala.storage.text.TextFiles;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,9 @@ public final class SplitPlanner {
           switch (partition.storage().kind()) {
             case ORC, PARQUET, AVRO, RCFILE -> true;
             case TEXT, CSV, JSON, SEQUENCE ->
-                TextFiles.isSplittable(file.name(), partition.storage(), table.parameters());
+                SparkReaders.appliesTo(partition.storage(), table.parameters())
+                    ? SparkReaders.isSplittable(file.name(), partition.storage())
+                    : TextFiles.isSplittable(file.name(), partition.storage(), table.parameters());
             case UNSUPPORTED -> false;
           };
       add(partition, file, bucket, details, splittable ? splitBytes(file) : Long.MAX_VALUE);

@@ -56,13 +56,15 @@ public final class CallBuilder {
   private final HiveRexBuilder rexBuilder;
   private final String enclosingViewOrPolicy;
   private final ComparisonBuilder comparisonBuilder;
+  private final Optional<SparkConversions> spark;
 
   /** Creates a builder that uses the functions and the RexBuilder of the given analysis context. */
   public CallBuilder(AnalysisContext analysisContext) {
     this.functions = analysisContext.functions();
     this.rexBuilder = analysisContext.rexBuilder();
     this.enclosingViewOrPolicy = analysisContext.origin();
-    this.comparisonBuilder = new ComparisonBuilder(this, this.rexBuilder);
+    this.spark = SparkConversions.of(analysisContext, this);
+    this.comparisonBuilder = new ComparisonBuilder(this, this.rexBuilder, spark);
   }
 
   /**
@@ -72,6 +74,11 @@ public final class CallBuilder {
    */
   String enclosingViewOrPolicy() {
     return enclosingViewOrPolicy;
+  }
+
+  /** Returns the rules of Spark inside its views. */
+  Optional<SparkConversions> spark() {
+    return spark;
   }
 
   ComparisonBuilder comparisonBuilder() {
@@ -153,7 +160,10 @@ public final class CallBuilder {
     if (RexUtil.isNullLiteral(value, false)) {
       return rexBuilder.literal(null, type);
     }
-    return convertLiteralExactly(value, type).orElseGet(() -> rexBuilder.cast(value, type));
+    return spark
+        .flatMap(rules -> rules.convert(value, type))
+        .or(() -> convertLiteralExactly(value, type))
+        .orElseGet(() -> rexBuilder.cast(value, type));
   }
 
   /** Builds Hive's CAST. Throws an error if it does not convert the two types. */
@@ -286,7 +296,9 @@ public final class CallBuilder {
    */
   List<RexNode> convertAggregateArguments(ResolvedFunction function, List<RexNode> arguments) {
     List<RexNode> converted = convert(arguments, function.parameterTypes());
-    if (!function.name().equals("sum") || !typeOf(arguments.get(0)).isCharacter()) {
+    if (spark.isPresent()
+        || !function.name().equals("sum")
+        || !typeOf(arguments.get(0)).isCharacter()) {
       return converted;
     }
     RexNode number = converted.get(0);

@@ -36,8 +36,11 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 final class ComparisonBuilder {
   private final CallBuilder callBuilder;
   private final HiveRexBuilder rexBuilder;
+  private final Optional<SparkConversions> spark;
 
-  ComparisonBuilder(CallBuilder callBuilder, HiveRexBuilder rexBuilder) {
+  ComparisonBuilder(
+      CallBuilder callBuilder, HiveRexBuilder rexBuilder, Optional<SparkConversions> spark) {
+    this.spark = spark;
     this.callBuilder = callBuilder;
     this.rexBuilder = rexBuilder;
   }
@@ -133,7 +136,9 @@ final class ComparisonBuilder {
    */
   RexNode buildCaseEqualityTest(RexNode operand, RexNode when, Location location) {
     RexNode compared = when;
-    if (CallBuilder.typeOf(operand).isCharacter() && when instanceof RexLiteral literal) {
+    if (spark.isEmpty()
+        && CallBuilder.typeOf(operand).isCharacter()
+        && when instanceof RexLiteral literal) {
       compared = toTextLiteral(literal).orElse(when);
     }
     return buildComparisonInCommonType(
@@ -196,6 +201,10 @@ final class ComparisonBuilder {
    * become equalities. The IN calls and the equalities are joined by OR.
    */
   RexNode buildInList(RexNode value, List<RexNode> elements, Location location) {
+    if (spark.filter(rules -> rules.comparesAsStrings(value, elements)).isPresent()
+        && CallBuilder.typeOf(value).kind() != TypeKind.CHAR) {
+      return callBuilder.andOr(false, buildInCallAndEqualities(value, elements, DataType.STRING));
+    }
     boolean valueIsColumn = isColumn(value);
     Map<DataType, List<RexNode>> byType = new LinkedHashMap<>();
     for (RexNode element : elements) {
@@ -242,7 +251,9 @@ final class ComparisonBuilder {
 
   /** Returns the type to which all the values are converted for the comparison. */
   private DataType commonType(List<RexNode> values, Location location) {
-    Optional<DataType> castFreeType = findTypeNeedingNoColumnCast(values);
+    Optional<DataType> castFreeType =
+        findTypeNeedingNoColumnCast(values)
+            .or(() -> spark.flatMap(rules -> rules.comparisonType(values)));
     if (castFreeType.isPresent()) {
       return castFreeType.get();
     }

@@ -88,6 +88,9 @@ final class DialectCalls {
   }
 
   private Optional<RexNode> build(Invocation call) {
+    if (callBuilder.spark().isPresent()) {
+      return Optional.empty(); // The text has been translated to what Hive itself accepts.
+    }
     boolean warnsOfAll =
         Boolean.parseBoolean(analysisContext.plannerContext().setting(WARNINGS_SETTING, "false"));
     DialectDifferences.Difference difference =

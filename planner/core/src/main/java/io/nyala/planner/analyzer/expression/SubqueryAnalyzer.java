@@ -314,6 +314,7 @@ final class SubqueryAnalyzer {
     for (int i = 0; i < left.size(); i++) {
       DataType right = subquery.fields().get(i).type();
       DataType leftType = CallBuilder.typeOf(left.get(i));
+      callBuilder.spark().ifPresent(rules -> rules.checkSubqueryComparison(leftType, right));
       DataType type =
           TypeCoercion.comparisonType(leftType, right)
               .orElseThrow(

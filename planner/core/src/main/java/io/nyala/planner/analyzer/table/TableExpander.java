@@ -190,7 +190,7 @@ public final class TableExpander {
             .catalog()
             .table(fullName)
             .orElseThrow(() -> tableNotFoundError(name, fullName));
-    ForeignObjects.requireSupported(table, "use");
+    ForeignObjects.requireReadable(table, "use");
     if (table.has(TableCapability.TIME_TRAVEL)) {
       table =
           analysisContext

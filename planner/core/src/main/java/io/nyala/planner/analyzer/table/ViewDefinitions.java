@@ -1,7 +1,9 @@
 package io.nyala.planner.analyzer.table;
 
+import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
+import io.nyala.planner.analyzer.spark.SparkQueryTranslator;
 import io.nyala.planner.context.TextSettings;
 import io.nyala.planner.grammar.hive.ParseSettings;
 import io.nyala.planner.logical.Projection;
@@ -14,6 +16,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,10 +27,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the stored text of views. Hive and Nyala store a text with qualified names and without
@@ -44,27 +47,43 @@ public final class ViewDefinitions {
   private ViewDefinitions() {}
 
   /** Returns a view's query; empty if its text is another statement. */
-  static Optional<Query> parse(StatementParser parser, TableSnapshot view) {
+  static Optional<Query> parse(AnalysisContext context, TableSnapshot view) {
     return parse(
-        parser,
+        context.parser(),
         view,
-        reason -> {
-          throw ForeignObjects.refusal(
-              view,
-              "read",
-              "it is a view of Spark, and "
-                  + reason
-                  + ". Read it in Spark, or define it with ALTER VIEW … AS");
-        });
+        new SparkQueryTranslator.Reader(
+            context.parser(),
+            name -> context.functions().find(name).isPresent(),
+            context.plannerContext().constants().zone(),
+            reason -> {
+              throw ForeignObjects.refusal(
+                  view,
+                  "read",
+                  "it is a view of Spark, and "
+                      + reason
+                      + ". Read it in Spark, or define it with ALTER VIEW … AS");
+            }));
+  }
+
+  /** Returns a view with the settings that its translated text needs, whatever the site's are. */
+  static TableSnapshot withTextSettings(TableSnapshot view) {
+    if (!isOfSpark(view)) {
+      return view;
+    }
+    Map<String, String> parameters = new HashMap<>(view.parameters());
+    parameters.put("hive.datetime.formatter", "DATETIME");
+    parameters.put("hive.datetime.formatter.resolver.style", "SMART");
+    parameters.put(SqlDialect.SETTING, "hive");
+    return view.withProperties(view.storage(), parameters);
   }
 
   /** Returns the tables and columns that a view's text names; empty if the text is not a query. */
   public static Optional<NamesInText> names(StatementParser parser, TableSnapshot view) {
-    return parse(parser, view, reason -> {}).map(query -> NamesInText.of(query, database(view)));
+    return parse(parser, view, null).map(query -> NamesInText.of(query, database(view)));
   }
 
   private static Optional<Query> parse(
-      StatementParser parser, TableSnapshot view, Consumer<String> onUnsupported) {
+      StatementParser parser, TableSnapshot view, SparkQueryTranslator.@Nullable Reader reader) {
     boolean isOfSpark = isOfSpark(view);
     Statement statement =
         parser.parse(view.viewText().orElse(""), isOfSpark ? SPARK_SETTINGS : parseSettings(view));
@@ -73,7 +92,7 @@ public final class ViewDefinitions {
     }
     return Optional.of(
         isOfSpark
-            ? new SparkQueryTranslator(database(view), onUnsupported).translate(query.query())
+            ? new SparkQueryTranslator(view, database(view), reader).translate(query.query())
             : query.query());
   }
 
@@ -113,8 +132,13 @@ public final class ViewDefinitions {
           .add(i);
     }
     List<String> keys = names.stream().map(ViewDefinitions::matchKey).toList();
+    // The columns of a view WITH SCHEMA EVOLUTION follow its query.
+    boolean hasEvolved =
+        "EVOLUTION".equals(view.parameters().get("view.schemaMode"))
+            && keys.size() != query.fields().size();
     for (String key : keys) {
-      if (!positions.containsKey(key)
+      if (hasEvolved
+          || !positions.containsKey(key)
           || positions.get(key).size() != Collections.frequency(keys, key)) {
         // The column is not named, because the star hides it from the check of visible names.
         throw ForeignObjects.refusal(

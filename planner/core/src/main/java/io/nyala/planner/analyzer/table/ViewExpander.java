@@ -130,13 +130,15 @@ final class ViewExpander {
           ErrorCode.SEMANTIC_ERROR, "The view " + view.name() + " has no definition");
     }
     Query query =
-        ViewDefinitions.parse(analysisContext.parser(), view)
+        ViewDefinitions.parse(analysisContext, view)
             .orElseThrow(
                 () ->
                     SemanticErrors.withoutLocation(
                         ErrorCode.SEMANTIC_ERROR,
                         "The definition of the view " + view.name() + " is not a query"));
-    AnalysisContext viewContext = analysisContext.forView(view, ViewDefinitions.database(view));
+    AnalysisContext viewContext =
+        analysisContext.forView(
+            ViewDefinitions.withTextSettings(view), ViewDefinitions.database(view));
     return ViewDefinitions.selectViewColumns(view, query, viewContext.analyze(query, null));
   }
 

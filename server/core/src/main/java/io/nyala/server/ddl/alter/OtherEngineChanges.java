@@ -23,6 +23,7 @@ import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.catalog.TableTraits;
 import io.nyala.spi.catalog.TransactionalType;
 import java.util.Collection;
 import java.util.HashMap;
@@ -114,7 +115,11 @@ final class OtherEngineChanges {
     changed.putAll(values);
     // These two properties have refusals of their own.
     if (!keys.contains("table_type") && !keys.contains(RemoteTableKind.HANDLER_PARAMETER)) {
-      Optional<String> foreign = ForeignObjects.describe(table.withParameters(changed));
+      TableSnapshot altered = table.withParameters(changed);
+      Optional<String> foreign =
+          altered.traits().equals(TableTraits.SPARK_LAYOUT)
+              ? Optional.of("a data source table in Spark's own layout")
+              : ForeignObjects.describe(altered);
       if (foreign.isPresent()) {
         throw ForeignObjects.refusal(
             table,

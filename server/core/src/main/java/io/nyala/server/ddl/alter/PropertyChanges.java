@@ -13,6 +13,7 @@ import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Materialization;
+import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.catalog.TransactionalType;
@@ -54,6 +55,7 @@ public final class PropertyChanges {
         .anyMatch(
             key ->
                 TableTags.isTagParameter(key)
+                    || SparkProperties.definesTable(key)
                     || ReadAffectingParameters.affectsReadingOfFiles(key))) {
       context.requireOnAllColumns(AccessAction.SELECT, table);
     }

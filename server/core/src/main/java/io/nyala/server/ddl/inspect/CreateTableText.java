@@ -8,6 +8,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.Identifiers;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.RemoteTableKind;
+import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.type.DataType;
@@ -120,7 +121,10 @@ public final class CreateTableText {
     properties
         .keySet()
         .removeIf(
-            key -> HIDDEN_PARAMETERS.contains(key) || StatisticsParameters.revealsTableData(key));
+            key ->
+                HIDDEN_PARAMETERS.contains(key)
+                    || (StatisticsParameters.revealsTableData(key)
+                        && !SparkProperties.definesTable(key)));
     lines.addAll(propertyLines(properties, ")"));
   }
 

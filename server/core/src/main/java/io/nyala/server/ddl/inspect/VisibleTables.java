@@ -15,6 +15,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.ForeignObjects;
 import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.RemoteTableKind;
+import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -222,7 +223,9 @@ public final class VisibleTables {
       return "";
     }
     if (table.has(HIVE_PARTITIONS) && ForeignObjects.describe(table).isEmpty()) {
-      return StorageFormats.kindOfFiles(table.storage()).name();
+      return SparkProperties.fileKind(table.parameters())
+          .orElse(StorageFormats.kindOfFiles(table.storage()))
+          .name();
     }
     return table
         .remoteKind()

@@ -94,7 +94,7 @@ public final class PartitionStatements {
         .checks(
             (context, target, add) -> {
               PartitionedViews.checkPartitionChange(context, target, add.isAlterView());
-              ForeignObjects.requireSupported(target, "add partitions to");
+              ForeignObjects.requireStoredPartitions(target, "add partitions to");
             })
         .needs(HIVE_PARTITIONS, "ADD PARTITION")
         .handle(this::compileAddPartitions);
@@ -113,7 +113,7 @@ public final class PartitionStatements {
               context.require(DROP, target.name());
               context.requireNoRowFilterOrMask(ALTER, target);
               PartitionedViews.checkPartitionChange(context, target, drop.isAlterView());
-              ForeignObjects.requireSupported(target, "drop partitions of");
+              ForeignObjects.requireStoredPartitions(target, "drop partitions of");
             })
         .needs(HIVE_PARTITIONS, "DROP PARTITION")
         .handle(this::compileDropPartitions);
@@ -123,7 +123,8 @@ public final class PartitionStatements {
         .handlerRequires(DROP, TableObject.class)
         .requiresOnExistingTable(ALTER, RepairTable::table)
         .requiresNoRowFilterOrMask()
-        .checks((context, target, repair) -> ForeignObjects.requireSupported(target, "repair"))
+        .checks(
+            (context, target, repair) -> ForeignObjects.requireStoredPartitions(target, "repair"))
         .needs(HIVE_PARTITIONS, "MSCK")
         .handle(repairStatement::compile);
   }

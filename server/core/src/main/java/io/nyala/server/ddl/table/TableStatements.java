@@ -38,6 +38,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.catalog.TableTraits;
 import io.nyala.spi.catalog.TransactionalType;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
@@ -344,7 +345,7 @@ public final class TableStatements {
     Optional<String> location = statement.location().map(context::authorizeLocation);
     TableSnapshot source = context.authorizedTable(SELECT, context.resolve(statement.source()));
     context.requireOnAllColumns(SELECT, source);
-    ForeignObjects.requireSupported(source, "copy the definition of");
+    ForeignObjects.requireReadable(source, "copy the definition of");
     Optional<TableName> availableName =
         chooseNameInCatalog(
             context, statement.name(), statement.temporary(), statement.ifNotExists());
@@ -392,7 +393,8 @@ public final class TableStatements {
           source.has(METASTORE_TRANSACTIONS)
               ? StorageFormats.withRealFileKind(source.storage())
               : source.storage();
-      if (format.kind() == StorageFormat.Kind.UNSUPPORTED) {
+      if (format.kind() == StorageFormat.Kind.UNSUPPORTED
+          || source.traits().equals(TableTraits.SPARK_LAYOUT)) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "Table "
@@ -522,7 +524,7 @@ public final class TableStatements {
     requireValidColumns(columns, partitionColumns);
     columns.forEach(column -> TableClauses.requireStorable(column, storage));
     statement.comment().ifPresent(comment -> parameters.put("comment", comment));
-    return Optional.of(
+    NewTable declared =
         new NewTable(
             name,
             statement.external(),
@@ -533,7 +535,9 @@ public final class TableStatements {
             partitionColumns,
             statement.buckets().map(buckets -> TableClauses.toBucketSpec(buckets, columns)),
             statement.skew().map(skew -> TableClauses.toSkew(skew, columns)),
-            parameters));
+            parameters);
+    return Optional.of(
+        SparkTableDeclarations.withPathAsLocation(context, declared, !queryColumns.isEmpty()));
   }
 
   private NewTable withTransactionalProperties(
@@ -555,8 +559,7 @@ public final class TableStatements {
       requireEmptyDirectory(context, table);
       return table;
     }
-    List<Column> allColumns = new ArrayList<>(table.columns());
-    allColumns.addAll(table.partitionColumns());
+    List<Column> allColumns = SparkTableDeclarations.allColumns(table);
     Optional<String> location = existingFilesLocation(context, table.location(), table.name());
     if (table.location().isEmpty() && location.isPresent()) {
       requireNoListedFilesAt(context, table.name(), location.get());

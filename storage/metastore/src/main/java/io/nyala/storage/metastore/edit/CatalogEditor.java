@@ -24,6 +24,7 @@ import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.ProcessorCapabilities;
+import io.nyala.storage.metastore.model.SparkDefinitions;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.PartitionNames;
 import java.util.ArrayList;
@@ -161,6 +162,7 @@ public final class CatalogEditor {
    * otherwise the metastore creates it.
    */
   boolean createWithDirectory(Table table, boolean ifNotExists) {
+    SparkDefinitions.requireNoNewPath(null, table);
     if (tableDirectories.areDirectoriesManagedByMetastore()) {
       return createInMetastore(table, ifNotExists);
     }

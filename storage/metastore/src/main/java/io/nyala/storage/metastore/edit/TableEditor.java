@@ -21,6 +21,7 @@ import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.model.MetastoreObjects;
+import io.nyala.storage.metastore.model.SparkDefinitions;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.partition.PartitionNames;
@@ -283,6 +284,7 @@ public final class TableEditor {
           table -> {
             hasSparkPath.set(
                 SparkTableEntries.isDataSourceTable(table)
+                    && SparkDefinitions.location(table).equals(table.getSd().getLocation())
                     && !SparkProperties.hasOtherPath(MetastoreObjects.table(table, 0)));
             table.setDbName(to.database());
             table.setTableName(to.table());
@@ -377,6 +379,7 @@ public final class TableEditor {
     requireUnchangedSinceAuthorization(table);
     Table before = table.deepCopy();
     change.accept(table);
+    SparkDefinitions.requireNoNewPath(before, table);
     table.setParameters(withModifyingUserAndTime(table.getParameters(), user));
     if (TransactionalType.of(table.getParameters()) != TransactionalType.NONE
         && causesStatisticsRewrite(before, table)) {

@@ -1,5 +1,6 @@
 package io.nyala.storage.metastore.location;
 
+import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.metastore.client.CatalogWalk;
@@ -52,6 +53,15 @@ public final class LocationLoader {
               Collectors.groupingBy(
                   TableMeta::getDbName,
                   Collectors.mapping(TableMeta::getTableName, Collectors.toList())))
+          .forEach((database, names) -> loadByName(database, names, locations));
+    } else {
+      // The projection lacks the SerDe properties, in which Spark keeps the real directory.
+      locations.entrySet().stream()
+          .filter(entry -> SparkProperties.isPlaceholderLocation(entry.getValue().path()))
+          .map(Map.Entry::getKey)
+          .collect(
+              Collectors.groupingBy(
+                  TableName::database, Collectors.mapping(TableName::table, Collectors.toList())))
           .forEach((database, names) -> loadByName(database, names, locations));
     }
     return locations;

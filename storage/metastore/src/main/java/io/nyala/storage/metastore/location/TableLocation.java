@@ -1,6 +1,7 @@
 package io.nyala.storage.metastore.location;
 
 import io.nyala.spi.catalog.TableKind;
+import io.nyala.storage.metastore.model.SparkDefinitions;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Objects;
@@ -31,7 +32,9 @@ public record TableLocation(String fileSystem, String bucket, String path) {
       return Optional.empty();
     }
     try {
-      return Optional.ofNullable(table.getSd().getLocation()).map(TableLocation::of);
+      return Optional.of(SparkDefinitions.location(table))
+          .filter(path -> !path.isEmpty())
+          .map(TableLocation::of);
     } catch (IllegalArgumentException e) {
       return Optional.empty(); // One broken table must not fail the statements of all users.
     }

@@ -80,22 +80,25 @@ public final class MetastoreObjects {
             : StorageFormats.withoutNullEntries(table.getParameters());
     StorageFormat storage = StorageFormats.of(descriptor, parameters);
     TableKind kind = parseTableKind(table.getTableType());
-    return ForeignObjects.classify(
-        new TableSnapshot(
-            new TableName(table.getDbName(), table.getTableName()),
-            kind,
-            table.getOwner() == null ? "" : table.getOwner(),
-            descriptor.getLocation() == null ? "" : descriptor.getLocation(),
-            storage,
-            toColumns(
-                descriptor.getCols(), SerdeClasses.rowKindOf(storage) == StorageFormat.Kind.CSV),
-            toColumns(table.getPartitionKeys(), false),
-            toBucketSpec(descriptor, parameters),
-            parameters,
-            Optional.ofNullable(table.getViewExpandedText()).filter(text -> !text.isEmpty()),
-            materializationOf(table),
-            snapshotId,
-            TableTraits.ofHive(kind, parameters)));
+    TableSnapshot stored =
+        ForeignObjects.classify(
+            new TableSnapshot(
+                new TableName(table.getDbName(), table.getTableName()),
+                kind,
+                table.getOwner() == null ? "" : table.getOwner(),
+                descriptor.getLocation() == null ? "" : descriptor.getLocation(),
+                storage,
+                toColumns(
+                    descriptor.getCols(),
+                    SerdeClasses.rowKindOf(storage) == StorageFormat.Kind.CSV),
+                toColumns(table.getPartitionKeys(), false),
+                toBucketSpec(descriptor, parameters),
+                parameters,
+                Optional.ofNullable(table.getViewExpandedText()).filter(text -> !text.isEmpty()),
+                materializationOf(table),
+                snapshotId,
+                TableTraits.ofHive(kind, parameters)));
+    return SparkDefinitions.complete(stored, table);
   }
 
   /** Returns the properties that only a materialized view has; empty for any other table. */
@@ -205,7 +208,9 @@ public final class MetastoreObjects {
     for (int i = 0; i < table.partitionColumns().size(); i++) {
       Column key = table.partitionColumns().get(i);
       keys.add(key.name());
-      literals.add(PartitionValues.parse(key.type(), partition.getValues().get(i)));
+      literals.add(
+          SparkDefinitions.partitionValue(
+              table, PartitionValues.parse(key.type(), partition.getValues().get(i))));
     }
     if (table.isView()) {
       // The partition of a view has no files, and Hive stores it without a storage descriptor.
@@ -216,7 +221,10 @@ public final class MetastoreObjects {
           table.storage(),
           partitionParameters(table, partition));
     }
-    StorageFormat storage = StorageFormats.of(partition.getSd(), table.parameters());
+    StorageFormat storage =
+        table.traits().equals(TableTraits.SPARK_LAYOUT)
+            ? table.storage()
+            : StorageFormats.of(partition.getSd(), table.parameters());
     if (RcFileTypeChanges.isBinaryColumnar(storage)) {
       List<Column> partitionColumns = toColumns(partition.getSd().getCols(), false);
       storage = RcFileTypeChanges.markChangedColumns(storage, partitionColumns, table.columns());

@@ -32,6 +32,7 @@ public final class StatisticsParameters {
   private static final List<String> DATA_REVEALING_PREFIXES =
       List.of(
           "spark.sql.statistics.",
+          "spark.sql.sources.schema", // has the names and default values of all columns
           "impala_intermediate_stats_",
           "current-snapshot-",
           "iceberg.mr.table.",

@@ -1,0 +1,214 @@
+package io.nyala.storage.spark;
+
+import io.nyala.semantics.pruning.PartitionPruner;
+import io.nyala.semantics.value.TimestampHolder;
+import io.nyala.semantics.vector.FlatVectorBuilder;
+import io.nyala.semantics.vector.Literals;
+import io.nyala.semantics.vector.VectorView;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.SparkProperties;
+import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.source.NestedColumnSelection;
+import io.nyala.spi.source.ScanColumn;
+import io.nyala.spi.source.ScanSpec;
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.vector.LazyVector;
+import io.nyala.spi.vector.Vector;
+import io.nyala.storage.format.FileField;
+import io.nyala.storage.format.FileScanChooser;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Turns the columns of one Parquet, ORC or Avro file into the values that Spark shows:
+ *
+ * <ul>
+ *   <li>A column that the file lacks gets its default value.
+ *   <li>ORC files hold a TIMESTAMP_NTZ as a BIGINT of microseconds.
+ *   <li>Parquet and Avro files hold a TIMESTAMP as a point in time, which is shown in a time zone.
+ * </ul>
+ *
+ * <p>Conditions on such columns are kept from the file's reader, which sees other values.
+ */
+final class ColumnAdaptations implements FileScanChooser {
+  private static final long MICROS_PER_SECOND = 1_000_000;
+
+  private final ScanSpec scan;
+  private final boolean isOrc;
+  private final ZoneId zone;
+
+  /** The columns that may need a change, by name. */
+  private final Map<String, SparkColumn> candidates = new HashMap<>();
+
+  // The changes, by position among the stored columns of the scan.
+  private final Map<Integer, Literal> constants = new HashMap<>();
+  private final Map<Integer, SparkType> conversions = new HashMap<>();
+
+  ColumnAdaptations(ScanSpec scan, boolean isOrc, ZoneId zone) {
+    this.scan = scan;
+    this.isOrc = isOrc;
+    this.zone = zone.normalized();
+    String schema = SparkProperties.schema(scan.tableParameters());
+    // Most tables need no change, and their schema need not be parsed for each file.
+    if (schema.contains("EXISTS_DEFAULT")
+        || (isOrc ? schema.contains("timestamp_ntz") : shiftsInstants())) {
+      for (SparkColumn column : SparkColumn.of(scan.tableParameters())) {
+        if ((column.existenceDefault().isPresent() || isConverted(column.type()))
+            && scan.outputColumns().stream().anyMatch(read -> isSame(read, column))) {
+          candidates.put(column.lowerCaseName(), column);
+        }
+      }
+    }
+  }
+
+  private static boolean isSame(ScanColumn read, SparkColumn column) {
+    return read.isStored()
+        && read.name().equals(column.lowerCaseName())
+        && read.type().equals(column.type().type());
+  }
+
+  boolean isEmpty() {
+    return candidates.isEmpty();
+  }
+
+  boolean shiftsInstants() {
+    return !isOrc && !zone.equals(ZoneOffset.UTC);
+  }
+
+  private boolean isConverted(SparkType type) {
+    return isOrc ? type.hasLocalTimestamp() : shiftsInstants() && type.hasInstant();
+  }
+
+  @Override
+  public ScanSpec choose(Supplier<List<FileField>> fields) {
+    List<Column> fileColumns = new ArrayList<>(scan.fileColumns());
+    List<ScanColumn> outputs = new ArrayList<>(scan.outputColumns());
+    Set<Integer> changedOutputs = new HashSet<>();
+    int position = -1;
+    for (int i = 0; i < outputs.size(); i++) {
+      ScanColumn read = outputs.get(i);
+      position += read.isStored() ? 1 : 0;
+      SparkColumn column = candidates.get(read.name());
+      if (column == null) {
+        continue;
+      }
+      if (column.existenceDefault().isPresent() && isMissing(read, fields.get())) {
+        constants.put(position, new Literal(read.type(), SparkValues.existenceDefault(column)));
+        changedOutputs.add(i);
+      } else if (isConverted(column.type())) {
+        conversions.put(position, column.type());
+        changedOutputs.add(i);
+        DataType stored = storedType(column.type());
+        fileColumns.set(read.ordinal(), new Column(read.name(), stored, ""));
+        outputs.set(
+            i,
+            new ScanColumn(
+                read.name(), stored, read.origin(), read.ordinal(), NestedColumnSelection.WHOLE));
+      }
+    }
+    return new ScanSpec(
+        fileColumns,
+        outputs,
+        scan.pushedConditions().stream()
+            .filter(one -> Collections.disjoint(PartitionPruner.columnsOf(one), changedOutputs))
+            .toList(),
+        scan.tableParameters(),
+        scan.buckets());
+  }
+
+  private boolean isMissing(ScanColumn column, List<FileField> fields) {
+    // Old versions of Hive numbered the columns of ORC files.
+    return isOrc && fields.stream().allMatch(field -> field.name().startsWith("_col"))
+        ? column.ordinal() >= fields.size()
+        : fields.stream().noneMatch(field -> field.name().equalsIgnoreCase(column.name()));
+  }
+
+  private DataType storedType(SparkType type) {
+    List<DataType> children = type.children().stream().map(this::storedType).toList();
+    return switch (type.type().kind()) {
+      case ARRAY -> new DataType.ArrayType(children.get(0));
+      case MAP -> new DataType.MapType(children.get(0), children.get(1));
+      case STRUCT -> {
+        List<DataType.StructType.Field> fields = new ArrayList<>();
+        for (DataType.StructType.Field field : ((DataType.StructType) type.type()).fields()) {
+          fields.add(new DataType.StructType.Field(field.name(), children.get(fields.size())));
+        }
+        yield new DataType.StructType(fields);
+      }
+      default -> isOrc && type.isLocalTimestamp() ? DataType.BIGINT : type.type();
+    };
+  }
+
+  /** Returns the table's values for a column of the file's reader. */
+  Vector apply(int position, Vector read, int size) {
+    Literal constant = constants.get(position);
+    if (constant != null) {
+      return Literals.toVector(constant, size);
+    }
+    SparkType type = conversions.get(position);
+    if (type == null) {
+      return read;
+    }
+    return new LazyVector(
+        size,
+        type.type().physical(),
+        () -> {
+          FlatVectorBuilder converted = new FlatVectorBuilder(type.type(), size);
+          VectorView source = VectorView.of(read);
+          TimestampHolder time = new TimestampHolder();
+          for (int row = 0; row < size; row++) {
+            convert(type, source, row, converted, row, time);
+          }
+          return converted.build();
+        });
+  }
+
+  private void convert(
+      SparkType type,
+      VectorView source,
+      int from,
+      FlatVectorBuilder target,
+      int to,
+      TimestampHolder time) {
+    List<SparkType> children = type.children();
+    if (source.isNull(from)) {
+      target.setNull(to);
+    } else if (type.type() instanceof DataType.StructType) {
+      for (int i = 0; i < children.size(); i++) {
+        convert(children.get(i), source.child(i), source.index(from), target.child(i), to, time);
+      }
+    } else if (!children.isEmpty()) {
+      target.begin(to);
+      for (int i = 0; i < children.size(); i++) {
+        FlatVectorBuilder child = target.child(i);
+        for (int k = 0; k < source.length(from); k++) {
+          convert(
+              children.get(i), source.child(i), source.start(from) + k, child, child.add(), time);
+        }
+      }
+      target.end(to);
+    } else if (isOrc && type.isLocalTimestamp()) {
+      long micros = source.getLong(from);
+      time.set(
+          Math.floorDiv(micros, MICROS_PER_SECOND),
+          (int) Math.floorMod(micros, MICROS_PER_SECOND) * 1_000);
+      target.set(to, time);
+    } else if (!isOrc && type.isInstant()) {
+      source.read(from, time);
+      ZoneOffset offset = zone.getRules().getOffset(Instant.ofEpochSecond(time.seconds));
+      time.set(time.seconds + offset.getTotalSeconds(), time.nanos);
+      target.set(to, time);
+    } else {
+      target.copy(to, source, from);
+    }
+  }
+}
