@@ -88,8 +88,8 @@ final class DetailsCodecTest {
   @Test
   void furtherKindsAreEncodedByName() {
     KindDetails details = new KindDetails("z", Map.of("k", "v"));
-    assertSplitBytes(details, "02017a01016b0176");
-    assertWriteBytes(details, "02017a01016b0176");
+    assertSplitBytes(details, "02017a01016b017600");
+    assertWriteBytes(details, "02017a01016b017600");
   }
 
   @Test

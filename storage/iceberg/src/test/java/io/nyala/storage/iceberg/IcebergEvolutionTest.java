@@ -372,7 +372,7 @@ final class IcebergEvolutionTest {
     Files.delete(written.get(7));
     assertThatThrownBy(() -> read(table)).hasMessageContaining("does not exist");
     Files.write(written.get(7), Arrays.copyOf(content, 10));
-    assertThatThrownBy(() -> read(table)).hasMessageContaining("has 10 bytes");
+    assertThatThrownBy(() -> read(table)).hasMessageContaining("has another length");
     Files.write(written.get(7), content);
     assertThat(read(table)).hasSize(40);
   }
