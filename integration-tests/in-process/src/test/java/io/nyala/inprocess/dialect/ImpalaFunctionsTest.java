@@ -165,6 +165,27 @@ final class ImpalaFunctionsTest {
   }
 
   @Test
+  void conditionsProtectADecimalDivisionFromZero() {
+    LocalServer.Client client = admin();
+    run(
+        client,
+        "create table ratios stored as orc as select cast(i % 3 as decimal(5,2)) p from (select posexplode(split(space(2999), ' ')) as (i, s)) x",
+        "set nyala.sql.dialect=impala");
+    assertThat(run(client, "select count(*) from ratios where p <> 0 and 2 / p > 1"))
+        .isEqualTo("[[1000]]");
+    assertThat(
+            run(
+                client,
+                "select count(*) from (select 2 / p r from ratios where p > 0) x where r > 1"))
+        .isEqualTo("[[1000]]");
+    assertThat(
+            run(
+                client,
+                "select sum(if(p = 0, 0, 2 / p)), max(case when p > 0 then 2 / p + 1 end) from ratios"))
+        .isEqualTo("[[3000, 3]]");
+  }
+
+  @Test
   void viewsKeepTheirDialectAndCachedPlansStayInTheirs() {
     LocalServer.Client client = admin();
     String query = "select length(s) n from one";

@@ -133,7 +133,7 @@ public final class ByteTextKernels {
               ? Utf8.indexOf(text, part, (int) from)
               : Utf8.lastIndexOf(text, part, (int) Math.min(text.length, from + part.length));
       if (match < 0 || found == n) {
-        return match + 1L;
+        return Math.max(0, match + 1L);
       }
       from = match + (position > 0 ? 1L : -1L);
     }

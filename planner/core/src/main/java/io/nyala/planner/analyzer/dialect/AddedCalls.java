@@ -62,6 +62,8 @@ public final class AddedCalls {
           "precision",
           "scale");
 
+  private static final String BUILT_IN_PREFIX = "_impala_builtins.";
+
   private static final Map<String, Form> FORMS = new HashMap<>();
 
   static {
@@ -76,9 +78,16 @@ public final class AddedCalls {
   private AddedCalls() {}
 
   /** Returns the name under which the analyzer knows a function. */
-  public static String canonicalName(String name, boolean isImpala) {
+  public static String canonicalName(String written, boolean isImpala) {
+    String name =
+        isQualifiedBuiltIn(written) ? written.substring(BUILT_IN_PREFIX.length()) : written;
     return SYNONYMS.getOrDefault(
         name, isImpala ? SYNONYMS_IN_IMPALA.getOrDefault(name, name) : name);
+  }
+
+  /** Returns whether a name has Impala's database of built-in functions, which nothing replaces. */
+  public static boolean isQualifiedBuiltIn(String name) {
+    return name.startsWith(BUILT_IN_PREFIX);
   }
 
   public static boolean needsImpalaLiterals(String name) {
@@ -196,6 +205,12 @@ public final class AddedCalls {
     rename("bitxor", 2, 2, "^");
     rename("bitnot", 1, 1, "~");
     rename("dexp", 1, 1, "exp");
+    add("least greatest", c -> c.count() == 1 && c.isImpala(), c -> c.at(0));
+    add(
+        "is_inf is_nan",
+        1,
+        1,
+        c -> c.call("coalesce", c.as(c.name()), c.factory().literal(false, BOOLEAN)));
     rename("dpow fpow", 2, 2, "power");
     renameToImpala("truncate dtrunc", 2, "trunc");
     renameToImpala("dround", 2, "round");
@@ -247,9 +262,17 @@ public final class AddedCalls {
     add("right strright", 2, 2, ImpalaStrings::right);
     add("utf8_substr utf8_substring", 2, 3, ImpalaStrings::substrInCharacters);
     rename("bytes", 1, 1, "octet_length");
-    rename("btrim utf8_btrim utf8_trim", 1, 2, "trim");
-    rename("utf8_ltrim", 1, 2, "ltrim");
-    rename("utf8_rtrim", 1, 2, "rtrim");
+    renameToImpala("btrim utf8_btrim utf8_trim", 2, "trim");
+    renameToImpala("utf8_ltrim", 2, "ltrim");
+    renameToImpala("utf8_rtrim", 2, "rtrim");
+    add(
+        "space",
+        c -> c.count() == 1 && c.kind(0) == TypeKind.BIGINT,
+        c -> c.call("space", limitToInt(c, 0)));
+    add(
+        "repeat",
+        c -> c.count() == 2 && c.kind(1) == TypeKind.BIGINT,
+        c -> c.call("repeat", c.at(0), limitToInt(c, 1)));
     rename("utf8_length", 1, 1, "char_length");
     rename("utf8_reverse", 1, 1, "reverse");
     rename("upper_utf8 ucase_utf8", 1, 1, "upper");
@@ -270,13 +293,18 @@ public final class AddedCalls {
     add("regexp_match_count", c -> c.count() == 2 || c.count() == 4, ImpalaStrings::countMatches);
   }
 
+  private static RexNode limitToInt(Invocation call, int position) {
+    return call.cast(
+        call.call("greatest", call.call("least", call.at(position), Integer.MAX_VALUE), 0), INT);
+  }
+
   private static void addAggregates() {
     add("group_concat", 1, 2, ImpalaAggregates::groupConcat);
     add("appx_median", 1, 1, ImpalaAggregates::median);
     rename("variance_pop", 1, 1, "var_pop");
     rename("variance_samp", 1, 1, "var_samp");
     rename("distinctpc distinctpcsa", 1, 1, "ndv");
-    // The second argument asks for a precision, but the sketch has only one.
+
     add("ndv", c -> c.count() == 2 && c.number(1).isPresent(), c -> c.call("ndv", c.at(0)));
   }
 }

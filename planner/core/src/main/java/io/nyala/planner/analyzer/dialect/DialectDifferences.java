@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -77,18 +78,34 @@ public final class DialectDifferences {
     return List.copyOf(ALL);
   }
 
-  /** Returns the first difference that affects a call. */
-  public static Optional<Difference> find(Invocation call) {
-    return BY_NAME.getOrDefault(call.name(), List.of()).stream()
-        .filter(difference -> difference.applies().test(call))
-        .findFirst();
+  /**
+   * Returns the differences that affect a call. The first one with a meaning decides the answer.
+   */
+  public static List<Difference> find(Invocation call) {
+    List<Difference> found = new ArrayList<>();
+    for (Difference difference : BY_NAME.getOrDefault(call.name(), List.of())) {
+      boolean isOverruled =
+          difference.meaning() != null
+              && found.stream().anyMatch(earlier -> earlier.meaning() != null);
+      if (!isOverruled && difference.applies().test(call)) {
+        found.add(difference);
+      }
+    }
+    return found;
+  }
+
+  /** Builds Impala's answer to a call; empty if none of its differences has a meaning. */
+  public static Optional<RexNode> apply(List<Difference> differences, Invocation call) {
+    return differences.stream()
+        .map(Difference::meaning)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .map(meaning -> meaning.apply(call));
   }
 
   /** Returns a call as Impala answers it, whatever the dialect. */
   static RexNode inImpala(Invocation call) {
-    return find(call)
-        .map(Difference::meaning)
-        .map(meaning -> meaning.apply(call))
+    return apply(find(call), call)
         .orElseGet(
             () ->
                 call.name().equals(Invocation.CAST)
@@ -177,15 +194,41 @@ public final class DialectDifferences {
         "a DATE",
         c -> c.cast(c.as(c.name()), DATE));
     add(
+        "= <> < <= > >=",
+        call -> ImpalaArithmetic.sideThatCanBeNan(call) >= 0,
+        "NaN equals itself and is greater than every number",
+        "it is unequal to all values and has no order",
+        ImpalaArithmetic::compare);
+    add(
         "|| concat",
         arity(2).and(first(TypeKind.BOOLEAN).or(second(TypeKind.BOOLEAN))),
         "booleans are joined as text",
         "`||` of booleans is OR",
         c -> c.as("or"));
+    add(
+        "|| concat",
+        c ->
+            c.arguments().stream()
+                .anyMatch(argument -> Invocation.typeOf(argument).kind() == TypeKind.CHAR),
+        "a CHAR loses its trailing spaces",
+        "it keeps them",
+        c ->
+            c.factory()
+                .call(
+                    "concat",
+                    c.arguments().stream()
+                        .map(argument -> ImpalaStrings.padded(c, argument))
+                        .toList()));
   }
 
   private static void addCasts() {
     String cast = Invocation.CAST;
+    add(
+        cast,
+        first(TypeKind.CHAR).and(second(TypeKind.STRING).or(second(TypeKind.VARCHAR))),
+        "a CHAR loses its trailing spaces",
+        "it keeps them",
+        c -> c.cast(ImpalaStrings.padded(c, c.at(0)), c.type(1)));
     add(
         cast,
         c -> c.isText(0) && c.is(1, DataType::isInteger),
@@ -398,8 +441,14 @@ public final class DialectDifferences {
         "char_length character_length",
         arity(1),
         characters,
-        "bytes count",
-        c -> c.as("octet_length"));
+        "bytes count, and the trailing spaces of a CHAR",
+        c -> c.call("octet_length", ImpalaStrings.padded(c, c.at(0))));
+    add(
+        "trim ltrim rtrim",
+        arity(2).and(c -> c.text(1).isEmpty()),
+        "NULL as the characters gives NULL",
+        "the text",
+        c -> c.call(c.name(), c.at(0), c.call("coalesce", c.at(1), "")));
     add(
         "substr substring",
         c -> c.isText(0) && (c.count() == 2 || c.count() == 3),
@@ -531,6 +580,13 @@ public final class DialectDifferences {
   }
 
   private static void addOthers() {
+    add(
+        "regexp_extract regexp_replace",
+        c -> c.text(1).filter(ImpalaStrings::canMatchShorter).isPresent(),
+        "the first alternative that matches wins, and `*?` is lazy",
+        "the longest match wins",
+        null);
+    add("ndv", arity(2), "the sketch has one size", "the second argument chooses the size", null);
     add(
         "typeof",
         arity(1),

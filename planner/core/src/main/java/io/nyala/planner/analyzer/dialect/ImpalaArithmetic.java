@@ -6,7 +6,9 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
 import java.util.Map;
+import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
 
 /** Gives arithmetic operators Impala's types, with the decimal rules of its option DECIMAL_V2. */
 final class ImpalaArithmetic {
@@ -77,6 +79,33 @@ final class ImpalaArithmetic {
     return canDivideByZero || canOverflow
         ? call.call("impala_decimal_" + operator, a, b)
         : unchecked;
+  }
+
+  /**
+   * Returns the operand of a comparison whose NaN would change the answer, or -1. NaN sorts last,
+   * so only the greater side matters. An operand that cannot be repeated does not count.
+   */
+  static int sideThatCanBeNan(Invocation call) {
+    int side = call.name().startsWith("<") ? 1 : 0;
+    boolean isEquality = call.name().equals("=") || call.name().equals("<>");
+    boolean matters =
+        call.count() == 2 && canBeNan(call, side) && (!isEquality || canBeNan(call, 1 - side));
+    return matters
+            && RexUtil.isDeterministic(call.at(side))
+            && RexUtil.SubQueryFinder.find(call.at(side)) == null
+        ? side
+        : -1;
+  }
+
+  private static boolean canBeNan(Invocation call, int position) {
+    return call.isFloating(position) && !(call.at(position) instanceof RexLiteral);
+  }
+
+  static RexNode compare(Invocation call) {
+    RexNode isNan = call.call("is_nan", call.at(sideThatCanBeNan(call)));
+    return call.name().equals("<>")
+        ? call.call("or", call.as("<>"), isNan)
+        : call.call("and", call.as(call.name()), call.call("not", isNan));
   }
 
   private static RexNode toDecimal(Invocation call, int position) {

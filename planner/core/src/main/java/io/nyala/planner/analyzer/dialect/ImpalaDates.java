@@ -11,9 +11,9 @@ import org.apache.calcite.rex.RexNode;
 final class ImpalaDates {
   private ImpalaDates() {}
 
-  /** Returns an argument, read as a timestamp if it is a string. */
+  /** Returns an argument, read as a timestamp if it is a string or an untyped NULL. */
   static RexNode time(Invocation call, int position) {
-    return call.isText(position)
+    return call.isText(position) || call.kind(position) == TypeKind.VOID
         ? call.call("impala_timestamp", call.at(position))
         : call.at(position);
   }

@@ -3,6 +3,7 @@ package io.nyala.planner.analyzer.dialect;
 import static io.nyala.spi.type.DataType.INT;
 import static io.nyala.spi.type.DataType.STRING;
 
+import io.nyala.spi.type.DataType;
 import java.util.regex.Pattern;
 import org.apache.calcite.rex.RexNode;
 
@@ -11,6 +12,8 @@ final class ImpalaStrings {
   /** Finds the parts of a regular expression that RE2 and Java may read differently. */
   private static final Pattern AMBIGUOUS_SYNTAX =
       Pattern.compile("^$|\\$|&&|\\[[^\\]]{0,200}\\[|\\(\\?P|\\{(?![0-9])");
+
+  private static final Pattern ALTERNATIVE_OR_LAZY = Pattern.compile("(?<!\\\\)(?:\\||[*+}]\\?)");
 
   private ImpalaStrings() {}
 
@@ -26,6 +29,18 @@ final class ImpalaStrings {
                 "*",
                 call.count() == 3 ? call.at(2) : Integer.MAX_VALUE,
                 call.cast(call.call("<>", call.at(1), 0), INT)));
+  }
+
+  /** Returns a CHAR as a STRING with its trailing spaces, and any other value unchanged. */
+  static RexNode padded(Invocation call, RexNode value) {
+    return Invocation.typeOf(value) instanceof DataType.CharType type
+        ? call.call("rpad", value, type.length(), " ")
+        : value;
+  }
+
+  /** Returns whether the first match of an expression may be shorter than the longest one. */
+  static boolean canMatchShorter(String pattern) {
+    return ALTERNATIVE_OR_LAZY.matcher(pattern).find();
   }
 
   static RexNode left(Invocation call) {

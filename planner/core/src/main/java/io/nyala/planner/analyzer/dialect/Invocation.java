@@ -3,6 +3,7 @@ package io.nyala.planner.analyzer.dialect;
 import static io.nyala.spi.type.DataType.DOUBLE;
 import static io.nyala.spi.type.DataType.INT;
 import static io.nyala.spi.type.DataType.STRING;
+import static io.nyala.spi.type.DataType.TINYINT;
 
 import io.nyala.planner.logical.RelTypes;
 import io.nyala.spi.type.DataType;
@@ -126,7 +127,7 @@ public record Invocation(
   }
 
   RexNode zeroLike(RexNode value) {
-    return cast(toNode(0), typeOf(value).isNumeric() ? typeOf(value) : INT);
+    return cast(toNode(0), typeOf(value).isNumeric() ? typeOf(value) : TINYINT);
   }
 
   /** Returns whether string functions count bytes instead of characters. */

@@ -21,7 +21,6 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
@@ -93,15 +92,15 @@ final class DialectCalls {
     }
     boolean warnsOfAll =
         Boolean.parseBoolean(analysisContext.plannerContext().setting(WARNINGS_SETTING, "false"));
-    DialectDifferences.Difference difference =
-        isImpala || warnsOfAll ? DialectDifferences.find(call).orElse(null) : null;
-    if (difference != null) {
-      Function<Invocation, RexNode> meaning = difference.meaning();
-      if (warnsOfAll || meaning == null) {
-        warn(difference.warning(call.name()));
-      }
-      if (isImpala && meaning != null) {
-        return Optional.of(meaning.apply(call));
+    if (isImpala || warnsOfAll) {
+      List<DialectDifferences.Difference> differences = DialectDifferences.find(call);
+      differences.stream()
+          .filter(difference -> warnsOfAll || difference.meaning() == null)
+          .forEach(difference -> warn(difference.warning(call.name())));
+      Optional<RexNode> inImpala =
+          isImpala ? DialectDifferences.apply(differences, call) : Optional.empty();
+      if (inImpala.isPresent()) {
+        return inImpala;
       }
     }
     return AddedCalls.build(call).or(() -> TimesAsNumbers.build(call));

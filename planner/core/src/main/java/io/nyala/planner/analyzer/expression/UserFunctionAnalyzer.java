@@ -1,5 +1,6 @@
 package io.nyala.planner.analyzer.expression;
 
+import io.nyala.planner.analyzer.dialect.AddedCalls;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.analyzer.scope.TextReplacements;
@@ -59,6 +60,9 @@ final class UserFunctionAnalyzer {
    * @throws NyalaException ACCESS_DENIED if the user lacks the SELECT privilege on the function
    */
   Optional<UserFunction> findFunction(SqlExpression.Call call) {
+    if (AddedCalls.isQualifiedBuiltIn(call.name())) {
+      return Optional.empty();
+    }
     int dot = call.name().lastIndexOf('.');
     Optional<FunctionDefinition> builtIn = analysisContext.functions().find(call.name());
     if (analysisContext.authorizationMode() == AuthorizationMode.POLICY) {

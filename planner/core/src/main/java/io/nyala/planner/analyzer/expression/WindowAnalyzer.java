@@ -122,8 +122,11 @@ public final class WindowAnalyzer {
   }
 
   RexNode analyze(OverCall overCall) {
-    SqlExpression.Call call = overCall.call();
-    Optional<UserFunction> function = userFunctionAnalyzer.findFunction(call);
+    Optional<UserFunction> function = userFunctionAnalyzer.findFunction(overCall.call());
+    SqlExpression.Call call =
+        function.isPresent()
+            ? overCall.call()
+            : expressionAnalyzer.dialectCalls().withCanonicalName(overCall.call());
     if (call.distinct()
         && (function.isPresent() || !FUNCTIONS_SUPPORTING_DISTINCT.contains(call.name()))) {
       throw SemanticErrors.notSupported(
