@@ -257,6 +257,15 @@ public final class Planner {
   }
 
   /**
+   * Returns a statement with literals in place of the constant expressions of its PARTITION clause.
+   */
+  public Statement computePartitionValues(Statement statement, PlannerContext context) {
+    return DeepStackExecutor.call(
+        "nyala-plan-" + context.constants().queryId(),
+        () -> analyzer.computePartitionValues(statement, context));
+  }
+
+  /**
    * Checks a row filter or mask before it is saved.
    *
    * @param editor see {@link PolicyDraft#checkAsPolicy}; empty to check the SQL with the privileges

@@ -11,6 +11,11 @@ import java.util.Locale;
 public final class SystemDatabase {
   public static final String NAME = "sys";
 
+  /**
+   * The SQL standard's database about the catalog. Every user may use it, but no listing has it.
+   */
+  public static final String INFORMATION_SCHEMA = "information_schema";
+
   private SystemDatabase() {}
 
   /** Returns whether the name is that of the system database, ignoring case. */

@@ -29,6 +29,9 @@ public enum TableCapability {
   /** The readers may see the conditions of a scan, which can come from a row filter. */
   PUSHED_CONDITIONS,
 
+  /** The coordinator computes the rows, and skips those that any condition of the scan excludes. */
+  COMPUTED_ROWS,
+
   /** Users look after the files and statistics, as with LOAD DATA, CONCATENATE and ANALYZE. */
   MAINTENANCE,
 

@@ -3,8 +3,8 @@ package io.nyala.spi.security;
 /**
  * The privileges that Apache Ranger defines for Hive. Each constant carries the name of the
  * corresponding Ranger access type. Statements require the same privileges as with Ranger's Hive
- * plugin. No statement requires INDEX, LOCK or REPLADMIN, because Nyala does not support the
- * statements that need them. Policies and access requests can still contain these privileges.
+ * plugin. No statement requires INDEX, LOCK or REPLADMIN, because Nyala lacks the features that
+ * need them. Policies and access requests can still contain these privileges.
  */
 public enum AccessAction {
   SELECT("select"),

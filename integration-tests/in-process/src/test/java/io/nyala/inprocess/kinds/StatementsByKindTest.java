@@ -76,9 +76,13 @@ final class StatementsByKindTest {
           ShowMaterializedViews ShowCreateDatabase DescribeDatabase ShowFunctions DescribeFunction
           ShowTransactions ShowResourcePlans ShowConfiguration ShowHdfsCapacity Execute
           SetConnectorProperties SetConnectorUrl SetConnectorOwner
+          SetDatabaseComment InvalidateMetadata RefreshAuthorization ShowFunctionsIn UnsetQueryOptions
+          CreateMissingFunction
           """,
           "does not look its table up",
           "PrivilegeGrant ShowGrant ExplainAst",
+          "only prepares another statement",
+          "WithWarning WithComputedPartitions CreateTableLikeFile",
           "creates the tables of all cases",
           "CreateTable");
 

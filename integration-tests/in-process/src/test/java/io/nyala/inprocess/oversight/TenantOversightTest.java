@@ -256,7 +256,7 @@ final class TenantOversightTest {
         .server
         .storage()
         .systemTables()
-        .summaries()
+        .summaries("sys")
         .forEach(table -> statements.add("select * from " + table.name()));
     statements.add("select * from information_schema.scheduled_queries");
     statements.add("select * from information_schema.scheduled_executions");

@@ -36,4 +36,8 @@ final class AdminSession {
   String error(String statement) {
     return client.ask(statement).error();
   }
+
+  StatementOutcome ask(String statement) {
+    return client.ask(statement);
+  }
 }

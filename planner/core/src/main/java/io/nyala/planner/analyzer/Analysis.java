@@ -13,7 +13,9 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.source.SortProperty;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
@@ -237,11 +239,24 @@ public record Analysis(
    * @param columns names and types of the new table's non-partition columns; a column of type VOID
    *     becomes STRING
    */
-  public record CreateTable(TableName name, List<Column> columns, List<Column> partitionColumns)
+  public record CreateTable(
+      TableName name,
+      List<Column> columns,
+      List<Column> partitionColumns,
+      Map<String, String> properties)
       implements WriteDestination {
     public CreateTable {
       columns = List.copyOf(columns);
       partitionColumns = List.copyOf(partitionColumns);
     }
+  }
+
+  /** Returns the columns by which the table that receives new rows wants its files sorted. */
+  public List<String> sortColumnsOfDestination() {
+    WriteDestination target = destination.orElse(null);
+    return SortProperty.columnsOf(
+        target instanceof InsertInto insert
+            ? insert.table().parameters()
+            : target instanceof CreateTable create ? create.properties() : Map.of());
   }
 }

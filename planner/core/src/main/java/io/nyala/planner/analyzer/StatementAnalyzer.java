@@ -10,6 +10,7 @@ import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.analyzer.scope.TextReplacements;
+import io.nyala.planner.analyzer.table.PartitionValueAnalyzer;
 import io.nyala.planner.analyzer.table.PolicyDraft;
 import io.nyala.planner.analyzer.table.ViewErrors;
 import io.nyala.planner.authorization.AccessTracker;
@@ -23,6 +24,7 @@ import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.Macro;
 import io.nyala.planner.parser.MaterializedViewStatement.CreateMaterializedView;
+import io.nyala.planner.parser.PartitionConstants;
 import io.nyala.planner.parser.RowChange;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.parser.reader.StatementParser;
@@ -385,7 +387,8 @@ public final class StatementAnalyzer {
         new Analysis.CreateTable(
             name,
             columns.subList(0, storedColumnCount),
-            columns.subList(storedColumnCount, columns.size()));
+            columns.subList(storedColumnCount, columns.size()),
+            create.table().properties());
     return new Analysis(rows, output, Optional.of(write), analysisContext.accessTracker())
         .withOrderOf(create.source());
   }
@@ -536,5 +539,12 @@ public final class StatementAnalyzer {
   public void validateMacro(Macro macro, PlannerContext context) {
     new MacroExpander(createAnalysisContext(context, AccessTracker.create(context)))
         .validate(macro);
+  }
+
+  /** See {@link io.nyala.planner.Planner#computePartitionValues}. */
+  public Statement computePartitionValues(Statement statement, PlannerContext context) {
+    AnalysisContext analysis = createAnalysisContext(context, AccessTracker.create(context));
+    return new PartitionConstants(value -> PartitionValueAnalyzer.evaluate(analysis, value))
+        .replaceIn(statement);
   }
 }

@@ -194,6 +194,7 @@ final class ScanPlanner {
             Optional.empty(),
             selection.usedColumns(),
             table.has(TableCapability.PARTITION_TRANSFORMS)
+                    || table.has(TableCapability.COMPUTED_ROWS)
                 ? unpushed(selection, pushedOverTable)
                 : List.of(),
             scanEstimator.knownStatistics(scan, partitions, isConcealed)));

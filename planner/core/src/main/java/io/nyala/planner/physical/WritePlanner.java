@@ -71,14 +71,41 @@ final class WritePlanner {
     Routed routed =
         routing == Routing.BY_ROW_ID || routing == Routing.DELETES_BY_ROW_ID
             ? routeChangedRows(input, request, columnNames)
-            : routeNewRows(
-                input, hasExplicitDistribution || request.keepsOrder(), request, columnNames);
+            : inTableOrder(
+                routeNewRows(
+                    input, hasExplicitDistribution || request.keepsOrder(), request, columnNames),
+                request,
+                columnNames);
     PlanNode node =
         new PlanNode.TableWrite(
             fragments.allocateNodeId(), routed.rows().node(), write, routed.writers());
     fragments.recordDetail(
         node, new NodeDetail(List.of("file"), input.estimate().rows(), List.of()));
     return routed.rows().withNode(node, input.estimate());
+  }
+
+  /** Lets each writer sort its rows if the table has SORT BY. As in Impala, NULL comes last. */
+  private Routed inTableOrder(Routed routed, WriteRequest request, List<String> columnNames) {
+    WriteSpec write = request.spec();
+    List<SortKey> keys =
+        request.sortColumns().stream()
+            .map(columnNames::indexOf)
+            .distinct()
+            .filter(column -> column >= 0 && column < write.columns().size())
+            .filter(column -> !write.columns().get(column).type().isNested())
+            .map(column -> new SortKey(column, true, false))
+            .toList();
+    if (keys.isEmpty()
+        || write.buckets().filter(buckets -> !buckets.sortColumns().isEmpty()).isPresent()) {
+      return routed;
+    }
+    List<SortKey> order = partitionOrder(write);
+    order.addAll(keys);
+    WriterLayout writers = routed.writers();
+    return new Routed(
+        sortForWriter(routed.rows(), order, columnNames),
+        new WriterLayout(
+            writers.kind(), writers.bytesPerWriter(), writers.firstChangeColumn(), true));
   }
 
   /** The input of a write, and the writers that receive it. */

@@ -1,6 +1,7 @@
 package io.nyala.planner.physical;
 
 import io.nyala.spi.source.WriteSpec;
+import java.util.List;
 
 /**
  * The write that a plan ends with.
@@ -8,8 +9,13 @@ import io.nyala.spi.source.WriteSpec;
  * @param bytesPerWriter the uncompressed bytes of a partition after which it gets another writer; 0
  *     if one task writes a whole dynamic partition, and otherwise each task its own rows
  * @param isOrdered whether the statement's own query ends with ORDER BY
+ * @param sortColumns the names in the SORT BY of the table
  */
-public record WriteRequest(WriteSpec spec, long bytesPerWriter, boolean isOrdered) {
+public record WriteRequest(
+    WriteSpec spec, long bytesPerWriter, boolean isOrdered, List<String> sortColumns) {
+  public WriteRequest(WriteSpec spec, long bytesPerWriter, boolean isOrdered) {
+    this(spec, bytesPerWriter, isOrdered, List.of());
+  }
 
   /** Returns whether one writer must receive all rows in the order of ORDER BY. */
   boolean keepsOrder() {

@@ -125,6 +125,7 @@ public final class ScanConditionCollection {
   private static boolean isPrunable(TableSnapshot table) {
     return table.isPartitioned()
         || table.has(TableCapability.PARTITION_TRANSFORMS)
+        || table.has(TableCapability.COMPUTED_ROWS)
         || table.buckets().isPresent();
   }
 
@@ -178,6 +179,7 @@ public final class ScanConditionCollection {
   private static boolean mayPrune(TableSnapshot table, String column) {
     return table.isView()
         || table.has(TableCapability.PARTITION_TRANSFORMS)
+        || table.has(TableCapability.COMPUTED_ROWS)
         || table.partitionColumns().stream().anyMatch(key -> key.name().equals(column))
         || table.buckets().filter(buckets -> buckets.columns().contains(column)).isPresent();
   }

@@ -78,8 +78,15 @@ public sealed interface AlterStatement extends Statement {
   /**
    * REPLACE COLUMNS: replaces the table's columns by a new list of columns. The partition columns
    * are kept.
+   *
+   * @param isDropColumn whether the change stands for a DROP COLUMN that moves no stored value
    */
-  record ReplaceColumns(List<ColumnDefinition> columns, boolean cascade) implements TableChange {
+  record ReplaceColumns(List<ColumnDefinition> columns, boolean cascade, boolean isDropColumn)
+      implements TableChange {
+    public ReplaceColumns(List<ColumnDefinition> columns, boolean cascade) {
+      this(columns, cascade, false);
+    }
+
     public ReplaceColumns {
       columns = List.copyOf(columns);
     }
@@ -124,6 +131,9 @@ public sealed interface AlterStatement extends Statement {
       values = immutableOrderedCopy(values);
     }
   }
+
+  /** Impala's SET COLUMN STATS, which keeps the statistics that it does not name. */
+  record SetColumnStats(Identifier column, Map<String, String> values) implements TableChange {}
 
   /** PARTITION (…) RENAME TO PARTITION (…). {@code target} holds the new partition values. */
   record RenamePartition(List<PartitionKey> target) implements TableChange {
@@ -338,6 +348,9 @@ public sealed interface AlterStatement extends Statement {
       properties = immutableOrderedCopy(properties);
     }
   }
+
+  /** COMMENT ON DATABASE. An empty text removes the comment. */
+  record SetDatabaseComment(String comment) implements DatabaseChange {}
 
   record SetDatabaseOwner(Owner owner) implements DatabaseChange {}
 

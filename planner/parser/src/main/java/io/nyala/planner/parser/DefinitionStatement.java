@@ -123,6 +123,27 @@ public sealed interface DefinitionStatement extends Statement {
       partitionColumns = List.copyOf(partitionColumns);
       properties = Map.copyOf(properties);
     }
+
+    /** Returns a copy with other columns and another storage clause. */
+    public CreateTable with(List<ColumnDefinition> newColumns, StorageClause newStorage) {
+      return new CreateTable(
+          name,
+          temporary,
+          external,
+          ifNotExists,
+          newColumns,
+          partitionColumns,
+          buckets,
+          skew,
+          newStorage,
+          comment,
+          location,
+          properties,
+          constraints,
+          transactionalKeyword,
+          iceberg,
+          remoteKind);
+    }
   }
 
   /** The kinds of constraints that a table can declare. */
@@ -286,9 +307,13 @@ public sealed interface DefinitionStatement extends Statement {
    * One condition of DROP PARTITION.
    *
    * @param operator one of {@code = <> < <= > >=}
-   * @param value a constant expression
+   * @param value a constant expression, or the condition of a {@link PartitionKey#ofCondition}
    */
-  record PartitionComparison(Identifier column, String operator, SqlExpression value) {}
+  record PartitionComparison(Identifier column, String operator, SqlExpression value) {
+    public PartitionKey toKey() {
+      return new PartitionKey(column, Optional.of(value));
+    }
+  }
 
   /**
    * ALTER TABLE … DROP PARTITION. {@code partitions} has one list of conditions per PARTITION

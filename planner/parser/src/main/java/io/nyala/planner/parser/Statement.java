@@ -20,8 +20,10 @@ public sealed interface Statement
         AlterStatement,
         ConnectorStatement,
         DefinitionStatement,
+        ImpalaStatement,
         InspectionStatement,
         LandingStatement,
+        OldHiveStatement,
         MaterializedViewStatement,
         TableExportStatement,
         ScheduleStatement,
@@ -186,5 +188,15 @@ public sealed interface Statement
    *
    * @param value a constant expression
    */
-  record PartitionKey(Identifier column, Optional<SqlExpression> value) {}
+  record PartitionKey(Identifier column, Optional<SqlExpression> value) {
+    /** Returns a key that selects partitions by a condition, such as {@code day IN (1, 2)}. */
+    public static PartitionKey ofCondition(SqlExpression condition) {
+      return new PartitionKey(new Identifier(condition.location(), ""), Optional.of(condition));
+    }
+
+    /** Returns whether the key names no column, and its value is a condition. */
+    public boolean isCondition() {
+      return column.name().isEmpty();
+    }
+  }
 }

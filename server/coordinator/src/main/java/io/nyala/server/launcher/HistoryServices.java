@@ -13,6 +13,7 @@ import io.nyala.server.query.QueryDriver;
 import io.nyala.server.replay.ReplayStatement;
 import io.nyala.server.system.ActivityTables;
 import io.nyala.server.system.ExecutorTable;
+import io.nyala.server.system.InformationSchema;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.storage.CoordinatorStorage;
 import java.io.IOException;
@@ -80,6 +81,7 @@ final class HistoryServices implements AutoCloseable {
     ActivityTables tables = new ActivityTables(storage.catalog().metastore());
     tables.addHistoryTables(history);
     tables.addSysTablesTable(statements, clock);
+    new InformationSchema(storage.catalog().metastore(), statements, clock).register();
     tables.addExecutorsTable(
         new ExecutorTable(
             execution.membership()::allRegisteredExecutors, execution.coordinator()::requestUsage));

@@ -51,6 +51,10 @@ final class LanguageReferenceTest {
   /** Tests run in their module's directory. */
   private static final Path PAGE = Path.of("../../docs/reference/language.md");
 
+  private static final Path PARQUET_FILE =
+      Path.of(
+          "../../storage/iceberg/src/test/resources/iceberg/equality_deletes/data/00001-32-op-00001.parquet");
+
   private static final String HEAD =
       """
       # Statements and functions
@@ -101,6 +105,9 @@ final class LanguageReferenceTest {
                   probe.ask(
                       form.example()
                           .replace("/data/in", text.toString())
+                          .replace(
+                              "/data/file.parquet",
+                              PARQUET_FILE.toAbsolutePath().normalize().toString())
                           .replace("/data/export", export));
               requireToldOf(entry, form, answer);
               supported(page, form, answer);

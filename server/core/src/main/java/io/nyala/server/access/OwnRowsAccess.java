@@ -9,6 +9,7 @@ import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
+import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.InTable;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
@@ -52,6 +53,13 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
   private boolean isOpen(AccessContext context, SecurableObject object) {
     return object instanceof InTable member
         && (hasOwnRows(member) || tenantRows(context, member).isPresent());
+  }
+
+  /** Returns whether a request is that of USE or SHOW TABLES for {@code information_schema}. */
+  private boolean usesInformationSchema(AccessRequest request) {
+    return request.action() == AccessAction.ANY
+        && request.object().equals(new DatabaseObject(SystemDatabase.INFORMATION_SCHEMA))
+        && systemTables.hasTablesIn(SystemDatabase.INFORMATION_SCHEMA);
   }
 
   private boolean hasOwnRows(InTable member) {
@@ -127,12 +135,17 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
 
   @Override
   public void require(AccessContext context, Collection<AccessRequest> requests) {
-    if (requests.stream().noneMatch(request -> isOpen(context, request.object()))) {
+    if (requests.stream()
+        .noneMatch(
+            request -> isOpen(context, request.object()) || usesInformationSchema(request))) {
       delegate.require(context, requests);
       return;
     }
     Set<AccessRequest> delegated = new LinkedHashSet<>();
     for (AccessRequest request : requests) {
+      if (usesInformationSchema(request)) {
+        continue;
+      }
       if (!isOpen(context, request.object())) {
         delegated.add(request);
       } else if (!isRead(request)) {

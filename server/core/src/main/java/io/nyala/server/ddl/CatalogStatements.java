@@ -6,6 +6,7 @@ import io.nyala.server.ddl.alter.AlterStatements;
 import io.nyala.server.ddl.function.FunctionStatements;
 import io.nyala.server.ddl.function.ResourceAccess;
 import io.nyala.server.ddl.function.ResourceStatements;
+import io.nyala.server.ddl.impala.ImpalaStatements;
 import io.nyala.server.ddl.inspect.InspectionStatements;
 import io.nyala.server.ddl.partition.PartitionStatements;
 import io.nyala.server.ddl.table.TableStatements;
@@ -47,6 +48,7 @@ public final class CatalogStatements {
   private final MaterializedViewStatements materializedViewStatements;
   private final PartitionStatements partitionStatements;
   private final AlterStatements alterStatements;
+  private final ImpalaStatements impalaStatements;
   private final List<BiConsumer<StatementRegistry, FileRewrites>> kinds = new ArrayList<>();
 
   /**
@@ -98,6 +100,13 @@ public final class CatalogStatements {
             commits.rollbacks(),
             changeCompiler,
             defaults);
+    this.impalaStatements =
+        new ImpalaStatements(
+            catalog,
+            editors.statisticsWriter(),
+            changeCompiler,
+            fileServices.hdfs(),
+            userFunctions.store());
     this.viewStatements = new ViewStatements(editor);
     this.materializedViewStatements =
         new MaterializedViewStatements(
@@ -168,5 +177,6 @@ public final class CatalogStatements {
     accessStatements.addTo(table);
     accessStatements.addRestrictionsTo(table, expressions);
     sessionStatements.addTo(table);
+    impalaStatements.addTo(table);
   }
 }

@@ -9,6 +9,7 @@ import static io.nyala.spi.security.AccessAction.READ;
 import static io.nyala.spi.security.AccessAction.WRITE;
 
 import io.nyala.planner.parser.AlterStatement.AlterDatabase;
+import io.nyala.planner.parser.AlterStatement.SetDatabaseComment;
 import io.nyala.planner.parser.AlterStatement.SetDatabaseLocation;
 import io.nyala.planner.parser.AlterStatement.SetDatabaseOwner;
 import io.nyala.planner.parser.AlterStatement.SetDatabaseProperties;
@@ -19,6 +20,7 @@ import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.ddl.table.TagPreservation;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
+import io.nyala.server.ddl.task.ProtectMode;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
@@ -112,6 +114,13 @@ public final class DatabaseStatements {
             "alter database default set dbproperties ('k' = 'v')")
         .allowUnderImpersonation()
         .handle(this::setProperties);
+    databases
+        .databaseChange(
+            SetDatabaseComment.class,
+            "COMMENT ON DATABASE",
+            "comment on database default is 'text'")
+        .allowUnderImpersonation()
+        .handle(this::setComment);
     databases
         .databaseChange(
             SetDatabaseOwner.class,
@@ -243,6 +252,22 @@ public final class DatabaseStatements {
               current.ownerType(),
               properties);
         });
+  }
+
+  private CompiledStatement setComment(
+      StatementContext context, String name, SetDatabaseComment set) {
+    return compileAlter(
+        context,
+        name,
+        current ->
+            new DatabaseInfo(
+                name,
+                set.comment(),
+                current.location(),
+                current.managedLocation(),
+                current.owner(),
+                current.ownerType(),
+                current.parameters()));
   }
 
   private CompiledStatement setOwner(StatementContext context, String name, SetDatabaseOwner set) {
@@ -380,6 +405,7 @@ public final class DatabaseStatements {
   /** Refuses a table that DROP TABLE would refuse because of its kind or its files. */
   private void requireDroppable(
       StatementRegistry registry, StatementContext context, TableSnapshot table) {
+    ProtectMode.requireDroppable(context, table);
     if (!registry.isHandledByKind(table, DropTable.class)) {
       table.require(TableCapability.HIVE_PARTITIONS, "DROP DATABASE with CASCADE");
     }

@@ -22,6 +22,8 @@ import io.nyala.planner.parser.DefinitionStatement.AnalyzeTable;
 import io.nyala.planner.parser.DefinitionStatement.CreateTableAsSelect;
 import io.nyala.planner.parser.DefinitionStatement.CreateView;
 import io.nyala.planner.parser.DefinitionStatement.DropView;
+import io.nyala.planner.parser.ImpalaStatement.ComputeStats;
+import io.nyala.planner.parser.ImpalaStatement.WithComputedPartitions;
 import io.nyala.planner.parser.RowChange;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.physical.PlanDraft;
@@ -47,6 +49,7 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementScope;
+import io.nyala.server.statement.StatementSection;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.server.upload.StatementUpload;
 import io.nyala.server.write.WriteRunner;
@@ -273,7 +276,33 @@ final class QueryBasedStatements {
         .allowUnderImpersonation()
         .handlerRequires(ALTER, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
-        .handleInScope((scope, analyze) -> compileAnalyzeTable(table, scope, analyze));
+        .handleInScope(
+            (scope, analyze) ->
+                statisticsStatements.compile(table, scope, analyze, queryAnalyzer(scope)));
+    table
+        .section(StatementSection.PARTITIONS)
+        .on(
+            WithComputedPartitions.class,
+            "PARTITION (…) with constant expressions",
+            "alter table t drop if exists partition (p < upper('a'))")
+        .allowUnderImpersonation()
+        .handlerRequires(ALTER, TableObject.class)
+        .handlerRequires(
+            AccessAction.DROP, TableObject.class) // or whatever else the inner statement needs
+        .handleInScope(
+            (scope, computed) ->
+                table.compile(
+                    scope,
+                    planner.computePartitionValues(
+                        computed.statement(), plannerContexts.createContext(scope.context()))));
+    section
+        .on(ComputeStats.class, "COMPUTE [INCREMENTAL] STATS", "compute stats u")
+        .allowUnderImpersonation()
+        .handlerRequires(ALTER, TableObject.class)
+        .handlerRequires(SELECT, ColumnObject.class)
+        .handleInScope(
+            (scope, compute) ->
+                statisticsStatements.compile(table, scope, compute, queryAnalyzer(scope)));
   }
 
   private void registerViewStatements(Section section) {
@@ -313,20 +342,13 @@ final class QueryBasedStatements {
     return catalogStatements.viewStatements().compileAlter(context, alter, view);
   }
 
-  /** Compiles ANALYZE TABLE. */
-  private CompiledStatement compileAnalyzeTable(
-      StatementRegistry table, StatementScope scope, AnalyzeTable analyze) {
-    return statisticsStatements.compile(
-        table,
-        scope,
-        analyze,
-        text -> {
-          PlannerContext plannerContext = plannerContexts.createContext(scope.context());
-          return new WriteSource(
-              planner.analyze(planner.parse(text), plannerContext.forGeneratedQuery()),
-              plannerContext,
-              scope);
-        });
+  /** Returns the function that analyses the query of ANALYZE TABLE or COMPUTE STATS. */
+  private Function<String, WriteSource> queryAnalyzer(StatementScope scope) {
+    return text -> {
+      PlannerContext plannerContext = plannerContexts.createContext(scope.context());
+      return new WriteSource(
+          planner.analyze(planner.parse(text), plannerContext), plannerContext, scope);
+    };
   }
 
   /**

@@ -190,6 +190,13 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     return batchFileMerger;
   }
 
+  /**
+   * Returns the policies and the rules of system tables. Tags in table parameters are not included.
+   */
+  public AccessControl accessControl() {
+    return accessControl;
+  }
+
   /** Declares the statements that this class compiles itself: queries, PREPARE and EXECUTE. */
   private void registerQueries() {
     statementRegistry

@@ -186,7 +186,12 @@ final class QueryPlans {
               PhysicalPlanner.draft(
                   analysis.root(),
                   List.of(),
-                  Optional.of(new WriteRequest(write, bytesPerWriter, analysis.writesInOrder())),
+                  Optional.of(
+                      new WriteRequest(
+                          write,
+                          bytesPerWriter,
+                          analysis.writesInOrder(),
+                          analysis.sortColumnsOfDestination())),
                   contextWithViews));
     } catch (NyalaException e) {
       throw RedactedErrors.redactPlanningError(

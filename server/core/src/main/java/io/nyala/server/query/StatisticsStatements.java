@@ -6,8 +6,10 @@ import static io.nyala.spi.catalog.TableCapability.HIVE_PARTITIONS;
 import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 
 import io.nyala.planner.parser.DefinitionStatement.AnalyzeTable;
+import io.nyala.planner.parser.ImpalaStatement.ComputeStats;
 import io.nyala.planner.plan.PlannedQuery;
 import io.nyala.server.ddl.partition.PartitionSpecs;
+import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.query.InsertRunner.WriteSource;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
@@ -45,9 +47,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -117,6 +121,51 @@ public final class StatisticsStatements {
       StatementScope scope,
       AnalyzeTable statement,
       Function<String, WriteSource> analyzeQuery) {
+    return compile(registry, scope, prepare(scope, statement, false, analyzeQuery), count -> {});
+  }
+
+  /**
+   * Compiles Impala's COMPUTE STATS, which returns one row. Without INCREMENTAL, it reads all
+   * partitions.
+   */
+  CompiledStatement compile(
+      StatementRegistry registry,
+      StatementScope scope,
+      ComputeStats statement,
+      Function<String, WriteSource> analyzeQuery) {
+    boolean forColumns = statement.columns().map(names -> !names.isEmpty()).orElse(true);
+    AnalyzeTask task =
+        prepare(
+            scope,
+            new AnalyzeTable(
+                statement.table(),
+                statement.partition(),
+                forColumns,
+                statement.columns().orElse(List.of()),
+                false),
+            !statement.isIncremental(),
+            analyzeQuery);
+    AtomicInteger partitionCount = new AtomicInteger(1);
+    CompiledStatement analyze = compile(registry, scope, task, partitionCount::set);
+    if (statement.isSampled()) {
+      scope
+          .listener()
+          .warn(
+              "COMPUTE STATS reads all rows in spite of TABLESAMPLE. To read less, use COMPUTE INCREMENTAL STATS");
+    }
+    return CatalogStatementFactory.withSummary(
+        analyze,
+        () ->
+            "Updated %d partition(s) and %d column(s)."
+                .formatted(
+                    partitionCount.get(), partitionCount.get() == 0 ? 0 : task.columns().size()));
+  }
+
+  private static AnalyzeTask prepare(
+      StatementScope scope,
+      AnalyzeTable statement,
+      boolean readsAllPartitions,
+      Function<String, WriteSource> analyzeQuery) {
     StatementContext context = scope.context();
     TableSnapshot table = context.authorizedAnalyzeTarget(context.resolve(statement.table()));
     if (!statement.partition().isEmpty()) {
@@ -125,17 +174,24 @@ public final class StatisticsStatements {
     Predicate<PartitionId> wantedPartitions =
         PartitionSpecs.specFilter(table, statement.partition());
     List<Column> columns = statement.forColumns() ? requestedColumns(table, statement) : List.of();
-    AnalyzeTask task =
-        new AnalyzeTask(
-            table,
-            scope.snapshot().partitionsWhere(table, wantedPartitions),
-            columns,
-            !statement.partition().isEmpty() || !table.isPartitioned(),
-            statement.noScan(),
-            analyzeQuery.apply(queryText(table, columns)));
+    return new AnalyzeTask(
+        table,
+        scope.snapshot().partitionsWhere(table, wantedPartitions),
+        columns,
+        readsAllPartitions || !statement.partition().isEmpty() || !table.isPartitioned(),
+        statement.noScan(),
+        analyzeQuery.apply(queryText(table, columns)));
+  }
+
+  /**
+   * @param onAnalyzed receives the number of Hive's partitions whose statistics were stored
+   */
+  private CompiledStatement compile(
+      StatementRegistry registry, StatementScope scope, AnalyzeTask task, IntConsumer onAnalyzed) {
+    TableSnapshot table = task.table();
     Analyze analyze =
         new Analyze(
-            task.noScan() ? List.of() : columns,
+            task.noScan() ? List.of() : task.columns(),
             (spec, cancellation) -> runQuery(task, spec, partition -> true, cancellation),
             action -> toStatement(task, action));
     return registry.compileByKind(
@@ -143,7 +199,9 @@ public final class StatisticsStatements {
         table,
         analyze,
         () -> table.require(HIVE_PARTITIONS, "ANALYZE"),
-        () -> toStatement(task, cancellation -> analyzePartitions(task, cancellation)));
+        () ->
+            toStatement(
+                task, cancellation -> onAnalyzed.accept(analyzePartitions(task, cancellation))));
   }
 
   private CompiledStatement toStatement(AnalyzeTask task, Consumer<CancellationToken> action) {
@@ -199,7 +257,7 @@ public final class StatisticsStatements {
         + quoteName(table.name().table());
   }
 
-  private void analyzePartitions(AnalyzeTask task, CancellationToken cancellation) {
+  private int analyzePartitions(AnalyzeTask task, CancellationToken cancellation) {
     QuerySnapshot snapshot = task.source().snapshot();
     List<List<DataFile>> files =
         cancellation.runInterruptibly(() -> snapshot.files(task.table(), task.partitions()));
@@ -228,6 +286,7 @@ public final class StatisticsStatements {
           task.noScan() ? Map.of() : gatherStatistics(task, partitionsByName, cancellation);
       storeStatistics(task, partitionsByName, statisticsByPartition);
     }
+    return rounds.stream().mapToInt(Map::size).sum();
   }
 
   /** A partition with its files. */

@@ -335,7 +335,9 @@ public final class LocalMetastore implements AutoCloseable {
       case "show_locks" -> locks.show();
       case "unlock" -> locks.remove(((UnlockRequest) arguments[0]).getLockid());
       default ->
-          call.contains("partition") ? ofPartitions(call, arguments) : change(call, arguments);
+          call.contains("partition") && !call.startsWith("delete_")
+              ? ofPartitions(call, arguments)
+              : change(call, arguments);
     };
   }
 
@@ -427,6 +429,12 @@ public final class LocalMetastore implements AutoCloseable {
           boolean unused = store(each);
         }
         return true;
+      }
+      case "delete_table_column_statistics", "delete_partition_column_statistics" -> {
+        return statistics
+                .getOrDefault(arguments[0] + "." + arguments[1], new HashMap<>())
+                .remove(call.contains("partition") ? arguments[2] : "")
+            != null;
       }
       case "update_table_column_statistics" -> {
         return store((ColumnStatistics) arguments[0]);

@@ -51,31 +51,31 @@ final class IcebergInspection {
     String name =
         statement.table().database().map(database -> quoteName(database) + ".").orElse("")
             + quoteName(statement.table().table());
-    return CatalogStatementFactory.rows(
-        TextRows.stringSchema("createtab_stmt"),
-        rows -> {
+    return CreateTableText.statement(
+        context,
+        output -> {
           IcebergDefinition definition = icebergChangeCompiler.readDefinition(context, table);
-          rows.add("CREATE EXTERNAL TABLE " + name + "(");
-          CreateTableText.columnLines(table.columns()).forEach(rows::add);
+          output.accept("CREATE EXTERNAL TABLE " + name + "(");
+          CreateTableText.columnLines(table.columns()).forEach(output);
           if (table.parameters().containsKey("comment")) {
-            rows.add("COMMENT " + quoteLiteral(table.parameters().get("comment")));
+            output.accept("COMMENT " + quoteLiteral(table.parameters().get("comment")));
           }
           if (!definition.partitioning().isEmpty()) {
-            rows.add("PARTITIONED BY SPEC ( ");
+            output.accept("PARTITIONED BY SPEC ( ");
             List<String> transforms =
                 definition.partitioning().stream()
                     .map(transform -> transform.toSql(quoteName(transform.column())))
                     .toList();
-            CreateTableText.itemLines(transforms, ")").forEach(rows::add);
+            CreateTableText.itemLines(transforms, ")").forEach(output);
           }
-          rows.add("STORED BY ");
-          rows.add("  " + quoteLiteral(IcebergDefinition.STORAGE_HANDLER) + " ");
+          output.accept("STORED BY ");
+          output.accept("  " + quoteLiteral(IcebergDefinition.STORAGE_HANDLER) + " ");
           if (!externalCatalogs.containsDatabase(table.name().database())) {
-            rows.add("LOCATION");
-            rows.add("  " + quoteLiteral(table.location()));
+            output.accept("LOCATION");
+            output.accept("  " + quoteLiteral(table.location()));
           }
-          rows.add("TBLPROPERTIES (");
-          CreateTableText.propertyLines(shownProperties(table, definition), ")").forEach(rows::add);
+          output.accept("TBLPROPERTIES (");
+          CreateTableText.propertyLines(shownProperties(table, definition), ")").forEach(output);
         });
   }
 

@@ -28,11 +28,14 @@ import io.nyala.planner.parser.AlterStatement.UnsetProperties;
 import io.nyala.planner.parser.DefinitionStatement.DropPartitions;
 import io.nyala.planner.parser.DefinitionStatement.DropTable;
 import io.nyala.planner.parser.DefinitionStatement.TruncateTable;
+import io.nyala.planner.parser.ImpalaStatement.ShowFiles;
+import io.nyala.planner.parser.ImpalaStatement.ShowTableStats;
 import io.nyala.planner.parser.InspectionStatement.ShowCreateTable;
 import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
 import io.nyala.semantics.text.InstantText;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.ddl.alter.CompactionRequests;
+import io.nyala.server.ddl.inspect.FileListingStatements;
 import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.FileRewrites;
@@ -42,6 +45,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.KindHandlers;
 import io.nyala.server.statement.RequiredPrivilege;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.statement.StatementHandler.ScopedTableHandler;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementSection;
@@ -172,6 +176,9 @@ public final class IcebergStatements {
     kind.on(ChangeColumn.class, columns::compileChangeColumn);
     kind.on(ShowPartitions.class, inspection::compileShowPartitions);
     kind.on(ShowCreateTable.class, inspection::compileShowCreateTable);
+    kind.onInScope(ShowFiles.class, withAllColumnVersions(FileListingStatements::compileFiles));
+    kind.onInScope(
+        ShowTableStats.class, withAllColumnVersions(FileListingStatements::compileTableStats));
     kind.onInScope(Concatenate.class, (scope, table, change) -> rewrites.compile(scope, table));
     kind.onInScope(
         Compact.class,
@@ -179,6 +186,14 @@ public final class IcebergStatements {
           CompactionRequests.requireMajorOrMinor(compact);
           return rewrites.compile(scope, table);
         });
+  }
+
+  /** The paths and sizes of files also tell something about renamed and dropped columns. */
+  private <S> ScopedTableHandler<S> withAllColumnVersions(ScopedTableHandler<S> handler) {
+    return (scope, table, statement) -> {
+      TableSnapshot unused = changeCompiler.authorizeAllColumnVersions(scope.context(), table);
+      return handler.compile(scope, table, statement);
+    };
   }
 
   private void registerOwnChanges() {

@@ -187,7 +187,7 @@ record IcebergTableChanges(
   private static PartitionCondition toCondition(
       TableSnapshot table, PartitionComparison comparison) {
     PartitionSpecs.requireComparable(comparison);
-    PartitionKey key = new PartitionKey(comparison.column(), Optional.of(comparison.value()));
+    PartitionKey key = comparison.toKey();
     String column = comparison.column().name();
     return new PartitionCondition(
         column,

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tables {@code scheduled_queries} and {@code scheduled_executions} of the database {@code
- * information_schema}. SHOW TABLES does not list them, and other tables of that database are looked
- * up in the metastore. The first nine columns of each table are those of Hive, in Hive's order,
+ * information_schema}. The first nine columns of each table are those of Hive, in Hive's order,
  * because Hue reads them by position ({@code desktop/lib/scheduler/lib/hive.py}). This class
  * supplies the rows of all users. The access control then applies a row filter that hides other
  * users' rows from the reader.

@@ -10,6 +10,8 @@ import io.nyala.storage.table.TableFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The format of the tables that the server provides itself. They can only be read. */
 public record SystemFormat(SystemTables tables, SplitPlanner splitPlanner) implements TableFormat {
@@ -23,6 +25,14 @@ public record SystemFormat(SystemTables tables, SplitPlanner splitPlanner) imple
               TableCapability.PUSHED_CONDITIONS),
           List.of());
 
+  private static final TableTraits COMPUTED_TRAITS =
+      new TableTraits(
+          TRAITS.format(),
+          TRAITS.refusal(),
+          Stream.concat(TRAITS.capabilities().stream(), Stream.of(TableCapability.COMPUTED_ROWS))
+              .collect(Collectors.toSet()),
+          List.of());
+
   @Override
   public String name() {
     return TRAITS.format();
@@ -30,9 +40,15 @@ public record SystemFormat(SystemTables tables, SplitPlanner splitPlanner) imple
 
   @Override
   public Optional<TableSnapshot> recognize(TableSnapshot stored) {
-    return tables.contains(stored.name())
-        ? Optional.of(stored.withTraits(TRAITS, stored.columns()))
-        : Optional.empty();
+    return tables
+        .rowStorageOf(stored.name())
+        .map(
+            rows ->
+                stored.withTraits(
+                    rows instanceof SystemTables.RowStorage.PerUserAndName
+                        ? COMPUTED_TRAITS
+                        : TRAITS,
+                    stored.columns()));
   }
 
   @Override

@@ -73,6 +73,13 @@ final class SystemScans extends PinnedPlainTables {
       LocalDate last =
           comparedDays(scan, byDay.dayColumn(), "<").min(naturalOrder()).orElse(LocalDate.MAX);
       splits.addLines(whole, byDay.jsonLines().read(query.user(), columnsOf(scan), first, last));
+    } else if (rows instanceof RowStorage.PerUserAndName byName) {
+      splits.addManyLines(
+          whole,
+          lines ->
+              byName
+                  .jsonLines()
+                  .read(query.user(), columnsOf(scan), new NameConditions(scan), lines));
     } else if (rows instanceof RowStorage.InFilesAndMemory mixed) {
       addFilesAndLines(query.partitions(scan.table(), scan.partitions()), mixed, splits);
     } else {

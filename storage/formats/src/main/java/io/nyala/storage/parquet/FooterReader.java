@@ -67,7 +67,12 @@ final class FooterReader {
    * @throws RuntimeException if the file is not a Parquet file
    */
   static ParquetMetadata read(ParquetInput input) throws IOException {
-    byte[] bytes = readFooterBytes(input);
+    return read(input, Integer.MAX_VALUE);
+  }
+
+  /** Like {@link #read(ParquetInput)}, but refuses a footer above a size. */
+  static ParquetMetadata read(ParquetInput input, int maxBytes) throws IOException {
+    byte[] bytes = readFooterBytes(input, maxBytes);
     FileMetaData footer = Util.readFileMetaData(new FooterStream(bytes));
     ParquetMetadata converted = new FooterReader(footer).sanitizeAndConvert();
     if (converted.getFileMetaData().getEncryptionType() == EncryptionType.UNENCRYPTED) {
@@ -77,7 +82,7 @@ final class FooterReader {
     return converted;
   }
 
-  private static byte[] readFooterBytes(ParquetInput input) throws IOException {
+  private static byte[] readFooterBytes(ParquetInput input, int maxBytes) throws IOException {
     long end = input.getLength() - TRAILER_BYTES;
     if (end < MAGIC.length()) {
       throw new IllegalArgumentException("the file is too short to be a Parquet file");
@@ -94,6 +99,9 @@ final class FooterReader {
     if (!magic.equals(MAGIC) || length <= 0 || length > end - MAGIC.length()) {
       throw new IllegalArgumentException(
           "the file does not end with a valid footer length followed by the magic bytes PAR1");
+    }
+    if (length > maxBytes) {
+      throw new IllegalArgumentException("the footer has more than " + maxBytes + " bytes");
     }
     byte[] bytes = new byte[length];
     file.seek(end - length);

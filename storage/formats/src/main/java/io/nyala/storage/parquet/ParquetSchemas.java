@@ -1,11 +1,22 @@
 package io.nyala.storage.parquet;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
+import io.nyala.storage.hdfs.HdfsAccess;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Locale;
+import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.security.AccessControlException;
 import org.apache.parquet.schema.ColumnOrder;
 import org.apache.parquet.schema.ConversionPatterns;
 import org.apache.parquet.schema.GroupType;
@@ -17,9 +28,57 @@ import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the Parquet schemas of new files, with the same type mapping as Hive. */
-final class ParquetSchemas {
+/**
+ * Converts between the columns of tables and Parquet schemas, with the same type mapping as Hive.
+ */
+public final class ParquetSchemas {
+  /** The coordinator reads no larger footer, because it reserves no memory for it. */
+  private static final int MAX_FOOTER_BYTES = 16 << 20;
+
   private ParquetSchemas() {}
+
+  /**
+   * Reads the columns of a file from its footer. Blocks.
+   *
+   * @param bytesType the type for bytes without a logical type
+   * @throws NyalaException DDL_FAILED if there is no such file, or if it is no valid Parquet file
+   */
+  public static List<Column> readColumns(HdfsAccess hdfs, String location, DataType bytesType) {
+    Path path = new Path(location);
+    FileStatus status = hdfs.statusOrNull(path);
+    if (status == null || !status.isFile()) {
+      throw unreadableSchema(location, "there is no such file");
+    }
+    try (FSDataInputStream file = hdfs.fileSystem(path).open(path)) {
+      MessageType schema =
+          FooterReader.read(new ParquetInput(file, location, status.getLen()), MAX_FOOTER_BYTES)
+              .getFileMetaData()
+              .getSchema();
+      return schema.getFields().stream()
+          .map(
+              field ->
+                  new Column(
+                      field.getName().toLowerCase(Locale.ROOT),
+                      ParquetTypeMapping.sqlTypeOfField(field, bytesType, 0),
+                      ""))
+          .toList();
+    } catch (AccessControlException e) {
+      throw HdfsAccess.storageError("read", path, e);
+    } catch (IOException | RuntimeException | StackOverflowError e) {
+      CancellationToken.checkThreadInterrupt();
+      throw unreadableSchema(location, HdfsAccess.firstLineOfMessage(e));
+    }
+  }
+
+  private static NyalaException unreadableSchema(String location, String reason) {
+    return HiveErrors.ddlTaskError(
+        ErrorCode.DDL_FAILED,
+        "Cannot read the columns of "
+            + location
+            + ": "
+            + reason
+            + ". Name one Parquet file, or list the columns");
+  }
 
   static MessageType tableSchema(List<Column> columns) {
     Types.MessageTypeBuilder message = Types.buildMessage();

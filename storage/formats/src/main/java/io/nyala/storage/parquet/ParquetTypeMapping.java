@@ -3,6 +3,9 @@ package io.nyala.storage.parquet;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
+import io.nyala.storage.format.FileField;
+import java.util.Locale;
+import org.apache.parquet.schema.GroupType;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
 import org.apache.parquet.schema.LogicalTypeAnnotation.DateLogicalTypeAnnotation;
 import org.apache.parquet.schema.LogicalTypeAnnotation.DecimalLogicalTypeAnnotation;
@@ -109,6 +112,49 @@ final class ParquetTypeMapping {
       return DataType.INT;
     }
     return bits > Byte.SIZE ? DataType.SMALLINT : DataType.TINYINT;
+  }
+
+  /** Returns the SQL type of a field, which may be nested. */
+  static DataType sqlTypeOfField(Type field, DataType bytesType, int depth) {
+    DataType value = typeOfValue(field, bytesType, depth);
+    return field.isRepetition(Type.Repetition.REPEATED) ? new DataType.ArrayType(value) : value;
+  }
+
+  private static DataType typeOfValue(Type field, DataType bytesType, int depth) {
+    if (depth > FileField.MAX_DEPTH) {
+      throw new IllegalArgumentException("its types are nested too deep");
+    }
+    if (field.isPrimitive()) {
+      DataType type = sqlTypeOf(field.asPrimitiveType());
+      return type.equals(DataType.STRING) && field.getLogicalTypeAnnotation() == null
+          ? bytesType
+          : type;
+    }
+    GroupType group = field.asGroupType();
+    if (group.getLogicalTypeAnnotation() == null
+        || group.getFieldCount() != 1
+        || !group.getType(0).isRepetition(Type.Repetition.REPEATED)) {
+      return new DataType.StructType(
+          group.getFields().stream()
+              .map(
+                  part ->
+                      new DataType.StructType.Field(
+                          part.getName().toLowerCase(Locale.ROOT),
+                          sqlTypeOfField(part, bytesType, depth + 1)))
+              .toList());
+    }
+    Type repeated = group.getType(0);
+    if (group.getLogicalTypeAnnotation()
+        instanceof LogicalTypeAnnotation.ListLogicalTypeAnnotation) {
+      return new DataType.ArrayType(
+          LeafColumnResolver.isRepeatedFieldTheElement(group, repeated)
+              ? typeOfValue(repeated, bytesType, depth + 1)
+              : sqlTypeOfField(repeated.asGroupType().getType(0), bytesType, depth + 1));
+    }
+    GroupType entry = repeated.asGroupType();
+    return new DataType.MapType(
+        sqlTypeOfField(entry.getType(0), bytesType, depth + 1),
+        sqlTypeOfField(entry.getType(1), bytesType, depth + 1));
   }
 
   static boolean isUnsigned(PrimitiveType column) {

@@ -1,10 +1,12 @@
 package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.SystemDatabase;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.storage.avro.schema.AvroSchemaFiles;
@@ -55,6 +57,8 @@ import org.apache.hadoop.hive.metastore.api.Partition;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.thrift.TApplicationException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads tables, partitions and databases from the metastore through a cache. A cached table is used
@@ -64,6 +68,7 @@ import org.jspecify.annotations.Nullable;
  * the metastore and throw METASTORE_ERROR if it does not answer.
  */
 public final class MetastoreCatalog implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MetastoreCatalog.class);
   private static final String ALTER_TABLE_EVENT = "ALTER_TABLE";
 
   /** How long to wait before checking the notification log again after it was found unusable. */
@@ -404,6 +409,58 @@ public final class MetastoreCatalog implements AutoCloseable {
       invalidate(name);
       return Optional.empty();
     }
+    return Optional.of(toCacheEntry(name, table, cached, loadStartNanos));
+  }
+
+  /**
+   * Returns those of a database's tables that still exist. One call loads all tables that are not
+   * cached. They are not added to the cache, so that a walk over the catalog displaces nothing. A
+   * table whose columns cannot be read is left out.
+   */
+  public List<TableSnapshot> tablesInBulk(String database, List<String> names) {
+    Map<String, Optional<TableSnapshot>> found = new HashMap<>();
+    List<String> missing = new ArrayList<>();
+    boolean isInMetastore = router.isInMetastore(new TableName(database, ""));
+    for (String each : names) {
+      TableName name = new TableName(database, each);
+      CachedTable cached = tables.get(name);
+      if (!isInMetastore || systemTables().contains(name) || (cached != null && isFresh(cached))) {
+        found.put(each, ifReadable(name, () -> table(name)));
+      } else {
+        missing.add(each);
+      }
+    }
+    for (Table table :
+        missing.isEmpty()
+            ? List.<Table>of()
+            : new LocationLoader(client).loadTables(database, missing)) {
+      TableName name = new TableName(table.getDbName(), table.getTableName());
+      found.put(
+          name.table(),
+          ifReadable(
+              name,
+              () -> Optional.of(toCacheEntry(name, table, null, System.nanoTime()).snapshot())));
+    }
+    return names.stream()
+        .flatMap(name -> found.getOrDefault(name, Optional.empty()).stream())
+        .toList();
+  }
+
+  private static Optional<TableSnapshot> ifReadable(
+      TableName name, Supplier<Optional<TableSnapshot>> load) {
+    try {
+      return load.get();
+    } catch (NyalaException e) {
+      if (e.code() == ErrorCode.CANCELED || e.code() == ErrorCode.METASTORE_ERROR) {
+        throw e;
+      }
+      LOG.warn("The definition of {} is left out of a listing: {}", name, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private CachedTable toCacheEntry(
+      TableName name, Table table, @Nullable CachedTable cached, long loadStartNanos) {
     avroColumns.replaceColumns(name, table);
     TableSnapshot stored = classifier.classify(MetastoreObjects.table(table, 0));
     Optional<List<Column>> schema = classifier.readColumns(stored);
@@ -417,7 +474,7 @@ public final class MetastoreCatalog implements AutoCloseable {
         schema.isPresent()
             ? stored.withSchema(schema.get(), id)
             : classifier.classify(MetastoreObjects.table(table, id));
-    return Optional.of(new CachedTable(this, table, snapshot, loadStartNanos));
+    return new CachedTable(this, table, snapshot, loadStartNanos);
   }
 
   /**
@@ -578,7 +635,9 @@ public final class MetastoreCatalog implements AutoCloseable {
     List<String> stored = client.callIdempotent("list databases", c -> c.get_all_databases());
     TreeSet<String> names = new TreeSet<>(stored);
     names.removeIf(externalCatalogs()::containsDatabase);
-    systemTables().summaries().forEach(table -> names.add(table.name().database()));
+    systemTables()
+        .summaries(SystemDatabase.NAME)
+        .forEach(table -> names.add(table.name().database()));
     return List.copyOf(names);
   }
 
@@ -612,7 +671,8 @@ public final class MetastoreCatalog implements AutoCloseable {
       return stored;
     }
     List<TableSummary> all = new ArrayList<>(stored);
-    all.addAll(router.systemTables().summaries());
+    all.removeIf(table -> systemTables().contains(table.name()));
+    all.addAll(systemTables().summaries(database.equals("*") ? SystemDatabase.NAME : database));
     all.sort(Comparator.comparing(summary -> summary.name().toString()));
     return all;
   }

@@ -5,6 +5,7 @@ import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.source.SortProperty;
 import io.nyala.storage.config.PropertySecrets;
 import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.model.NewTable;
@@ -155,7 +156,13 @@ public final class TableDescription {
       @Nullable Map<String, String> parameters, boolean canReadAllRows) {
     Map<String, String> shown = parameters == null ? new HashMap<>() : new HashMap<>(parameters);
     shown.putAll(PropertySecrets.ofSite().hideIn(shown));
-    shown.keySet().removeIf(name -> !canReadAllRows && StatisticsParameters.revealsTableData(name));
+    shown
+        .keySet()
+        .removeIf(
+            name ->
+                !canReadAllRows
+                    && (StatisticsParameters.revealsTableData(name)
+                        || name.equals(SortProperty.COLUMNS)));
     return shown;
   }
 

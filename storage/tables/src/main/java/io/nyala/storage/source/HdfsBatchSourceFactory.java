@@ -309,8 +309,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
 
   private static @Nullable String inlineLines(Split split) {
     return switch (split.storage().kind()) {
-      case TEXT, CSV, JSON, SEQUENCE ->
-          split.storage().serdeProperties().get(INLINE_LINES_PROPERTY);
+      case TEXT, CSV, JSON, SEQUENCE -> CompressedLines.linesOf(split.storage().serdeProperties());
       default -> null;
     };
   }

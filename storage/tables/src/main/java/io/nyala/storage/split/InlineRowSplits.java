@@ -7,11 +7,13 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.KindDetails;
 import io.nyala.spi.source.Split;
+import io.nyala.storage.source.CompressedLines;
 import io.nyala.storage.source.HdfsBatchSourceFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 
 /**
  * Creates splits that contain their rows, as lines of text, instead of referring to a file. Used
@@ -42,7 +44,7 @@ final class InlineRowSplits {
       text.append(line).append('\n');
       if (text.length() >= TARGET_SPLIT_CHARACTERS) {
         totalCharacters += text.length();
-        splits.add(createSplit(table, partition, splits.size(), text));
+        splits.add(createSplit(table, partition, splits.size(), text, false));
       }
       if (totalCharacters > MAX_SCAN_CHARACTERS) {
         throw new NyalaException(
@@ -55,16 +57,64 @@ final class InlineRowSplits {
       }
     }
     if (!text.isEmpty()) {
-      splits.add(createSplit(table, partition, splits.size(), text));
+      splits.add(createSplit(table, partition, splits.size(), text, false));
+    }
+  }
+
+  /**
+   * Appends splits for rows that {@code producer} passes to its argument. Full splits are
+   * compressed at once, and the size limit applies to their compressed text.
+   *
+   * @throws NyalaException MEMORY_LIMIT if the rows exceed the size limit
+   */
+  static void addCompressedSplits(
+      TableName table,
+      PartitionSnapshot partition,
+      Consumer<Consumer<String>> producer,
+      List<Split> splits) {
+    StringBuilder text = new StringBuilder();
+    long[] totalCharacters = {0};
+    producer.accept(
+        line -> {
+          if (text.append(line).append('\n').length() < TARGET_SPLIT_CHARACTERS) {
+            return;
+          }
+          Split split = createSplit(table, partition, splits.size(), text, true);
+          splits.add(split);
+          totalCharacters[0] +=
+              split
+                  .storage()
+                  .serdeProperties()
+                  .getOrDefault(HdfsBatchSourceFactory.INLINE_LINES_PROPERTY, "")
+                  .length();
+          if (totalCharacters[0] > MAX_SCAN_CHARACTERS) {
+            throw new NyalaException(
+                ErrorCode.MEMORY_LIMIT,
+                "The rows of "
+                    + table
+                    + " are too many for one scan. Select fewer columns, or add a condition on table_schema");
+          }
+        });
+    if (!text.isEmpty()) {
+      splits.add(createSplit(table, partition, splits.size(), text, false));
     }
   }
 
   /** Creates a split from the lines in {@code text}, and then clears {@code text}. */
   private static Split createSplit(
-      TableName table, PartitionSnapshot partition, int ordinal, StringBuilder text) {
+      TableName table,
+      PartitionSnapshot partition,
+      int ordinal,
+      StringBuilder text,
+      boolean compresses) {
     StorageFormat format = partition.storage();
     Map<String, String> properties = new HashMap<>(format.serdeProperties());
-    properties.put(HdfsBatchSourceFactory.INLINE_LINES_PROPERTY, text.toString());
+    properties.put(
+        HdfsBatchSourceFactory.INLINE_LINES_PROPERTY,
+        compresses ? CompressedLines.compress(text.toString()) : text.toString());
+    if (compresses) {
+      properties.put(CompressedLines.MARK_PROPERTY, "true");
+    }
     long length = text.length();
     text.setLength(0);
     return new Split(

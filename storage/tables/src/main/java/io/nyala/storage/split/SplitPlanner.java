@@ -14,6 +14,7 @@ import io.nyala.storage.text.TextFiles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -169,6 +170,11 @@ public final class SplitPlanner {
      */
     public void addLines(PartitionSnapshot partition, List<String> lines) {
       InlineRowSplits.addSplits(table.name(), partition, lines, splits);
+    }
+
+    /** Like {@link #addLines}, for many lines that {@code producer} passes to its argument. */
+    public void addManyLines(PartitionSnapshot partition, Consumer<Consumer<String>> producer) {
+      InlineRowSplits.addCompressedSplits(table.name(), partition, producer, splits);
     }
 
     public PlannedSplits finish(int partitionCount, int bucketPrunedFileCount) {

@@ -100,7 +100,10 @@ class SystemTableCatalogTest {
   void onlyTheSystemDatabaseIsListed() {
     assertThat(catalog.databases()).containsExactly("default", "sys");
     assertThat(catalog.tableSummaries("SYS")).extracting(one -> one.name()).containsExactly(LOG);
-    assertThat(catalog.tableSummaries("information_schema")).isEmpty();
+    assertThat(catalog.tableSummaries("*")).extracting(one -> one.name()).containsExactly(LOG);
+    assertThat(catalog.tableSummaries("information_schema"))
+        .extracting(one -> one.name())
+        .containsExactly(UNLISTED);
   }
 
   @Test

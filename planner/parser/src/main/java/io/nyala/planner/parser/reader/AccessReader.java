@@ -23,12 +23,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Converts Hive's AST of statements about roles and privileges to {@link AccessStatement} records.
  */
 final class AccessReader {
+  private static final Pattern ON_SERVER = Pattern.compile("(?i)\\bon\\s++server\\s*+$");
+
   private final TreeReader treeReader;
 
   AccessReader(TreeReader treeReader) {
@@ -156,11 +159,20 @@ final class AccessReader {
       switch (child.getType()) {
         case HiveParser.TOK_USER, HiveParser.TOK_GROUP, HiveParser.TOK_ROLE ->
             principal = Optional.of(readPrincipal(child));
-        case HiveParser.TOK_PRIV_OBJECT_COL -> target = Optional.of(readTarget(child.child(0)));
+        case HiveParser.TOK_PRIV_OBJECT_COL ->
+            target =
+                Optional.of(child.child(0))
+                    .filter(object -> object.getType() != HiveParser.TOK_SERVER_TYPE)
+                    .map(this::readTarget);
         case HiveParser.TOK_RESOURCE_ALL -> target = Optional.empty();
         default -> throw treeReader.unsupportedNodeError(child);
       }
     }
-    return new ShowGrant(principal, target);
+    // Hive's grammar takes the SERVER of Impala and Sentry for the name of a table.
+    return new ShowGrant(
+        principal,
+        ON_SERVER.matcher(treeReader.sourceText(treeReader.location(node))).find()
+            ? Optional.empty()
+            : target);
   }
 }

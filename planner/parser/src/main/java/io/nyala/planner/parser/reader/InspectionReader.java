@@ -13,6 +13,7 @@ import io.nyala.planner.parser.QualifiedName;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.parser.Statement.PartitionKey;
+import io.nyala.planner.parser.impala.ImpalaRefusals;
 import io.nyala.planner.parser.token.SimpleTokenizer;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -347,8 +348,10 @@ final class InspectionReader {
       switch (child.getType()) {
         case HiveParser.TOK_PARTSPEC -> partition = definitionReader.readPartitionKeys(child);
         case HiveParser.DOT ->
-            throw treeReader.notSupported(
-                child, "DESCRIBE of nested fields. Describe the whole column instead");
+            throw treeReader.tableName(target.child(0)).toString().equals("history")
+                ? ImpalaRefusals.historyError()
+                : treeReader.notSupported(
+                    child, "DESCRIBE of nested fields. Describe the whole column instead");
         default -> column = Optional.of(treeReader.identifier(child));
       }
     }

@@ -15,11 +15,11 @@ public final class StatementOutline {
       Set.of("select", "with", "from", "values", "map", "reduce");
 
   private static final Set<String> WRITE_KEYWORDS =
-      Set.of("insert", "update", "delete", "merge", "analyze");
+      Set.of("insert", "update", "delete", "merge", "analyze", "compute");
 
   /** Keywords that begin statements which return rows but are not queries. */
   private static final Set<String> INSPECTION_KEYWORDS =
-      Set.of("show", "describe", "desc", "explain", "fill");
+      Set.of("show", "describe", "desc", "explain", "fill", "compute");
 
   /**
    * Keywords that begin statements which may or may not return rows. For example, {@code SET key}
@@ -58,7 +58,7 @@ public final class StatementOutline {
   public static boolean mayHaveSideEffects(String statement) {
     StatementOutline outline = new StatementOutline(statement);
     return switch (outline.nextWord()) {
-      case "fill" -> true;
+      case "fill", "compute" -> true;
       case "list", "" -> false;
       case "set" -> statement.contains("=") || outline.nextWord().equals("role");
       default -> !returnsRows(statement).orElse(true);
@@ -79,7 +79,7 @@ public final class StatementOutline {
     return QUERY_KEYWORDS.contains(outline.nextWord()) && !outline.skipPastKeyword("insert");
   }
 
-  /** Returns whether a statement is INSERT, UPDATE, DELETE, MERGE or ANALYZE. */
+  /** Returns whether a statement is INSERT, UPDATE, DELETE, MERGE, ANALYZE or COMPUTE STATS. */
   public static boolean writesRows(String statement) {
     StatementOutline outline = new StatementOutline(statement);
     String first = outline.nextWord();

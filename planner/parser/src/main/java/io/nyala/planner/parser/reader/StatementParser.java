@@ -7,7 +7,6 @@ import io.nyala.planner.grammar.hive.ParseSettings;
 import io.nyala.planner.parser.AlterStatement;
 import io.nyala.planner.parser.AlterStatement.AlterViewAs;
 import io.nyala.planner.parser.DeepStackExecutor;
-import io.nyala.planner.parser.DefinitionStatement;
 import io.nyala.planner.parser.DefinitionStatement.CreateView;
 import io.nyala.planner.parser.FillPartitions;
 import io.nyala.planner.parser.InspectionStatement;
@@ -22,11 +21,14 @@ import io.nyala.planner.parser.SessionStatement.ShowSettings;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.parser.Statement.ExplainKind;
+import io.nyala.planner.parser.impala.HiveReader;
+import io.nyala.planner.parser.impala.ImpalaReader;
 import io.nyala.planner.parser.token.ScriptSplitter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.function.ResourceKind;
+import io.nyala.spi.session.SqlDialect;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,10 +57,6 @@ public final class StatementParser {
       Pattern.compile(
           "\\s*explain\\s+(physical|fragments|plan)\\b(.*)",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
-  private static final Pattern REFRESH_TABLE_STATEMENT =
-      Pattern.compile(
-          "\\s*refresh\\s+(?:table\\s+)?(?:`?(\\w+)`?\\s*\\.\\s*)?`?(\\w+)`?\\s*",
-          Pattern.CASE_INSENSITIVE);
 
   /** Matches SHOW CATALOGS, which Hive 4.2 has but the Hive 4.0 grammar used here lacks. */
   private static final Pattern SHOW_CATALOGS =
@@ -133,7 +131,27 @@ public final class StatementParser {
         .or(() -> InspectionReader.readShowHdfs(statement))
         .or(() -> InspectionReader.readShowReplayBundle(statement))
         .or(() -> parseOutsideHiveGrammar(skipLeadingComments(statement), settings))
-        .orElseGet(() -> parseWithHiveGrammar(statement, settings));
+        .orElseGet(() -> parseHiveOrImpala(statement, settings));
+  }
+
+  /** Tries the statements of Impala and of old versions of Hive after Hive's grammar has failed. */
+  private Statement parseHiveOrImpala(String text, ParseSettings settings) {
+    try {
+      Statement statement = parseWithHiveGrammar(text, settings);
+      return settings.dialect() == SqlDialect.IMPALA
+          ? ImpalaReader.withImpalaMeaning(statement)
+          : statement;
+    } catch (NyalaException e) {
+      if (e.code() != ErrorCode.PARSE_ERROR) {
+        throw e;
+      }
+      HiveReader hive =
+          new HiveReader(
+              part -> parseWithHiveGrammar(part, settings),
+              this::parseExpression,
+              explained -> StatementReader.explain(ExplainKind.ALL, explained));
+      return ImpalaReader.read(text, hive).orElseThrow(() -> e);
+    }
   }
 
   /** Parses one expression, for example the row filter or column mask of an access policy. */
@@ -236,14 +254,10 @@ public final class StatementParser {
       return Optional.of(
           new InspectionStatement.ShowCatalogs(Optional.ofNullable(catalogs.group(2))));
     }
-    return parseRefreshOrRewriteManifests(text);
+    return parseRewriteManifests(text);
   }
 
-  private static Optional<Statement> parseRefreshOrRewriteManifests(String text) {
-    Matcher refresh = REFRESH_TABLE_STATEMENT.matcher(text);
-    if (refresh.matches()) {
-      return Optional.of(new DefinitionStatement.RefreshTable(tableNameInMatch(refresh)));
-    }
+  private static Optional<Statement> parseRewriteManifests(String text) {
     Matcher rewrite = REWRITE_MANIFESTS.matcher(text);
     if (rewrite.matches()) {
       return Optional.of(
@@ -292,7 +306,7 @@ public final class StatementParser {
     if (text.isEmpty()) {
       return new ShowSettings(false);
     }
-    if (text.equals("-v")) {
+    if (text.equals("-v") || text.equalsIgnoreCase("all")) {
       return new ShowSettings(true);
     }
     Matcher zone = SET_TIME_ZONE_ARGUMENT.matcher(text);

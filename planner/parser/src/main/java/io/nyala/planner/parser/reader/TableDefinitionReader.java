@@ -15,11 +15,16 @@ import io.nyala.planner.parser.DefinitionStatement.StorageClause;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.DefinitionStatement.TransactionalKeyword;
 import io.nyala.planner.parser.Identifier;
+import io.nyala.planner.parser.ImpalaStatement.CreateTableLikeFile;
+import io.nyala.planner.parser.ImpalaStatement.WithWarning;
 import io.nyala.planner.parser.QualifiedName;
+import io.nyala.planner.parser.Statement;
+import io.nyala.planner.parser.impala.ImpalaRefusals;
 import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.session.SqlDialect;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,6 +78,7 @@ final class TableDefinitionReader {
   private final List<TableConstraint> constraints = new ArrayList<>();
   private @Nullable ASTNode query;
   private @Nullable QualifiedName likeTable;
+  private @Nullable String likeFile;
 
   TableDefinitionReader(TreeReader treeReader, QueryReader queryReader) {
     this.treeReader = treeReader;
@@ -80,7 +86,17 @@ final class TableDefinitionReader {
     this.queryReader = queryReader;
   }
 
-  DefinitionStatement read(ASTNode node) {
+  Statement read(ASTNode node) {
+    // The columns of a Kudu table have constraints, whose errors would hide the cause.
+    children(node).stream()
+        .filter(
+            child ->
+                child.getType() == HiveParser.TOK_FILEFORMAT_GENERIC
+                    || child.getType() == HiveParser.TOK_STORAGEHANDLER)
+        .forEach(
+            child ->
+                ImpalaRefusals.requireKnownStorage(
+                    treeReader.stringOrIdentifierText(child.child(0))));
     for (ASTNode child : children(node).subList(1, node.getChildCount())) {
       readClause(child);
     }
@@ -113,8 +129,16 @@ final class TableDefinitionReader {
     if (!isIceberg && !partitionTransforms.isEmpty()) {
       throw treeReader.notSupported(node, "PARTITIONED BY SPEC without STORED BY ICEBERG");
     }
+    if (likeFile != null) {
+      return new CreateTableLikeFile(table, likeFile, SqlDialect.HIVE);
+    }
     if (likeTable != null) {
-      return readCreateTableLike(node, table, likeTable);
+      Statement like = readCreateTableLike(node, table, likeTable);
+      return serdeProperties.isEmpty()
+          ? like
+          : new WithWarning(
+              like,
+              "As in Hive, ROW FORMAT has no effect in CREATE TABLE LIKE. To change the delimiters, run ALTER TABLE … SET ROW FORMAT");
     }
     if (query == null) {
       if (!partitionColumnNames.isEmpty()) {
@@ -146,8 +170,10 @@ final class TableDefinitionReader {
 
   private DefinitionStatement readCreateTableLike(
       ASTNode node, CreateTable table, QualifiedName like) {
-    if (inputFormat.isPresent() || serde.isPresent() || !serdeProperties.isEmpty()) {
-      throw treeReader.notSupported(node, "ROW FORMAT and INPUTFORMAT in CREATE TABLE LIKE");
+    if (inputFormat.isPresent() || serde.isPresent()) {
+      throw treeReader.notSupported(
+          node,
+          "ROW FORMAT SERDE and INPUTFORMAT in CREATE TABLE LIKE. Use STORED AS, or list the columns");
     }
     return new DefinitionStatement.CreateTableLike(
         table.name(),
@@ -174,7 +200,7 @@ final class TableDefinitionReader {
       case HiveParser.TOK_TABLEROWFORMAT -> readRowFormat(node.child(0));
       case HiveParser.TOK_TABLESERIALIZER -> readSerde(node.child(0));
       case HiveParser.TOK_FILEFORMAT_GENERIC ->
-          fileFormat = Optional.of(node.child(0).getText().toUpperCase(Locale.ROOT));
+          readStoredAs(node.child(0).getText().toUpperCase(Locale.ROOT));
       case HiveParser.TOK_TABLEFILEFORMAT -> {
         if (node.getChildCount() != 2) {
           throw treeReader.notSupported(node, "INPUTDRIVER and OUTPUTDRIVER");
@@ -195,6 +221,13 @@ final class TableDefinitionReader {
           likeTable = treeReader.tableName(node.child(0));
         }
       }
+      case HiveParser.TOK_LIKEFILE -> {
+        if (node.getChildCount() != 2 || !node.child(0).getText().equalsIgnoreCase("parquet")) {
+          throw treeReader.notSupported(
+              node, "LIKE FILE with another format than PARQUET. List the columns");
+        }
+        likeFile = treeReader.stringValue(node.child(1));
+      }
       case HiveParser.KW_TEMPORARY -> temporary = true;
       case HiveParser.KW_TRANSACTIONAL -> transactionalKeyword = TransactionalKeyword.TRANSACTIONAL;
       case HiveParser.KW_MANAGED -> transactionalKeyword = TransactionalKeyword.MANAGED;
@@ -206,12 +239,23 @@ final class TableDefinitionReader {
     }
   }
 
+  /** Impala names table formats after STORED AS too. */
+  private void readStoredAs(String format) {
+
+    if (format.equals("ICEBERG")) {
+      isIceberg = true;
+    } else {
+      fileFormat = Optional.of(format);
+    }
+  }
+
   /**
    * Reads STORED BY. The first child is the storage handler. SerDe properties and a STORED AS
    * clause can follow.
    */
   private void readStorageHandler(ASTNode node) {
     String handler = treeReader.stringOrIdentifierText(node.child(0));
+
     isIceberg = handler.equalsIgnoreCase("iceberg") || handler.equals(ICEBERG_STORAGE_HANDLER);
     remoteKind = RemoteTableKind.ofStoredBy(handler);
     boolean isDelta =

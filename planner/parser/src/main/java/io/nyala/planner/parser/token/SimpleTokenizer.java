@@ -14,7 +14,13 @@ public final class SimpleTokenizer {
 
   /** Creates a tokenizer whose current token is the first one of the text. */
   public SimpleTokenizer(String text) {
+    this(text, 0);
+  }
+
+  /** Creates a tokenizer whose current token is the first one at or after a position. */
+  public SimpleTokenizer(String text, int position) {
     this.text = text;
+    this.tokenEnd = position;
     advance();
   }
 

@@ -30,6 +30,7 @@ import io.nyala.planner.parser.AlterStatement.RenamePartition;
 import io.nyala.planner.parser.AlterStatement.ReplaceColumns;
 import io.nyala.planner.parser.AlterStatement.SetBucketCount;
 import io.nyala.planner.parser.AlterStatement.SetBuckets;
+import io.nyala.planner.parser.AlterStatement.SetColumnStats;
 import io.nyala.planner.parser.AlterStatement.SetFileFormat;
 import io.nyala.planner.parser.AlterStatement.SetLocation;
 import io.nyala.planner.parser.AlterStatement.SetOwner;
@@ -58,10 +59,12 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementScope;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
+import io.nyala.spi.source.SortProperty;
 import io.nyala.storage.compaction.CompactionWorkers;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
@@ -129,7 +132,11 @@ public final class AlterStatements {
     this.partitionColumnChange =
         new PartitionColumnChange(catalog, editors.tableEditor(), changeCompiler);
     this.statisticsChanges =
-        new StatisticsChanges(editors.tableEditor(), editors.statisticsWriter(), changeCompiler);
+        new StatisticsChanges(
+            editors.tableEditor(),
+            catalog.statistics(),
+            editors.statisticsWriter(),
+            changeCompiler);
     this.storageChanges = new StorageChanges(catalog, editor, changeCompiler);
     this.partitionMoves =
         new PartitionMoves(
@@ -153,11 +160,13 @@ public final class AlterStatements {
         .handleInScope(
             (scope, target, statement) -> compileChange(table, scope, target, statement));
     registerTableChanges(tables);
+    registerStatisticsChanges(tables);
     registerColumnChanges(tables, expressions);
     registerFormatChanges(tables);
     registerCompactions(tables, merges);
     registerBucketAndSkewChanges(tables);
     registerPartitionChanges(table.section(PARTITIONS));
+    new OldHiveStatements(editor, changeCompiler).addTo(table);
     table
         .section(ROWS)
         .on(TruncateTable.class, "TRUNCATE TABLE [FORCE]", "truncate table u force")
@@ -175,6 +184,12 @@ public final class AlterStatements {
   public static CompiledStatement compileChange(
       StatementRegistry registry, StatementScope scope, TableSnapshot table, AlterTable statement) {
     CompiledStatement compiled = registry.compileChange(scope, table, statement);
+    if (statement.change() instanceof SetProperties set
+        && set.properties().containsKey(SortProperty.COLUMNS)) {
+      scope.context().requireOnAllColumns(SELECT, table);
+      table.require(TableCapability.MAINTENANCE, "SORT BY");
+      SortProperty.requireValid(set.properties(), table.columns());
+    }
     PolicyPreservation.checkFormatChange(scope.context(), table, statement);
     return compiled;
   }
@@ -192,6 +207,8 @@ public final class AlterStatements {
             SetProperties.class,
             "ALTER TABLE … SET TBLPROPERTIES",
             "alter table u set tblproperties ('k' = 'v')")
+        .form("ALTER TABLE … SORT BY", "alter table u sort by (a)")
+        .form("COMMENT ON TABLE, VIEW", "comment on table u is 'text'")
         .allowUnderImpersonation()
         .allowedOnMaterializedViews()
         .withoutSelectCheckOnAllColumns()
@@ -233,6 +250,9 @@ public final class AlterStatements {
         .allowedOnMaterializedViews()
         .withoutSelectCheckOnAllColumns()
         .handle(this::compileTouch);
+  }
+
+  private void registerStatisticsChanges(Section tables) {
     tables
         .change(
             SetStatistics.class,
@@ -246,6 +266,17 @@ public final class AlterStatements {
         .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, ColumnObject.class)
         .handle(statisticsChanges::compile);
+    tables
+        .change(
+            SetColumnStats.class,
+            "ALTER TABLE … SET COLUMN STATS",
+            "alter table u set column stats a ('numDVs' = '1')")
+        .allowUnderImpersonation()
+        .allowedOnMaterializedViews()
+        .handleInScope(
+            scope ->
+                (context, table, keys, change) ->
+                    statisticsChanges.compileImpalaForm(scope, table, keys, change));
   }
 
   private void registerColumnChanges(Section tables, ExpressionChecks expressions) {
@@ -321,6 +352,9 @@ public final class AlterStatements {
             SetSerdeProperties.class,
             "ALTER TABLE … SET SERDEPROPERTIES",
             "alter table u set serdeproperties ('k' = 'v')")
+        .form(
+            "ALTER TABLE … SET ROW FORMAT",
+            "alter table u set row format delimited fields terminated by ','")
         .allowUnderImpersonation()
         .handlerRequires(READ, UrlObject.class)
         .handle(storageChanges.handlerFor(StorageChanges::setSerdeProperties));

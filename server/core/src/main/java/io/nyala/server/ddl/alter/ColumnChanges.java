@@ -79,6 +79,16 @@ public final class ColumnChanges {
       TableSnapshot table,
       List<PartitionKey> partition,
       ReplaceColumns replace) {
+    if (replace.isDropColumn()) {
+      AvroSchemaColumns.requireNoSchemaProperty(table);
+      return new ColumnChanges(editor.withoutTypeComparison(), changeCompiler, constraintStatements)
+          .compileSetColumns(
+              context,
+              table,
+              TableClauses.toColumns(replace.columns()),
+              replace.cascade(),
+              Optional.empty());
+    }
     return compileColumnEdit(
         context,
         table,

@@ -3,12 +3,15 @@ package io.nyala.server.ddl.alter;
 import static io.nyala.server.ddl.table.TableClauses.findColumn;
 import static io.nyala.spi.catalog.TableCapability.METASTORE_TRANSACTIONS;
 
+import io.nyala.planner.parser.AlterStatement.SetColumnStats;
 import io.nyala.planner.parser.AlterStatement.SetStatistics;
+import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -30,7 +33,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +44,10 @@ import org.jspecify.annotations.Nullable;
  * optimizer therefore uses the values only for estimates, and never to answer a query.
  */
 record StatisticsChanges(
-    TableEditor editor, StatisticsWriter statisticsWriter, TableChangeCompiler changeCompiler) {
+    TableEditor editor,
+    StatisticsStore store,
+    StatisticsWriter statisticsWriter,
+    TableChangeCompiler changeCompiler) {
   private static final Set<String> TABLE_STATISTICS_KEYS =
       Set.of(StatisticsStore.ROW_COUNT_PARAMETER, StatisticsStore.RAW_DATA_SIZE_PARAMETER);
 
@@ -62,6 +70,95 @@ record StatisticsChanges(
           context, table, () -> alterParameters(context, table, partition, parameters));
     }
     context.requireOnAllColumns(AccessAction.SELECT, table);
+    return compileForColumn(
+        context,
+        table,
+        keys,
+        change.column().get(),
+        column -> new GivenColumnStatistics(column, change.values()).toColumnSummary());
+  }
+
+  /** Compiles SET COLUMN STATS. A statistic that the statement omits keeps its value. */
+  CompiledStatement compileImpalaForm(
+      StatementScope scope, TableSnapshot table, List<PartitionKey> keys, SetColumnStats change) {
+    if (!keys.isEmpty()) {
+      throw HiveErrors.semanticError(
+          "SET COLUMN STATS applies to the whole table. Remove the PARTITION clause");
+    }
+    CompiledStatement compiled =
+        compileForColumn(
+            scope.context(),
+            table,
+            keys,
+            change.column(),
+            column ->
+                withImpalaValues(
+                    column,
+                    store.tableLevelColumnStatistics(table).get(column.name()),
+                    change.values()));
+    if (table.isPartitioned()) {
+      scope
+          .listener()
+          .warn(
+              "SET COLUMN STATS is stored, but Nyala plans queries on a partitioned table with the statistics of its partitions. Run COMPUTE INCREMENTAL STATS");
+    }
+    return compiled;
+  }
+
+  private static ColumnSummary withImpalaValues(
+      Column column, @Nullable ColumnSummary stored, Map<String, String> values) {
+    boolean hasSize = column.type().isCharacter() || column.type().kind() == TypeKind.BINARY;
+    Map<String, Double> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    ColumnSummary old = stored == null ? ColumnSummary.ofValues(List.of()) : stored;
+    all.put("numDVs", (double) old.distinctCount());
+    all.put("numNulls", (double) old.nullCount());
+    if (hasSize) {
+      all.put("avgSize", old.averageLength());
+      all.put("maxSize", (double) old.maxLength());
+    }
+    if (column.type().kind() == TypeKind.BOOLEAN) {
+      all.put("numTrues", (double) old.trueCount());
+      all.put("numFalses", (double) (old.rowCount() - old.nullCount() - old.trueCount()));
+    }
+    values.forEach(
+        (key, value) -> {
+          if (!all.containsKey(key)
+              || !HiveColumnStatistics.hasStatisticsForType(column.type())
+              || !value.matches(
+                  key.equalsIgnoreCase("avgSize") ? "-1|\\d{1,15}(\\.\\d*)?" : "-1|\\d{1,15}")) {
+            throw HiveErrors.semanticError(
+                "Invalid column statistic '"
+                    + key
+                    + "'='"
+                    + value
+                    + "' for the type "
+                    + column.type().hiveName()
+                    + ". Set one of "
+                    + String.join(", ", all.keySet())
+                    + " to a number that is not negative, or to -1");
+          }
+          all.put(key, Math.max(0, Double.parseDouble(value)));
+        });
+    Function<String, Long> count = key -> all.getOrDefault(key, 0.0).longValue();
+    return new ColumnSummary(
+        count.apply("numNulls") + count.apply("numTrues") + count.apply("numFalses"),
+        count.apply("numNulls"),
+        count.apply("numDVs"),
+        null,
+        null,
+        old.low(),
+        old.high(),
+        all.getOrDefault("avgSize", 0.0),
+        count.apply("maxSize"),
+        count.apply("numTrues"));
+  }
+
+  private CompiledStatement compileForColumn(
+      StatementContext context,
+      TableSnapshot table,
+      List<PartitionKey> keys,
+      Identifier name,
+      Function<Column, ColumnSummary> values) {
     if (table.has(METASTORE_TRANSACTIONS)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
@@ -70,8 +167,8 @@ record StatisticsChanges(
               + " cannot be set, because the metastore links statistics to the transaction that"
               + " wrote the rows. To compute the statistics, use ANALYZE TABLE");
     }
-    Column column = requireColumn(table, change.column().get().name());
-    ColumnSummary summary = new GivenColumnStatistics(column, change.values()).toColumnSummary();
+    Column column = requireColumn(table, name.name());
+    ColumnSummary summary = values.apply(column);
     String partition = PartitionSpecs.changedPartition(context, table, keys, "update stats");
     StatisticsDelta delta =
         new StatisticsDelta(partition, 0, Set.of(), Map.of(column.name(), summary));
@@ -96,7 +193,7 @@ record StatisticsChanges(
     if (partition.isEmpty()) {
       editor.alterParameters(table.name(), context.user(), parameters);
     } else {
-      editor.alterPartitionParameters(table.name(), context.user(), partition, parameters);
+      editor.alterPartitionParameters(table.name(), context.user(), List.of(partition), parameters);
     }
   }
 

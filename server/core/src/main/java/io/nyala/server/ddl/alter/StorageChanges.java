@@ -35,11 +35,14 @@ import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.partition.BucketFileNames;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.text.TextFiles;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Compiles SET FILEFORMAT, SET SERDE, SERDEPROPERTIES, CLUSTERED BY and SKEWED BY. These statements
@@ -159,27 +162,35 @@ record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler c
     return handlerFor((context, table, current, change) -> edit);
   }
 
-  /** Returns a handler that changes the storage descriptor of a table or partition. */
+  /** Returns a handler that changes the storage descriptor of a table or of some partitions. */
   <C> TableChangeHandler<C> handlerFor(StorageEdit<C> storageEdit) {
     return (context, table, keys, change) -> {
-      Optional<PartitionSnapshot> partition =
+      Map<StorageFormat, List<String>> namesByFormat =
           keys.isEmpty()
-              ? Optional.empty()
-              : Optional.of(PartitionSpecs.requirePartition(context, table, keys));
-      StorageFormat current = partition.map(PartitionSnapshot::storage).orElse(table.storage());
-      Consumer<StorageDescriptorEditor> edit = storageEdit.prepare(context, table, current, change);
-      List<String> names = partition.map(PartitionSnapshot::name).stream().toList();
+              ? Map.of(table.storage(), List.of())
+              : PartitionSpecs.requireMatchingPartitions(context, table, keys).stream()
+                  .collect(
+                      Collectors.groupingBy(
+                          PartitionSnapshot::storage,
+                          LinkedHashMap::new,
+                          Collectors.mapping(PartitionSnapshot::name, Collectors.toList())));
+      List<Runnable> alterations = new ArrayList<>();
+      namesByFormat.forEach(
+          (current, names) -> {
+            Consumer<StorageDescriptorEditor> edit =
+                storageEdit.prepare(context, table, current, change);
+            alterations.add(
+                () ->
+                    editor
+                        .withAuthorizedSnapshot(table)
+                        .alterStorage(
+                            table.name(),
+                            context.user(),
+                            names,
+                            descriptor -> edit.accept(new StorageDescriptorEditor(descriptor))));
+          });
       return changeCompiler.compileLockedDefinitionChange(
-          context,
-          table,
-          () ->
-              editor
-                  .withAuthorizedSnapshot(table)
-                  .alterStorage(
-                      table.name(),
-                      context.user(),
-                      names,
-                      descriptor -> edit.accept(new StorageDescriptorEditor(descriptor))));
+          context, table, () -> alterations.forEach(Runnable::run));
     };
   }
 

@@ -3,6 +3,10 @@ package io.nyala.server.ddl.inspect;
 import static io.nyala.spi.catalog.Identifiers.quoteName;
 
 import io.nyala.planner.parser.QualifiedName;
+import io.nyala.server.ddl.task.CatalogStatementFactory;
+import io.nyala.server.ddl.task.TextRows;
+import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.Identifiers;
@@ -22,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -68,6 +73,27 @@ public final class CreateTableText {
       text.appendTable(table, name, skew);
     }
     return text.lines;
+  }
+
+  /**
+   * Returns the statement that shows a definition: one row for each line, or a single row in
+   * Impala's dialect.
+   *
+   * @param lines passes the lines to its argument
+   */
+  public static CompiledStatement statement(
+      StatementContext context, Consumer<Consumer<String>> lines) {
+    if (!ShowStatements.isImpala(context)) {
+      return CatalogStatementFactory.rows(
+          TextRows.stringSchema("createtab_stmt"), rows -> lines.accept(rows::add));
+    }
+    return CatalogStatementFactory.rows(
+        TextRows.stringSchema("result"),
+        rows -> {
+          List<String> all = new ArrayList<>();
+          lines.accept(all::add);
+          rows.add(String.join("\n", all));
+        });
   }
 
   /** Returns the name of a table in back quotes, with its database if the user wrote one. */

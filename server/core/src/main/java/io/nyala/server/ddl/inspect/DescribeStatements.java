@@ -93,10 +93,21 @@ final class DescribeStatements {
       return compileDescribeColumn(context, table, statement);
     }
     Optional<PartitionSnapshot> partition = authorizedPartition(context, table, statement);
+    boolean isImpala = ShowStatements.isImpala(context);
     return CatalogStatementFactory.rows(
-        TextRows.stringSchema("col_name", "data_type", "comment"),
+        isImpala
+            ? TextRows.stringSchema("name", "type", "comment")
+            : TextRows.stringSchema("col_name", "data_type", "comment"),
         rows -> {
           TableDetails details = new TableDetails(rows);
+          if (isImpala && statement.detail() == Detail.PLAIN) {
+            details.addColumns(visibleColumns(context, table, table.allColumns()));
+            return;
+          }
+          if (isImpala) {
+            details.addPaddedRow("# col_name", "data_type", "comment");
+            details.addBlankRow();
+          }
           List<Column> dataColumns = visibleColumns(context, table, table.columns());
           List<Column> partitionColumns = visibleColumns(context, table, table.partitionColumns());
           details.addColumns(dataColumns);
@@ -390,6 +401,9 @@ final class DescribeStatements {
   CompiledStatement compileDescribeDatabase(StatementContext context, DescribeDatabase statement) {
     String name = statement.database().name();
     context.requireDatabase(name);
+    if (ShowStatements.isImpala(context)) {
+      return describeDatabaseAsImpala(name, statement.extended());
+    }
     String[] labels = {
       "db_name",
       "comment",
@@ -424,6 +438,29 @@ final class DescribeStatements {
             parameters.isEmpty() ? "" : parameters.toString()
           };
           rows.add(java.util.Arrays.copyOf(row, columns));
+        });
+  }
+
+  private CompiledStatement describeDatabaseAsImpala(String name, boolean isExtended) {
+    return CatalogStatementFactory.rows(
+        TextRows.stringSchema("name", "location", "comment"),
+        rows -> {
+          DatabaseInfo info =
+              metastore.database(name).orElseThrow(() -> StatementContext.databaseNotFound(name));
+          rows.add(name, info.location(), info.comment());
+          if (!info.managedLocation().isEmpty()) {
+            rows.add("managedlocation:", info.managedLocation(), "");
+          }
+          if (isExtended) {
+            rows.add("Owner: ", "", "");
+            rows.add("", info.owner(), info.ownerType());
+          }
+          if (isExtended && !info.parameters().isEmpty()) {
+            rows.add("Parameter: ", "", "");
+            PropertySecrets.ofSite()
+                .hideIn(info.parameters())
+                .forEach((key, value) -> rows.add("", key, value));
+          }
         });
   }
 

@@ -7,6 +7,8 @@ import static io.nyala.spi.security.AccessAction.ANY;
 import static io.nyala.spi.security.AccessAction.SELECT;
 import static io.nyala.spi.security.AccessAction.SERVICEADMIN;
 
+import io.nyala.planner.parser.ImpalaStatement.ShowColumnStats;
+import io.nyala.planner.parser.ImpalaStatement.ShowFunctionsIn;
 import io.nyala.planner.parser.InspectionStatement.DescribeDatabase;
 import io.nyala.planner.parser.InspectionStatement.DescribeFunction;
 import io.nyala.planner.parser.InspectionStatement.DescribeTable;
@@ -28,6 +30,7 @@ import io.nyala.planner.parser.InspectionStatement.ShowTransactions;
 import io.nyala.planner.parser.InspectionStatement.ShowViews;
 import io.nyala.planner.parser.SessionStatement.AbortTransactions;
 import io.nyala.server.ddl.function.FunctionStatements;
+import io.nyala.server.ddl.function.ImpalaFunctionListing;
 import io.nyala.server.health.HdfsStatements;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
@@ -55,6 +58,7 @@ public final class InspectionStatements {
   private final FunctionStatements functions;
   private final TransactionStatements transactions;
   private final HdfsStatements hdfsStatements;
+  private final ColumnStatsListing columnStats;
 
   public InspectionStatements(
       Catalog catalog,
@@ -77,6 +81,7 @@ public final class InspectionStatements {
     this.clusterActivity = new ClusterActivityStatements(commits.locks()::list);
     this.showCompactions = new ShowCompactionsCompiler(compactionWorkers.queue());
     this.functions = functions;
+    this.columnStats = new ColumnStatsListing(catalog.statistics());
     this.hdfsStatements = new HdfsStatements(catalog.metastore(), hdfs);
     this.transactions =
         new TransactionStatements(
@@ -99,6 +104,12 @@ public final class InspectionStatements {
     hdfsStatements.addTo(table);
     registerListingStatements(section);
     registerDetailStatements(section);
+    FileListingStatements.addTo(section);
+    section
+        .on(ShowColumnStats.class, "SHOW COLUMN STATS", "show column stats t")
+        .allowUnderImpersonation()
+        .requiresOnExistingTable(SELECT, ShowColumnStats::table)
+        .handleInScope(columnStats::compile);
     registerFunctionAndClusterStatements(section);
   }
 
@@ -110,17 +121,17 @@ public final class InspectionStatements {
     section
         .on(ShowDatabases.class, "SHOW DATABASES", "show databases")
         .allowUnderImpersonation()
-        .handle(showStatements::showDatabases);
+        .handleInScope(showStatements::showDatabases);
     section
         .on(ShowTables.class, "SHOW TABLES", "show tables")
         .allowUnderImpersonation()
         .handlerRequires(ANY, DatabaseObject.class)
-        .handle(showStatements::showTables);
+        .handleInScope(showStatements::showTables);
     section
         .on(ShowViews.class, "SHOW VIEWS", "show views")
         .allowUnderImpersonation()
         .handlerRequires(ANY, DatabaseObject.class)
-        .handle(showStatements::showViews);
+        .handleInScope(showStatements::showViews);
     section
         .on(ShowTableStatus.class, "SHOW TABLE EXTENDED", "show table extended like 't'")
         .allowUnderImpersonation()
@@ -149,9 +160,10 @@ public final class InspectionStatements {
         .handlerRequires(SELECT, ColumnObject.class)
         .requiresOnExistingTable(SELECT, ShowPartitions::table)
         .needs(HIVE_PARTITIONS, "SHOW PARTITIONS")
-        .handle(showStatements::showPartitions);
+        .handleInScope(showStatements::showPartitions);
     section
         .on(ShowCreateTable.class, "SHOW CREATE TABLE", "show create table t")
+        .form("SHOW CREATE VIEW", "show create view v")
         .allowUnderImpersonation()
         .requiresOnExistingTable(SELECT, ShowCreateTable::table)
         .requiresSelectOnAllColumns()
@@ -181,6 +193,16 @@ public final class InspectionStatements {
         .on(ShowFunctions.class, "SHOW FUNCTIONS", "show functions")
         .allowUnderImpersonation()
         .handle(functions::compileShow);
+    section
+        .on(
+            ShowFunctionsIn.class,
+            "SHOW [AGGREGATE, ANALYTIC] FUNCTIONS IN",
+            "show functions in default")
+        .allowUnderImpersonation()
+        .handlerRequires(ANY, DatabaseObject.class)
+        .handleInScope(
+            new ImpalaFunctionListing(functions.builtInFunctions(), functions.userFunctions())
+                ::compile);
     section
         .on(DescribeFunction.class, "DESCRIBE FUNCTION", "describe function concat")
         .allowUnderImpersonation()

@@ -21,16 +21,19 @@ import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.StatementContext;
+import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.PartitionId;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.storage.metastore.ConstraintStore;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.TableDescription;
 import io.nyala.storage.metastore.model.Constraint;
+import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.TableSummary;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
@@ -42,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -67,30 +71,46 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
         });
   }
 
-  CompiledStatement showDatabases(StatementContext context, ShowDatabases statement) {
-    ShowPattern pattern = ShowPattern.of(statement.pattern());
-    return CatalogStatementFactory.rows(
-        TextRows.stringSchema("database_name"),
-        rows ->
-            context
-                .visibleOf(
-                    metastore.databases().stream().filter(pattern::matches).toList(),
-                    DatabaseObject::new)
-                .forEach(rows::add));
+  static boolean isImpala(StatementContext context) {
+    return context.session().settings().dialect() == SqlDialect.IMPALA;
   }
 
-  CompiledStatement showTables(StatementContext context, ShowTables statement) {
+  CompiledStatement showDatabases(StatementScope scope, ShowDatabases statement) {
+    StatementContext context = scope.context();
+    ShowPattern pattern = ShowPattern.inDialect(scope, statement.pattern());
+    Supplier<List<String>> names =
+        () ->
+            context.visibleOf(
+                metastore.databases().stream().filter(pattern::matches).toList(),
+                DatabaseObject::new);
+    if (isImpala(context)) {
+      return CatalogStatementFactory.rows(
+          TextRows.stringSchema("name", "comment"),
+          rows ->
+              names
+                  .get()
+                  .forEach(
+                      name ->
+                          rows.add(
+                              name,
+                              metastore.database(name).map(DatabaseInfo::comment).orElse(""))));
+    }
+    return CatalogStatementFactory.rows(
+        TextRows.stringSchema("database_name"), rows -> names.get().forEach(rows::add));
+  }
+
+  CompiledStatement showTables(StatementScope scope, ShowTables statement) {
     return showTables(
-        context,
+        scope,
         statement.database().map(database -> database.name()),
         statement.pattern(),
         kind -> statement.kind().map(kind.name()::equals).orElse(true),
         statement.extended());
   }
 
-  CompiledStatement showViews(StatementContext context, ShowViews statement) {
+  CompiledStatement showViews(StatementScope scope, ShowViews statement) {
     return showTables(
-        context,
+        scope,
         statement.database().map(database -> database.name()),
         statement.pattern(),
         kind -> kind == TableKind.VIRTUAL_VIEW,
@@ -98,18 +118,19 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
   }
 
   private CompiledStatement showTables(
-      StatementContext context,
+      StatementScope scope,
       Optional<String> database,
       Optional<String> pattern,
       Predicate<TableKind> kindFilter,
       boolean extended) {
+    StatementContext context = scope.context();
     String name = database.orElse(context.session().currentDatabase());
     context.requireUsableDatabase(name);
-    ShowPattern namePattern = ShowPattern.of(pattern);
+    ShowPattern namePattern = ShowPattern.inDialect(scope, pattern);
     return CatalogStatementFactory.rows(
         extended
             ? TextRows.stringSchema("tab_name", "table_type")
-            : TextRows.stringSchema("tab_name"),
+            : TextRows.stringSchema(isImpala(context) ? "name" : "tab_name"),
         rows -> {
           List<TableSummary> matching =
               metastore.tableSummaries(name).stream()
@@ -153,7 +174,8 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
   }
 
   CompiledStatement showPartitions(
-      StatementContext context, TableSnapshot table, ShowPartitions statement) {
+      StatementScope scope, TableSnapshot table, ShowPartitions statement) {
+    StatementContext context = scope.context();
     if (!table.isPartitioned()) {
       throw DdlErrors.notPartitioned(table);
     }
@@ -163,18 +185,30 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
     PartitionConditionCompiler conditionCompiler = new PartitionConditionCompiler(table);
     PartitionConditionCompiler.PartitionPredicate condition =
         statement.filter().map(conditionCompiler::compile).orElse(partition -> true);
-    Comparator<PartitionId> order = PartitionSpecs.comparator(table, statement.order());
+    Comparator<PartitionId> order =
+        PartitionSpecs.comparator(
+            table,
+            isImpala(context) && statement.order().isEmpty()
+                ? FileListingStatements.valueOrder(table)
+                : statement.order());
     long limit = statement.limit() < 0 ? Long.MAX_VALUE : statement.limit();
     boolean decodesNames =
         context.session().settings().booleanValue(SessionSetting.DECODE_PARTITION_NAMES);
-    return CatalogStatementFactory.rows(
-        TextRows.stringSchema("partition"),
-        rows ->
+    Supplier<List<PartitionId>> partitions =
+        () ->
             context.snapshot().partitionIds(table).stream()
                 .filter(partitionFilter)
                 .filter(partition -> Boolean.TRUE.equals(condition.evaluate(partition)))
                 .sorted(order)
                 .limit(limit)
+                .toList();
+    if (isImpala(context)) {
+      return FileListingStatements.compilePartitionStats(scope, table, partitions);
+    }
+    return CatalogStatementFactory.rows(
+        TextRows.stringSchema("partition"),
+        rows ->
+            partitions.get().stream()
                 .map(PartitionId::name)
                 .forEach(name -> rows.add(decodesNames ? PartitionNames.unescape(name) : name)));
   }
@@ -202,9 +236,9 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
     if (table.isView()) {
       ViewTextVisibility.requireVisible(context, table);
     }
-    return CatalogStatementFactory.rows(
-        TextRows.stringSchema("createtab_stmt"),
-        rows -> {
+    return CreateTableText.statement(
+        context,
+        output -> {
           List<String> lines =
               new ArrayList<>(
                   CreateTableText.formatLines(
@@ -223,7 +257,7 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
               lines.addAll(constraintStatements);
             }
           }
-          lines.forEach(rows::add);
+          lines.forEach(output);
         });
   }
 

@@ -21,7 +21,7 @@ public final class ViewTextVisibility {
   private ViewTextVisibility() {}
 
   /** Returns whether the user may see every table and column that the text of a view refers to. */
-  static boolean isVisible(StatementContext context, TableSnapshot view) {
+  public static boolean isVisible(StatementContext context, TableSnapshot view) {
     try {
       return DeepStackExecutor.call(
               "view-text",

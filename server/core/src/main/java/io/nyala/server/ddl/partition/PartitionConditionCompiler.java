@@ -22,9 +22,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles the WHERE clause of SHOW PARTITIONS. Supports comparisons of partition columns with
- * constants, IN, BETWEEN, LIKE and IS NULL, joined by AND, OR and NOT. Follows SQL's three-valued
- * logic.
+ * Compiles the WHERE clause of SHOW PARTITIONS, and the conditions in a PARTITION clause of Impala.
+ * Supports comparisons of partition columns with constants, IN, BETWEEN, LIKE and IS NULL, joined
+ * by AND, OR and NOT. Follows SQL's three-valued logic.
  */
 public final class PartitionConditionCompiler {
   /** Maps each comparison operator to the equivalent operator for swapped operands. */
@@ -201,7 +201,7 @@ public final class PartitionConditionCompiler {
         ErrorCode.NOT_SUPPORTED,
         "Line "
             + expression.location()
-            + " Not supported: SHOW PARTITIONS … WHERE with conditions other than comparisons of"
+            + " Not supported: selecting partitions with conditions other than comparisons of"
             + " partition columns with constants, IN, BETWEEN, LIKE and IS NULL");
   }
 }

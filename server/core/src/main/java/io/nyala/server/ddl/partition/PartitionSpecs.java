@@ -167,8 +167,10 @@ public final class PartitionSpecs {
             keys.stream()
                 .map(
                     key ->
-                        key.column().name()
-                            + key.value().map(v -> "=" + constantText(v)).orElse(""))
+                        key.isCondition()
+                            ? "condition"
+                            : key.column().name()
+                                + key.value().map(v -> "=" + constantText(v)).orElse(""))
                 .toList())
         + "}";
   }
@@ -196,6 +198,10 @@ public final class PartitionSpecs {
   public static Predicate<PartitionId> specFilter(TableSnapshot table, List<PartitionKey> keys) {
     Predicate<PartitionId> predicate = partition -> true;
     for (PartitionKey key : keys) {
+      if (key.isCondition()) {
+        predicate = predicate.and(satisfying(table, key.value().orElseThrow()));
+        continue;
+      }
       int index = partitionColumnIndex(table, key.column().name());
       if (key.value().isPresent()) {
         Literal expected = toLiteral(table.partitionColumns().get(index), key.value().get());
@@ -215,6 +221,10 @@ public final class PartitionSpecs {
     requirePartitioned(table);
     Predicate<PartitionId> predicate = partition -> true;
     for (PartitionComparison condition : conditions) {
+      if (condition.toKey().isCondition()) {
+        predicate = predicate.and(satisfying(table, condition.value()));
+        continue;
+      }
       int index = partitionColumnIndex(table, condition.column().name());
       requireComparable(condition);
       Literal expected = toLiteral(table.partitionColumns().get(index), condition.value());
@@ -224,6 +234,20 @@ public final class PartitionSpecs {
                   satisfies(partition.values().get(index), condition.operator(), expected));
     }
     return predicate;
+  }
+
+  /** Returns a predicate for the partitions that any PARTITION clause of DROP PARTITION selects. */
+  static Predicate<PartitionId> anyClauseFilter(
+      TableSnapshot table, List<List<PartitionComparison>> clauses) {
+    List<Predicate<PartitionId>> filters =
+        clauses.stream().map(clause -> conditionFilter(table, clause)).toList();
+    return partition -> filters.stream().anyMatch(filter -> filter.test(partition));
+  }
+
+  private static Predicate<PartitionId> satisfying(TableSnapshot table, SqlExpression condition) {
+    requirePartitioned(table);
+    var compiled = new PartitionConditionCompiler(table).compile(condition);
+    return partition -> Boolean.TRUE.equals(compiled.evaluate(partition));
   }
 
   /** Refuses a comparison with the default partition that could select unintended partitions. */
@@ -346,6 +370,9 @@ public final class PartitionSpecs {
   public static Map<String, Literal> columnValues(TableSnapshot table, List<PartitionKey> keys) {
     Map<String, Literal> values = new HashMap<>();
     for (PartitionKey key : keys) {
+      if (key.isCondition()) {
+        throw table.unsupported("A PARTITION clause with other conditions than comparisons");
+      }
       Column column =
           table.columns().stream()
               .filter(candidate -> candidate.name().equals(key.column().name()))

@@ -16,6 +16,7 @@ import io.nyala.planner.parser.DefinitionStatement.RepairTable;
 import io.nyala.server.ddl.table.TagPreservation;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.PartitionedViews;
+import io.nyala.server.ddl.task.ProtectMode;
 import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
@@ -114,11 +115,14 @@ public final class PartitionStatements {
               context.requireNoRowFilterOrMask(ALTER, target);
               PartitionedViews.checkPartitionChange(context, target, drop.isAlterView());
               ForeignObjects.requireStoredPartitions(target, "drop partitions of");
+              ProtectMode.requirePartitionsDroppable(
+                  context, target, () -> PartitionSpecs.anyClauseFilter(target, drop.partitions()));
             })
         .needs(HIVE_PARTITIONS, "DROP PARTITION")
         .handle(this::compileDropPartitions);
     section
         .on(RepairTable.class, "MSCK REPAIR TABLE", "msck repair table t")
+        .form("ALTER TABLE … RECOVER PARTITIONS", "alter table t recover partitions")
         .allowUnderImpersonation()
         .handlerRequires(DROP, TableObject.class)
         .requiresOnExistingTable(ALTER, RepairTable::table)

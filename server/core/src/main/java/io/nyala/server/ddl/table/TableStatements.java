@@ -21,6 +21,7 @@ import io.nyala.planner.parser.QualifiedName;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.ExpressionChecks;
+import io.nyala.server.ddl.task.ProtectMode;
 import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
@@ -46,6 +47,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
+import io.nyala.spi.source.SortProperty;
 import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.commit.TableMarks;
 import io.nyala.storage.format.FileFormat;
@@ -148,6 +150,7 @@ public final class TableStatements {
         .handleInScope((scope, drop) -> compileDrop(table, scope, drop));
     section
         .on(RefreshTable.class, "REFRESH [TABLE]", "refresh u")
+        .form("INVALIDATE METADATA table", "invalidate metadata u")
         .allowUnderImpersonation()
         .requiresOnTable(REFRESH, RefreshTable::table)
         .handle(this::compileRefresh);
@@ -183,7 +186,14 @@ public final class TableStatements {
       List<Column> queryColumns,
       List<Column> queryPartitionColumns) {
     return creationOf(statement)
-        .map(creation -> creation.prepare(context, statement, queryColumns, queryPartitionColumns))
+        .map(
+            creation -> {
+              Optional<NewTable> table =
+                  creation.prepare(context, statement, queryColumns, queryPartitionColumns);
+              table.ifPresent(
+                  found -> SortProperty.requireValid(statement.properties(), found.columns()));
+              return table;
+            })
         .orElseGet(() -> prepareNewTable(context, statement, queryColumns, queryPartitionColumns));
   }
 
@@ -363,6 +373,8 @@ public final class TableStatements {
     Map<String, String> parameters =
         new HashMap<>(AvroSchemaColumns.authorizeSchemaUrl(context, statement.properties()));
     HiveProperty.requireSupported(name, parameters);
+    SortProperty.requireValid(parameters, source.columns());
+    SortProperty.copyIfAbsent(source.parameters(), parameters);
     NewTable declaredTable =
         new NewTable(
             name,
@@ -522,6 +534,7 @@ public final class TableStatements {
                 partitionColumns)
             : queryColumns;
     requireValidColumns(columns, partitionColumns);
+    SortProperty.requireValid(parameters, columns);
     columns.forEach(column -> TableClauses.requireStorable(column, storage));
     statement.comment().ifPresent(comment -> parameters.put("comment", comment));
     NewTable declared =
@@ -707,6 +720,7 @@ public final class TableStatements {
       throw DdlErrors.failed(
           "Cannot drop a materialized view with DROP TABLE" + ". Use DROP MATERIALIZED VIEW");
     }
+    ProtectMode.requireDroppable(context, table.get());
     return registry.compileByKind(
         scope,
         table.get(),

@@ -6,6 +6,7 @@ import io.nyala.server.statement.ResultSchema;
 import io.nyala.spi.session.CancellationToken;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Static factory methods that create {@link CompiledStatement}s for DDL, SHOW and similar
@@ -39,6 +40,41 @@ public final class CatalogStatementFactory {
                 });
         rows.sendTo(consumer);
         return -1;
+      }
+    };
+  }
+
+  /**
+   * Returns a statement that runs another one, and then returns one row that describes its work.
+   */
+  public static CompiledStatement withSummary(CompiledStatement work, Supplier<String> summary) {
+    CompiledStatement result =
+        rows(TextRows.stringSchema("summary"), rows -> rows.add(summary.get()));
+    return new CompiledStatement() {
+      @Override
+      public Optional<ResultSchema> schema() {
+        return result.schema();
+      }
+
+      @Override
+      public long run(ResultConsumer consumer, CancellationToken cancellation) {
+        long unused = work.run(consumer, cancellation);
+        return result.run(consumer, cancellation);
+      }
+
+      @Override
+      public boolean mayRunAgain() {
+        return work.mayRunAgain();
+      }
+
+      @Override
+      public int maxAttempts() {
+        return work.maxAttempts();
+      }
+
+      @Override
+      public Runnable privilegeCheck() {
+        return work.privilegeCheck();
       }
     };
   }

@@ -1,6 +1,8 @@
 package io.nyala.server.ddl.task;
 
+import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.WildcardPattern;
+import io.nyala.spi.session.SqlDialect;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,32 @@ public final class ShowPattern {
         Arrays.stream(text.orElse("%").split("\\|", -1))
             .map(part -> WildcardPattern.of(part, "%*", "_", true))
             .toList());
+  }
+
+  /** Parses a pattern of Impala, with {@code *} and {@code |}. An underscore is no wildcard. */
+  public static ShowPattern ofImpala(Optional<String> text) {
+    return new ShowPattern(
+        Arrays.stream(text.orElse("*").split("\\|", -1))
+            .map(part -> WildcardPattern.of(part, "%*", "", true))
+            .toList());
+  }
+
+  /**
+   * Parses a pattern in the session's dialect. Warns of wildcards that only the other dialect has.
+   */
+  public static ShowPattern inDialect(StatementScope scope, Optional<String> text) {
+    if (scope.context().session().settings().dialect() == SqlDialect.IMPALA) {
+      return ofImpala(text);
+    }
+    if (text.filter(pattern -> pattern.contains("*") || pattern.contains("|")).isPresent()) {
+      scope
+          .listener()
+          .warn(
+              "As in Hive 4, * and | are no wildcards in this pattern. Use % instead, or SET "
+                  + SqlDialect.SETTING
+                  + "=impala");
+    }
+    return of(text);
   }
 
   /** Parses a case-sensitive pattern, as used by the LIKE operator. */

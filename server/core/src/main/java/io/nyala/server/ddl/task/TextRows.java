@@ -5,6 +5,7 @@ import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.ResultSchema.ResultColumn;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.BytesVector;
+import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
@@ -12,11 +13,12 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the rows of text that SHOW and DESCRIBE return. Callers pass every cell as a string,
- * even for BOOLEAN and BIGINT columns.
+ * even for BOOLEAN, BIGINT and DOUBLE columns.
  */
 public final class TextRows {
   private static final int ROWS_PER_BATCH = VectorBatch.DEFAULT_SIZE;
@@ -54,6 +56,10 @@ public final class TextRows {
     rows.add(row);
   }
 
+  public int size() {
+    return rows.size();
+  }
+
   void sendTo(ResultConsumer consumer) {
     for (int from = 0; from < rows.size(); from += ROWS_PER_BATCH) {
       List<@Nullable String[]> batchRows =
@@ -61,10 +67,11 @@ public final class TextRows {
       Vector[] vectors = new Vector[columnCount];
       for (int column = 0; column < columnCount; column++) {
         vectors[column] =
-            resultColumns.get(column).type().equals(DataType.BOOLEAN)
-                    || resultColumns.get(column).type().equals(DataType.BIGINT)
-                ? toNumberVector(batchRows, column)
-                : toStringVector(batchRows, column);
+            switch (resultColumns.get(column).type().kind()) {
+              case BOOLEAN, BIGINT -> toNumberVector(batchRows, column);
+              case DOUBLE -> toDoubleVector(batchRows, column);
+              default -> toStringVector(batchRows, column);
+            };
       }
       consumer.accept(new VectorBatch(batchRows.size(), vectors));
     }
@@ -84,6 +91,15 @@ public final class TextRows {
       }
     }
     return new LongVector(values.length, anyNull ? nulls : null, values);
+  }
+
+  private static Vector toDoubleVector(List<@Nullable String[]> batchRows, int column) {
+    return new DoubleVector(
+        batchRows.size(),
+        null,
+        batchRows.stream()
+            .mapToDouble(row -> Double.parseDouble(Objects.requireNonNull(row[column])))
+            .toArray());
   }
 
   private static Vector toStringVector(List<@Nullable String[]> batchRows, int column) {

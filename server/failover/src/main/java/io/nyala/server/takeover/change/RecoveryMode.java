@@ -3,7 +3,9 @@ package io.nyala.server.takeover.change;
 import io.nyala.planner.parser.AccessStatement;
 import io.nyala.planner.parser.AlterStatement;
 import io.nyala.planner.parser.DefinitionStatement;
+import io.nyala.planner.parser.ImpalaStatement;
 import io.nyala.planner.parser.MaterializedViewStatement;
+import io.nyala.planner.parser.OldHiveStatement;
 import io.nyala.planner.parser.RowChange;
 import io.nyala.planner.parser.SessionStatement;
 import io.nyala.planner.parser.Statement;
@@ -40,6 +42,13 @@ enum RecoveryMode {
           AccessStatement.CreateRestriction.class,
           DefinitionStatement.AnalyzeTable.class,
           DefinitionStatement.RepairTable.class,
+          ImpalaStatement.ComputeStats.class,
+          ImpalaStatement.DropStats.class,
+          ImpalaStatement.InvalidateMetadata.class,
+          ImpalaStatement.RefreshPartitions.class,
+          ImpalaStatement.RefreshAuthorization.class,
+          ImpalaStatement.SetCaching.class,
+          OldHiveStatement.ChangeIndex.class,
           DefinitionStatement.RefreshTable.class,
           DefinitionStatement.ReloadFunctions.class,
           DefinitionStatement.CreateMacro.class,

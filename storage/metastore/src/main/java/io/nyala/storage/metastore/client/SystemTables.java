@@ -17,13 +17,16 @@ import io.nyala.storage.partition.PartitionValues;
 import java.time.LocalDate;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -68,6 +71,25 @@ public final class SystemTables implements CatalogSource {
     @FunctionalInterface
     interface RowsOfDays {
       List<String> read(UserIdentity user, Set<String> columns, LocalDate first, LocalDate last);
+    }
+
+    /** Rows that are computed for a user, and only for the names that the query can select. */
+    record PerUserAndName(RowsOfNames jsonLines) implements RowStorage {}
+
+    /** Like the function of {@link PerUser}, for more rows than fit in memory as text. */
+    @FunctionalInterface
+    interface RowsOfNames {
+      /**
+       * Passes one JSON object for each row to {@code lines}.
+       *
+       * @param mayMatch takes the values of some STRING columns by name; false if the query selects
+       *     no row with these values
+       */
+      void read(
+          UserIdentity user,
+          Set<String> columns,
+          Predicate<Map<String, String>> mayMatch,
+          Consumer<String> lines);
     }
 
     /** Rows in partitions whose files are only ever appended to. */
@@ -138,7 +160,7 @@ public final class SystemTables implements CatalogSource {
     register(new TableName(SystemDatabase.NAME, name), comment, columns, rows);
   }
 
-  /** Registers a table. Only the tables of the system database appear in listings. */
+  /** Registers a table. Listings of all databases contain only the system database. */
   public void register(TableName name, String comment, List<Column> columns, RowStorage rows) {
     tables.put(name, new RegisteredTable(columns, comment, rows, lastSnapshotId.incrementAndGet()));
   }
@@ -201,23 +223,23 @@ public final class SystemTables implements CatalogSource {
     return tableNames(name).isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new DatabaseInfo(SystemDatabase.NAME, comment, "", "", OWNER, "USER", Map.of()));
+            new DatabaseInfo(
+                name.toLowerCase(Locale.ROOT), comment, "", "", OWNER, "USER", Map.of()));
   }
 
   @Override
   public List<String> tableNames(String database) {
-    return summaries().stream()
+    return summaries(database).stream()
         .map(TableSummary::name)
-        .filter(name -> name.equals(new TableName(database, name.table())))
         .map(TableName::table)
         .sorted()
         .toList();
   }
 
-  /** Returns the tables that appear in listings, in no particular order. */
-  public List<TableSummary> summaries() {
+  /** Returns the system tables of a database, in no particular order. */
+  public List<TableSummary> summaries(String database) {
     return tables.entrySet().stream()
-        .filter(table -> SystemDatabase.isSystemDatabase(table.getKey().database()))
+        .filter(table -> table.getKey().database().equalsIgnoreCase(database))
         .map(
             table ->
                 new TableSummary(
@@ -276,8 +298,6 @@ public final class SystemTables implements CatalogSource {
   public NyalaException refusal(String database, String action) {
     return new NyalaException(
         ErrorCode.NOT_SUPPORTED,
-        "Tables of the database "
-            + SystemDatabase.NAME
-            + " belong to the server and cannot be changed");
+        "Tables of the database " + database + " belong to the server and cannot be changed");
   }
 }

@@ -134,7 +134,15 @@ public final class TemporaryMetastore implements CatalogSource {
       // without them
       case "get_aggr_stats_for" -> new AggrStats(List.of(), 0);
       case "get_partitions_statistics_req" -> new PartitionsStatsResult(new HashMap<>());
-      case "update_partition_column_statistics", "set_aggr_stats_for" -> true;
+      case "update_partition_column_statistics",
+          "set_aggr_stats_for",
+          "delete_partition_column_statistics" ->
+          true;
+      case "delete_table_column_statistics" ->
+          requireTableAndMarkChanged((String) arguments[0])
+              .statisticsByColumn
+              .keySet()
+              .removeIf(column -> true);
       default ->
           throw new NyalaException(
               ErrorCode.NOT_SUPPORTED,

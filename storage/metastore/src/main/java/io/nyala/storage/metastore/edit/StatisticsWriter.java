@@ -1,12 +1,14 @@
 package io.nyala.storage.metastore.edit;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionSnapshot;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.ParallelCalls;
 import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.client.MetastoreCall;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import io.nyala.storage.metastore.statistics.AccurateStatistics;
 import io.nyala.storage.metastore.statistics.StatisticsDelta;
@@ -28,6 +30,7 @@ import org.apache.hadoop.hive.metastore.api.ColumnStatisticsDesc;
 import org.apache.hadoop.hive.metastore.api.ColumnStatisticsObj;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.MetaException;
+import org.apache.hadoop.hive.metastore.api.NoSuchObjectException;
 import org.apache.hadoop.hive.metastore.api.Partition;
 import org.apache.hadoop.hive.metastore.api.SetPartitionsStatsRequest;
 import org.apache.hadoop.hive.metastore.api.Table;
@@ -199,6 +202,59 @@ public final class StatisticsWriter {
         partitions.stream()
             .map(partition -> new PartitionStatistics(partition, -1, -1, -1, true))
             .toList());
+  }
+
+  /**
+   * Removes the row counts and the column statistics of partitions of a plain table. The table's
+   * own column statistics are removed too, because they describe all partitions.
+   */
+  public void dropStatistics(TableSnapshot table, List<PartitionSnapshot> partitions) {
+    TableName name = table.name();
+    List<String> withStatistics =
+        partitions.stream()
+            .filter(
+                partition ->
+                    partition.parameters().containsKey(StatisticsStore.ROW_COUNT_PARAMETER)
+                        || partition.parameters().containsKey(StatisticsStore.ACCURACY_PARAMETER))
+            .map(PartitionSnapshot::name)
+            .toList();
+    // The accuracy mark goes first, so that nobody answers a query from incomplete statistics.
+    clearRowCounts(name, withStatistics);
+    if (table.isPartitioned()) {
+      parallelCalls.forEach(
+          partitions,
+          partition ->
+              deleteColumnStatistics(
+                  name,
+                  c ->
+                      c.delete_partition_column_statistics(
+                          name.database(),
+                          name.table(),
+                          partition.name(),
+                          null,
+                          StatisticsStore.HIVE_ENGINE_NAME)));
+    }
+    deleteColumnStatistics(
+        name,
+        c ->
+            c.delete_table_column_statistics(
+                name.database(), name.table(), null, StatisticsStore.HIVE_ENGINE_NAME));
+  }
+
+  private void deleteColumnStatistics(TableName name, MetastoreCall<Boolean> deletion) {
+    boolean unused =
+        catalog
+            .router()
+            .replaceIdempotently(
+                name,
+                "delete column statistics of " + name,
+                c -> {
+                  try {
+                    return deletion.run(c);
+                  } catch (NoSuchObjectException e) {
+                    return false;
+                  }
+                });
   }
 
   private void updatePartitions(

@@ -16,6 +16,7 @@ import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.session.ChangeStep;
+import io.nyala.spi.source.SortProperty;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.client.CatalogOverlay;
@@ -44,6 +45,8 @@ import org.apache.hadoop.hive.metastore.api.MetaException;
 import org.apache.hadoop.hive.metastore.api.Partition;
 import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
 import org.apache.hadoop.hive.metastore.api.Table;
+import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
+import org.apache.thrift.TException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,19 +61,24 @@ import org.slf4j.LoggerFactory;
  */
 public final class TableEditor {
   private static final Logger LOG = LoggerFactory.getLogger(TableEditor.class);
+  private static final String TYPE_COMPARISON_KEY =
+      "metastore.disallow.incompatible.col.type.changes";
 
   private final MetastoreCatalog catalog;
   private final InstantSource clock;
   private final @Nullable TableSnapshot snapshotAtAuthorization;
+  private final boolean skipsTypeComparison;
 
   public TableEditor(MetastoreCatalog catalog, InstantSource clock) {
-    this(catalog, clock, null);
+    this(catalog, clock, null, false);
   }
 
   private TableEditor(
       MetastoreCatalog catalog,
       InstantSource clock,
-      @Nullable TableSnapshot snapshotAtAuthorization) {
+      @Nullable TableSnapshot snapshotAtAuthorization,
+      boolean skipsTypeComparison) {
+    this.skipsTypeComparison = skipsTypeComparison;
     this.snapshotAtAuthorization = snapshotAtAuthorization;
 
     this.catalog = catalog;
@@ -88,7 +96,15 @@ public final class TableEditor {
    * together could give a user access to a URL that only the owner may use.
    */
   public TableEditor withAuthorizedSnapshot(TableSnapshot table) {
-    return new TableEditor(catalog, clock, table);
+    return new TableEditor(catalog, clock, table, skipsTypeComparison);
+  }
+
+  /**
+   * Returns an editor for dropping a column whose values no other column will show. The metastore
+   * compares old and new types by position, and would refuse most such changes.
+   */
+  public TableEditor withoutTypeComparison() {
+    return new TableEditor(catalog, clock, snapshotAtAuthorization, true);
   }
 
   private void requireUnchangedSinceAuthorization(Table stored) {
@@ -121,16 +137,16 @@ public final class TableEditor {
         name, user, table -> table.setParameters(withChanges(table.getParameters(), changes)));
   }
 
-  /** Sets parameters of one partition, and removes those whose value is null. */
+  /** Sets parameters of partitions, and removes those whose value is null. */
   public void alterPartitionParameters(
       TableName name,
       String user,
-      String partition,
+      List<String> partitions,
       Map<String, ? extends @Nullable String> changes) {
     alterPartitions(
         name,
         user,
-        List.of(partition),
+        partitions,
         stored -> stored.setParameters(withChanges(stored.getParameters(), changes)));
   }
 
@@ -221,6 +237,14 @@ public final class TableEditor {
         cascade,
         table -> {
           List<String> before = bucketColumnLayout(table.getSd());
+          if (table.isSetParameters() && table.getParameters().containsKey(SortProperty.COLUMNS)) {
+            table.putToParameters(
+                SortProperty.COLUMNS,
+                SortProperty.afterColumnChange(
+                    table.getParameters(),
+                    table.getSd().getCols().stream().map(FieldSchema::getName).toList(),
+                    columns.stream().map(Column::name).toList()));
+          }
           SparkTableEntries.setColumns(table, columns);
           if (!before.equals(bucketColumnLayout(table.getSd()))) {
             table.putToParameters(BucketFileNames.BUCKETS_ALTERED_PARAMETER, "true");
@@ -404,10 +428,27 @@ public final class TableEditor {
         name,
         "table. ",
         describe.apply(before, table),
-        MetastoreCall.of(
-            c ->
-                c.alter_table_with_environment_context(
-                    name.database(), name.table(), table, environment)));
+        MetastoreCall.of(c -> sendAlter(c, name, table, environment)));
+  }
+
+  private void sendAlter(
+      ThriftHiveMetastore.Iface client, TableName name, Table table, EnvironmentContext environment)
+      throws TException {
+    try {
+      client.alter_table_with_environment_context(
+          name.database(), name.table(), table, environment);
+    } catch (InvalidOperationException e) {
+      if (!skipsTypeComparison || !String.valueOf(e.getMessage()).contains("types incompatible")) {
+        throw e;
+      }
+      client.setMetaConf(TYPE_COMPARISON_KEY, "false"); // applies only to this connection
+      try {
+        client.alter_table_with_environment_context(
+            name.database(), name.table(), table, environment);
+      } finally {
+        client.setMetaConf(TYPE_COMPARISON_KEY, "true");
+      }
+    }
   }
 
   /**
@@ -498,27 +539,30 @@ public final class TableEditor {
    */
   public void relocatePartitions(TableSnapshot table, Map<String, String> locations) {
     List<String> keys = table.partitionColumns().stream().map(Column::name).toList();
-    List<String> names = List.copyOf(locations.keySet());
-    for (int from = 0; from < names.size(); from += CatalogEditor.PARTITIONS_PER_CALL) {
-      alterPartitions(
-          table.name(),
-          "",
-          names.subList(from, Math.min(names.size(), from + CatalogEditor.PARTITIONS_PER_CALL)),
-          stored ->
-              stored
-                  .getSd()
-                  .setLocation(locations.get(PartitionNames.buildName(keys, stored.getValues()))));
-    }
+    alterPartitions(
+        table.name(),
+        "",
+        List.copyOf(locations.keySet()),
+        stored ->
+            stored
+                .getSd()
+                .setLocation(locations.get(PartitionNames.buildName(keys, stored.getValues()))));
   }
 
   private void alterPartitions(
       TableName name, String user, List<String> partitions, Consumer<Partition> change) {
-    List<Partition> metastorePartitions = catalog.partitionsByNames(name, partitions);
-    for (Partition partition : metastorePartitions) {
-      change.accept(partition);
-      partition.setParameters(withModifyingUserAndTime(partition.getParameters(), user));
+    for (int from = 0; from < partitions.size(); from += CatalogEditor.PARTITIONS_PER_CALL) {
+      List<Partition> batch =
+          catalog.partitionsByNames(
+              name,
+              partitions.subList(
+                  from, Math.min(partitions.size(), from + CatalogEditor.PARTITIONS_PER_CALL)));
+      for (Partition partition : batch) {
+        change.accept(partition);
+        partition.setParameters(withModifyingUserAndTime(partition.getParameters(), user));
+      }
+      storePartitions(name, batch);
     }
-    storePartitions(name, metastorePartitions);
   }
 
   private void storePartitions(TableName name, List<Partition> metastorePartitions) {

@@ -88,10 +88,17 @@ public final class LocationLoader {
 
   private void loadByName(String database, List<String> names, Map<TableName, TableLocation> into) {
     for (int from = 0; from < names.size(); from += TABLES_PER_CALL) {
-      GetTablesRequest request = newRequest(database);
-      request.setTblNames(names.subList(from, Math.min(names.size(), from + TABLES_PER_CALL)));
-      addTables(client.callIdempotent(DESCRIPTION, c -> CatalogWalk.loadTables(c, request)), into);
+      addTables(
+          loadTables(database, names.subList(from, Math.min(names.size(), from + TABLES_PER_CALL))),
+          into);
     }
+  }
+
+  /** Loads whole tables with one call. Leaves out the tables that do not exist. */
+  public List<Table> loadTables(String database, List<String> names) {
+    GetTablesRequest request = newRequest(database);
+    request.setTblNames(names);
+    return client.callIdempotent("get several tables", c -> CatalogWalk.loadTables(c, request));
   }
 
   private static GetTablesRequest newRequest(String database) {

@@ -221,6 +221,13 @@ public record HiveProperty(
               "auto.merge",
               "Only in Nyala. true merges small files after writes; false turns merging off."),
           honoured("auto.purge", "true deletes files at once instead of moving them to the trash."),
+          honoured(
+              "sort.columns", "Impala's SORT BY: the columns by which each new file is sorted."),
+          storedWithoutEffect(
+              "sort.order", "Impala's LEXICAL or ZORDER. Nyala always sorts lexically."),
+          honoured(
+              "PROTECT_MODE",
+              "Hive 1. NO_DROP refuses DROP; OFFLINE and READ_ONLY have no effect."),
           honoured("EXTERNAL", "TRUE makes a table external."),
           honoured(
               "TRANSLATED_TO_EXTERNAL",

@@ -86,7 +86,7 @@ public final class StatisticsStore {
    * counting the rows. A count of 0 is therefore treated as unknown if there are non-empty files
    * and the count is not marked as accurate.
    */
-  private static OptionalLong rowCount(Map<String, String> parameters) {
+  public static OptionalLong rowCount(Map<String, String> parameters) {
     OptionalLong rows = parseNumber(parameters, ROW_COUNT_PARAMETER);
     boolean uncounted =
         rows.isPresent()
@@ -147,6 +147,15 @@ public final class StatisticsStore {
                 partition.forEach(
                     (column, summary) -> merged.merge(column, summary, ColumnSummary::merge)));
     return merged;
+  }
+
+  /**
+   * Returns the column statistics that are stored with the table itself, and not its partitions.
+   */
+  public Map<String, ColumnSummary> tableLevelColumnStatistics(TableSnapshot table) {
+    return HiveColumnStatistics.fromHive(
+        fetchTableStatistics(table, table.columns().stream().map(Column::name).toList()),
+        rowCount(table.parameters()).orElse(0));
   }
 
   private List<ColumnStatisticsObj> fetchTableStatistics(

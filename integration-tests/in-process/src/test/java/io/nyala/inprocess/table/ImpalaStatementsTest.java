@@ -1,0 +1,374 @@
+package io.nyala.inprocess.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.inprocess.secrecy.StatementOutcome;
+import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.security.AccessAction;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the statements of Impala and of old versions of Hive. */
+final class ImpalaStatementsTest {
+  private static LocalServer server;
+  private static AdminSession admin;
+  private static AdminSession impala;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    server = new LocalServer(directory, List.of("default"));
+    admin = new AdminSession(server);
+    impala = new AdminSession(server);
+    impala.run("set nyala.sql.dialect=impala");
+    createSales("sales");
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  private static void createSales(String name) {
+    admin.run(
+        "create table " + name + " (id int, note string) partitioned by (y int, m int)",
+        "insert into "
+            + name
+            + " values (1, 'a', 2024, 2), (2, 'bbb', 2024, 10), (3, null, 2024, 10), (4, 'a', 2025, 1)");
+  }
+
+  private static String cells(AdminSession session, String sql, int... columns) {
+    StatementOutcome outcome = session.ask(sql);
+    assertThat(outcome.error()).as(sql).isEmpty();
+    return outcome.rows().stream()
+        .map(
+            row ->
+                IntStream.of(columns)
+                    .mapToObj(
+                        column ->
+                            row.get(column) instanceof java.math.BigDecimal number
+                                ? number.toPlainString()
+                                : String.valueOf(row.get(column)))
+                    .collect(Collectors.joining(" ")))
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String fileIn(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return "file:" + files.filter(file -> !file.toFile().isHidden()).findFirst().orElseThrow();
+    }
+  }
+
+  private static String warnings(String sql) {
+    StatementOutcome outcome = admin.ask(sql);
+    assertThat(outcome.error()).as(sql).isEmpty();
+    return outcome.log().toString();
+  }
+
+  @Test
+  void statisticsAreComputedShownAndDropped() {
+    createSales("s");
+    admin.run("drop stats s");
+    assertThat(cells(admin, "show table stats s", 0, 1, 2, 3, 4, 7))
+        .isEqualTo(
+            "2024 2 -1 1 4B TEXT, 2024 10 -1 1 11B TEXT, 2025 1 -1 1 4B TEXT, Total  -1 3 19B ");
+    assertThat(cells(admin, "show column stats s", 0, 2)).isEqualTo("id -1, note -1, y 2, m 3");
+    assertThat(admin.rows("compute incremental stats s partition (y < 2025, m in (2, 3))"))
+        .contains("Updated 1 partition(s) and 2 column(s).");
+    assertThat(admin.rows("compute incremental stats s ()")).contains("Updated 2 partition(s)");
+    assertThat(admin.rows("compute stats s (id)"))
+        .contains("Updated 3 partition(s) and 1 column(s).");
+    assertThat(warnings("compute stats s tablesample system(10) repeatable(1)"))
+        .contains("reads all rows");
+    assertThat(cells(admin, "show column stats s", 0, 1, 2, 3, 4))
+        .startsWith("id INT 4 0 4, note STRING 2 1 3");
+    admin.run(
+        "drop incremental stats s partition (y = 2025)",
+        "alter table s partition (y = 2024, m = 2) set tblproperties ('numRows'='9', 'STATS_GENERATED_VIA_STATS_TASK'='true')");
+    assertThat(cells(impala, "show partitions s", 1, 2)).isEqualTo("2 9, 10 2, 1 -1,  -1");
+  }
+
+  @Test
+  void setColumnStatsKeepsTheOtherStatistics() {
+    admin.run(
+        "create table cs as select 'abc' s", "alter table cs set column stats s ('numdvs'='70')");
+    assertThat(cells(admin, "show column stats cs", 2, 4)).isEqualTo("70 3");
+    assertThat(admin.error("alter table cs set column stats s ('numDVs'='x')"))
+        .contains("Invalid column statistic");
+  }
+
+  @Test
+  void refreshAndInvalidateFindNewFiles() throws Exception {
+    createSales("r");
+    List<String> statements =
+        List.of(
+            "refresh r partition (y = 2025, m = 1)",
+            "invalidate metadata r",
+            "invalidate metadata");
+    for (int i = 0; i < statements.size(); i++) {
+      assertThat(admin.rows("select count(*) from r where id > 0"))
+          .isEqualTo("[[" + (4 + i) + "]]");
+      Files.writeString(server.location("r").resolve("y=2025/m=1/new" + i), "9\n");
+      admin.run(statements.get(i));
+    }
+    assertThat(admin.rows("select count(*) from r where id > 0")).isEqualTo("[[7]]");
+    Files.writeString(
+        Files.createDirectories(server.location("r").resolve("y=2026/m=1")).resolve("f"), "9\n");
+    admin.run(
+        "alter table r recover partitions",
+        "refresh functions default",
+        "refresh r partition (y = 1, m = 1)");
+    assertThat(cells(admin, "show files in r partition (y > 2025)", 1, 2))
+        .isEqualTo("2B y=2026/m=1");
+  }
+
+  @Test
+  void conditionsAndExpressionsSelectPartitions() {
+    createSales("p");
+    admin.run(
+        "alter table p add partition (y = 2000 + 26, m = 1) uncached",
+        "alter table p partition (y = 2024) set fileformat parquet",
+        "alter table p partition (y > 2025) set fileformat avro");
+    assertThat(cells(impala, "show partitions p", 7)).isEqualTo("PARQUET, PARQUET, TEXT, AVRO, ");
+    assertThat(admin.error("alter table p drop partition (y < cast('x' as int))"))
+        .contains("NULL or no constant");
+    assertThat(admin.error("alter table p drop partition (id in (1))"))
+        .contains("Invalid table alias or column");
+    admin.run(
+        "alter table p drop partition (y = 2024, m between 3 and 12)",
+        "alter table p drop if exists partition (y >= year('2026-01-01')) purge");
+    assertThat(admin.rows("show partitions p")).isEqualTo("[[y=2024/m=2], [y=2025/m=1]]");
+  }
+
+  @Test
+  void dropColumnNeverShiftsValues() {
+    for (String format : List.of("textfile", "orc", "parquet", "iceberg")) {
+      String table = "d_" + format;
+      admin.run(
+          "create table " + table + " (z int, a string, b string, c string) stored as " + format,
+          "alter table " + table + " drop z",
+          "insert into " + table + " values ('a', 'b', 'c')");
+      String error = admin.error("alter table " + table + " drop column a");
+      if (format.equals("textfile") || format.equals("orc")) {
+        assertThat(error).contains("matched to columns by position");
+        assertThat(warnings("alter table " + table + " drop c"))
+            .contains("next column that is added");
+        assertThat(admin.rows("select * from " + table)).isEqualTo("[[a, b]]");
+      } else {
+        assertThat(error).isEmpty();
+        assertThat(admin.rows("select * from " + table)).isEqualTo("[[b, c]]");
+      }
+    }
+    assertThat(admin.error("alter table sales drop y")).contains("partition column");
+  }
+
+  @Test
+  void columnsAndCommentsChange() {
+    admin.run(
+        "create table c (a int) partitioned by (p int)",
+        "alter table c add column b decimal(9, 2) comment 'x'",
+        "alter table c add if not exists columns (a int, d int)",
+        "alter table c add column if not exists d int",
+        "comment on column default.c.a is 'first'",
+        "comment on column c.p is 'key'",
+        "comment on column c.b is null",
+        "alter table c alter d set comment 'last'",
+        "comment on table c is 'table'",
+        "create view cv as select a from c",
+        "alter view cv (x) as select d from c",
+        "comment on column cv.x is 'ex'",
+        "alter view cv set owner user bob",
+        "comment on database default is 'home'");
+    assertThat(cells(impala, "describe c", 0, 2)).isEqualTo("a first, b , d last, p key");
+    assertThat(cells(impala, "describe cv", 0, 2)).isEqualTo("x ex");
+    assertThat(impala.rows("describe extended cv"))
+        .contains("# Detailed Table Information", "VIRTUAL_VIEW", "bob");
+    assertThat(impala.rows("show create table c")).contains("COMMENT 'table'\nPARTITIONED BY");
+    assertThat(admin.rows("show create view cv")).contains("CREATE VIEW `cv`");
+    assertThat(impala.rows("show databases 'def*|x'")).isEqualTo("[[default, home]]");
+    assertThat(impala.rows("show tables in default 'c|cv*'")).isEqualTo("[[c], [cv]]");
+    assertThat(warnings("show tables 'c*'")).contains("no wildcards");
+    assertThat(admin.rows("show analytic functions in _impala_builtins like 'row_n*'"))
+        .contains("row_number");
+  }
+
+  @Test
+  void sortByOrdersEachNewFile() {
+    admin.run(
+        "create table so partitioned by (y) sort by (note, id) comment 'c' row format delimited fields terminated by ',' with serdeproperties ('k'='v') stored as textfile uncached tblproperties ('a'='b') as select -id id, note, y from sales");
+    assertThat(admin.rows("select id from so where y = 2024")).isEqualTo("[[-1], [-2], [-3]]");
+    admin.run(
+        "alter table so sort by (id)",
+        "alter table so change id n int",
+        "insert overwrite table so select -id, note, y from sales",
+        "create table so2 like so comment 'copy'");
+    assertThat(admin.rows("select n from so where y = 2024")).isEqualTo("[[-3], [-2], [-1]]");
+    assertThat(admin.rows("show tblproperties so2"))
+        .contains("[sort.columns, n], [sort.order, LEXICAL]", "copy");
+    assertThat(admin.error("alter table so sort by (y)")).contains("Invalid SORT BY column y");
+    assertThat(admin.error("create table bad (a int) sort by (b)"))
+        .contains("Invalid SORT BY column b");
+    for (String table :
+        List.of(
+            "create table si (a int) sort by (a) stored as iceberg",
+            "create transactional table si (a int) sort by (a) stored as orc")) {
+      admin.run(table, "insert into si values (2), (null), (1)");
+      assertThat(admin.rows("select a from si")).isEqualTo("[[1], [2], [null]]");
+      assertThat(cells(admin, "show table stats si", 0, 1)).isEqualTo("3 1");
+      admin.run("drop table si");
+    }
+  }
+
+  @Test
+  void likeParquetReadsTheColumnsUnderTheRightsOfTheUser() throws Exception {
+    admin.run(
+        "create table pq stored as parquetfile as select 1y a, array(named_struct('x', 1.5)) b, map('k', date '2020-01-01') c");
+    String file = fileIn(server.location("pq"));
+    admin.run(
+        "create table lp like parquet '" + file + "' partitioned by (p int) stored as parquet",
+        "create table lf like file parquet '" + file + "'");
+    assertThat(cells(impala, "describe lp", 1))
+        .isEqualTo("tinyint, array<struct<x:decimal(2,1)>>, map<string,date>, int");
+    assertThat(admin.error("create table l like parquet '" + file + "x'")).contains("no such file");
+    assertThat(
+            admin.error(
+                "create table l like parquet '"
+                    + fileIn(server.location("sales").resolve("y=2025/m=1"))
+                    + "'"))
+        .contains("Cannot read the columns");
+    TestAccessControl policies =
+        new TestAccessControl().allow("ann", AccessAction.CREATE, "default/l");
+    assertThat(
+            server
+                .client("ann", policies)
+                .ask("create table l like parquet '" + file + "'")
+                .error())
+        .contains("ACCESS_DENIED", "READ");
+    policies.allow("ann", AccessAction.READ, file);
+    assertThat(
+            server
+                .client("ann", policies)
+                .ask("create table l like parquet '" + file + "'")
+                .error())
+        .as("the file belongs to a table that ann may not read")
+        .contains("ACCESS_DENIED");
+  }
+
+  @Test
+  void truncateNeedsNoForceInImpalasForms() {
+    admin.run(
+        "create external table e (a int)",
+        "insert into e values (1)",
+        "truncate table if exists missing");
+    assertThat(admin.error("truncate table e")).contains("FORCE");
+    impala.run("truncate table e");
+    assertThat(admin.rows("select * from e")).isEqualTo("[]");
+  }
+
+  @Test
+  void noDropProtectsTablesAndPartitions() {
+    createSales("n");
+    admin.run("alter table n partition (y = 2025, m = 1) enable no_drop");
+    assertThat(admin.error("drop table n")).contains("protected");
+    assertThat(admin.error("alter table n drop partition (y > 0)")).contains("protected");
+    admin.run(
+        "alter table n drop partition (y = 2024)",
+        "alter table n partition (y = 2025) disable no_drop",
+        "alter table n enable no_drop cascade");
+    assertThat(admin.error("alter table n drop partition (y > 0)")).contains("protected");
+    admin.run("create database nd", "create table nd.t (a int)", "alter table nd.t enable no_drop");
+    assertThat(admin.error("drop database nd cascade")).contains("protected");
+    assertThat(admin.error("alter table n enable offline")).contains("NOT_SUPPORTED", "REVOKE");
+    admin.run("alter table n disable offline", "alter table n disable no_drop", "drop table n");
+  }
+
+  @Test
+  void statementsWithoutEffectWarn() {
+    for (String sql :
+        List.of(
+            "create index i on table sales (id) as 'BITMAP' with deferred rebuild in table x",
+            "alter index i on sales partition (y = 1) rebuild",
+            "drop index if exists i on missing",
+            "alter table sales partition (y < 1) set cached in 'pool' with replication = 2",
+            "refresh authorization")) {
+      assertThat(warnings(sql)).as(sql).contains("no effect");
+    }
+    assertThat(admin.error("create index i on table sales (nope) as 'COMPACT'"))
+        .contains("Invalid column");
+  }
+
+  @Test
+  void restrictedUsersLearnNothingAboutRowsAndChangeNothing() {
+    TestAccessControl policies =
+        new TestAccessControl()
+            .rowFilter("filtered", "default.sales", "y = 2025")
+            .mask("masked", "default.sales", "note", "NULL")
+            .denyColumn("narrow", "default/sales/note");
+    List<String> users = List.of("filtered", "masked", "narrow");
+    users.forEach(
+        user ->
+            policies.allow(user, "default/sales").allow(user, AccessAction.ALTER, "default/sales"));
+    for (String sql :
+        List.of(
+            "compute stats sales",
+            "drop stats sales",
+            "show table stats sales",
+            "show files in sales",
+            "alter table sales drop note",
+            "alter table sales add if not exists columns (note string)",
+            "comment on column sales.id is 'x'",
+            "alter table sales sort by (note)",
+            "alter table sales set column stats id ('numDVs'='1')",
+            "truncate if exists sales",
+            "refresh sales partition (y = 1)",
+            "invalidate metadata sales",
+            "alter table sales drop partition (y < 1 + 1)")) {
+      for (String user : List.of("filtered", "masked", "narrow", "stranger")) {
+        assertThat(server.client(user, policies).ask(sql).error())
+            .as(user + ": " + sql)
+            .startsWith("ACCESS_DENIED");
+      }
+    }
+    for (String sql :
+        List.of(
+            "show column stats sales",
+            "show create view sales",
+            "show indexes on sales",
+            "drop index i on sales",
+            "alter table sales enable no_drop",
+            "alter table sales set uncached",
+            "alter table sales recover partitions",
+            "comment on table sales is 'x'",
+            "comment on database default is 'x'",
+            "create table w (a int) cached in 'p'",
+            "show functions in other",
+            "create function if not exists f location '/f.jar' symbol='F'")) {
+      assertThat(server.client("stranger", policies).ask(sql).error())
+          .as(sql)
+          .startsWith("ACCESS_DENIED");
+    }
+    assertThat(server.client("filtered", policies).ask("show column stats sales").rows())
+        .hasSize(4)
+        .allSatisfy(row -> assertThat(row.subList(2, 4)).hasToString("[-1, -1]"));
+    assertThat(server.client("narrow", policies).ask("show column stats sales").text())
+        .contains("[id, INT, 4")
+        .doesNotContain("note");
+    for (String user : users) {
+      LocalServer.Client client = server.client(user, policies);
+      assertThat(client.ask("set nyala.sql.dialect=impala").error()).isEmpty();
+      StatementOutcome partitions = client.ask("show partitions sales");
+      assertThat(partitions.succeeded()).as(user).isEqualTo(!user.equals("filtered"));
+      assertThat(partitions.rows())
+          .allSatisfy(row -> assertThat(row.subList(2, 5)).hasToString("[-1, -1, -1B]"));
+    }
+  }
+}
