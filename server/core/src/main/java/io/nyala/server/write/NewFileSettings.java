@@ -38,7 +38,10 @@ public record NewFileSettings(
       TableName table,
       StorageFormat declared,
       Map<String, String> tableParameters) {
-    StorageFormat storage = StorageFormats.withRealFileKind(declared);
+    StorageFormat storage =
+        declared.kind() == StorageFormat.Kind.UNSUPPORTED
+            ? StorageFormats.withRealFileKind(declared)
+            : declared;
     SessionSettings session = context.session().settings();
     Map<String, String> parameters =
         new HashMap<>(session.writeParameters(storage, tableParameters));

@@ -163,10 +163,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
       case CSV -> path -> CsvFileWriter.create(fileSystemForPath.apply(path), write, path);
       case AVRO -> path -> AvroFileWriter.create(fileSystemForPath.apply(path), write, path);
       case RCFILE -> path -> RcFileWriter.create(fileSystemForPath.apply(path), write, path);
-      case UNSUPPORTED ->
-          throw notWritableError(
-              write,
-              "its format is " + write.storage().serdeLibrary() + ", which Nyala does not support");
+      case UNSUPPORTED -> throw unsupportedFormatError(write);
     };
   }
 
@@ -244,8 +241,15 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
       case SEQUENCE -> {
         var unused = SequenceRecordWriter.createHeader(storage.serdeProperties());
       }
+      case UNSUPPORTED -> throw unsupportedFormatError(write);
       default -> {}
     }
+  }
+
+  private static NyalaException unsupportedFormatError(WriteSpec write) {
+    return notWritableError(
+        write,
+        "its format is " + write.storage().serdeLibrary() + ", which Nyala does not support");
   }
 
   private static NyalaException notWritableError(WriteSpec write, String reason) {
