@@ -17,8 +17,7 @@ import java.util.List;
  * hash() and murmur_hash(). Arrays and structs combine the hashes of their elements and fields with
  * {@code hash = 31 * hash + nextHash}. A map adds up {@code keyHash ^ valueHash} of all its
  * entries. As in Hive, murmur_hash() uses Murmur3 only for the keys of a map; the map's values are
- * hashed with the algorithm of hash(). Thread-safe: each call of the static method {@code
- * computeHash} creates its own instance.
+ * hashed with the algorithm of hash(). An instance is not thread-safe.
  */
 public final class NestedHash {
   private final boolean usesMurmur;
@@ -28,7 +27,7 @@ public final class NestedHash {
   private final TimestampHolder timestampScratch = new TimestampHolder();
   private final ByteRange bytesScratch = new ByteRange();
 
-  private NestedHash(boolean usesMurmur) {
+  public NestedHash(boolean usesMurmur) {
     this.usesMurmur = usesMurmur;
     this.mapValueHasher = usesMurmur ? new NestedHash(false) : this;
   }
@@ -47,7 +46,8 @@ public final class NestedHash {
     return new LongVector(hashes.length, null, hashes);
   }
 
-  private int computeHash(DataType type, VectorView view, int position) {
+  /** Returns the hash of one value of any type. */
+  public int computeHash(DataType type, VectorView view, int position) {
     if (view.isNull(position)) {
       return 0;
     }

@@ -2,6 +2,7 @@ package io.nyala.inprocess.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -58,5 +59,29 @@ class OldBucketsTest extends FormatFixture {
             run(
                 "select count(*), count(distinct input__file__name) from t where input__file__name like concat('%/00000', i % 4, '_0%')"))
         .isEqualTo("[[500, 4]]");
+  }
+
+  @Test
+  void nestedColumnsCanChooseTheBucket() {
+    for (String hash : List.of("hash", "murmur_hash")) {
+      String table = "t_" + hash;
+      run(
+          "create table %s (s struct<a:int,b:array<string>>) clustered by (s) into 5 buckets row format delimited lines terminated by '10' tblproperties ('bucketing_version'='%d')"
+              .formatted(table, hash.equals("hash") ? 1 : 2),
+          "insert into "
+              + table
+              + " select named_struct('a', i, 'b', array('x')) from (select explode(array(1, 2, 3, 4)) i) x");
+      assertThat(
+              run(
+                  "select count(*) from "
+                      + table
+                      + " where input__file__name like concat('%/00000', ("
+                      + hash
+                      + "(s) & 2147483647) % 5, '_0%')"))
+          .isEqualTo("[[4]]");
+      assertThat(
+              run("select s.a from " + table + " where s = named_struct('a', 2, 'b', array('x'))"))
+          .isEqualTo("[[2]]");
+    }
   }
 }

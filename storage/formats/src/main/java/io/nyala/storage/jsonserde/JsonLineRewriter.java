@@ -7,7 +7,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.format.ByteOutputBuffer;
-import io.nyala.storage.jsonserde.JsonMembers.Step;
+import io.nyala.storage.jsonserde.JsonColumnMapping.Step;
 import java.util.List;
 import java.util.Locale;
 
@@ -17,7 +17,7 @@ import java.util.Locale;
  */
 public final class JsonLineRewriter {
   private final JsonSerde serde;
-  private final JsonDocument document;
+  private final ParsedJsonLine document;
   private final JsonScalars scalars;
   private final ByteOutputBuffer out = new ByteOutputBuffer();
   private final Target[] columns;
@@ -35,7 +35,7 @@ public final class JsonLineRewriter {
     final byte[][] lowerCaseNames;
     final Target[] children;
 
-    Target(String name, int position, List<Step> path, DataType type, JsonMembers members) {
+    Target(String name, int position, List<Step> path, DataType type, JsonColumnMapping members) {
       this.kind = type.kind();
       this.prefix = JsonScalars.memberPrefix(name);
       this.position = position;
@@ -54,10 +54,11 @@ public final class JsonLineRewriter {
     }
   }
 
-  public JsonLineRewriter(JsonMembers members, List<ScanColumn> scanned) {
+  public JsonLineRewriter(JsonColumnMapping members, List<ScanColumn> scanned) {
     this.serde = members.serde();
     this.document =
-        new JsonDocument(serde.hasLenientSyntax(), members.lowersNames(), serde == JsonSerde.OPENX);
+        new ParsedJsonLine(
+            serde.hasLenientSyntax(), members.lowersNames(), serde == JsonSerde.OPENX);
     this.scalars = new JsonScalars(document, out, members);
     this.columns = new Target[scanned.size()];
     for (int i = 0; i < columns.length; i++) {
@@ -113,7 +114,7 @@ public final class JsonLineRewriter {
 
   /** Writes the fields of a row or struct. An array supplies them by position. */
   private void writeFields(int node, Target[] fields) {
-    boolean isArray = document.kind(node) == JsonDocument.ARRAY;
+    boolean isArray = document.kind(node) == ParsedJsonLine.ARRAY;
     out.write('{');
     for (int i = 0; i < fields.length; i++) {
       Target field = fields[i];
@@ -127,11 +128,11 @@ public final class JsonLineRewriter {
   }
 
   private int find(int object, Target target) {
-    int node = target.names.length == 0 ? JsonDocument.MISSING : object;
+    int node = target.names.length == 0 ? ParsedJsonLine.MISSING : object;
     for (int i = 0; i < target.names.length; i++) {
       boolean isIndex = target.indexes[i] >= 0;
-      if (document.kind(node) != (isIndex ? JsonDocument.ARRAY : JsonDocument.OBJECT)) {
-        return JsonDocument.MISSING;
+      if (document.kind(node) != (isIndex ? ParsedJsonLine.ARRAY : ParsedJsonLine.OBJECT)) {
+        return ParsedJsonLine.MISSING;
       }
       node = isIndex ? document.element(node, target.indexes[i]) : member(node, target, i);
     }
@@ -141,7 +142,7 @@ public final class JsonLineRewriter {
   private int member(int object, Target target, int step) {
     byte[] name = target.names[step];
     int found = document.member(object, name, 0, name.length);
-    if (found != JsonDocument.MISSING) {
+    if (found != ParsedJsonLine.MISSING) {
       return found;
     }
     if (serde != JsonSerde.OPENX) {
@@ -151,7 +152,7 @@ public final class JsonLineRewriter {
   }
 
   private void write(int node, Target target) {
-    if (document.kind(node) == JsonDocument.NULL) {
+    if (document.kind(node) == ParsedJsonLine.NULL) {
       JsonScalars.writeAscii(out, "null");
       return;
     }
@@ -178,18 +179,18 @@ public final class JsonLineRewriter {
   }
 
   private boolean isBlank(int node) {
-    return document.kind(node) == JsonDocument.STRING && document.string(node).isBlank();
+    return document.kind(node) == ParsedJsonLine.STRING && document.string(node).isBlank();
   }
 
   /** OpenX's SerDe reads a value other than an array as an array with one element. */
   private boolean tryWriteArray(int node, Target element) {
     byte kind = document.kind(node);
-    boolean isEmptyString = kind == JsonDocument.STRING && document.length(node) == 0;
-    if (kind != JsonDocument.ARRAY && (serde != JsonSerde.OPENX || isEmptyString)) {
+    boolean isEmptyString = kind == ParsedJsonLine.STRING && document.length(node) == 0;
+    if (kind != ParsedJsonLine.ARRAY && (serde != JsonSerde.OPENX || isEmptyString)) {
       return false;
     }
     out.write('[');
-    int first = kind == JsonDocument.ARRAY ? node + 1 : node;
+    int first = kind == ParsedJsonLine.ARRAY ? node + 1 : node;
     for (int child = first; child < document.after(node); child = document.after(child)) {
       if (child > first) {
         out.write(',');
@@ -201,7 +202,7 @@ public final class JsonLineRewriter {
   }
 
   private boolean tryWriteMap(int node, Target value) {
-    if (document.kind(node) != JsonDocument.OBJECT) {
+    if (document.kind(node) != ParsedJsonLine.OBJECT) {
       return false;
     }
     out.write('{');
@@ -219,7 +220,8 @@ public final class JsonLineRewriter {
 
   private boolean tryWriteStruct(int node, Target[] fields) {
     byte kind = document.kind(node);
-    if (kind != JsonDocument.OBJECT && (kind != JsonDocument.ARRAY || serde != JsonSerde.OPENX)) {
+    if (kind != ParsedJsonLine.OBJECT
+        && (kind != ParsedJsonLine.ARRAY || serde != JsonSerde.OPENX)) {
       return false;
     }
     writeFields(node, fields);

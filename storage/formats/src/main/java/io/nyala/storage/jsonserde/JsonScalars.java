@@ -38,13 +38,13 @@ final class JsonScalars {
           DATE.pattern()
               + "[ T](\\d{1,2}):(\\d{1,2}):(\\d{1,2})(?:\\.(\\d{1,9}))?(Z|[+-]\\d\\d:?\\d\\d)?");
 
-  private final JsonDocument document;
+  private final ParsedJsonLine document;
   private final ByteOutputBuffer out;
   private final JsonSerde serde;
   private final boolean hasTimestampFormats;
   private final ByteOutputBuffer nestedText = new ByteOutputBuffer();
 
-  JsonScalars(JsonDocument document, ByteOutputBuffer out, JsonMembers members) {
+  JsonScalars(ParsedJsonLine document, ByteOutputBuffer out, JsonColumnMapping members) {
     this.document = document;
     this.out = out;
     this.serde = members.serde();
@@ -55,7 +55,7 @@ final class JsonScalars {
   boolean write(int node, TypeKind type) {
     byte kind = document.kind(node);
     boolean isText = type == TypeKind.STRING || type == TypeKind.VARCHAR || type == TypeKind.CHAR;
-    if (kind >= JsonDocument.ARRAY) {
+    if (kind >= ParsedJsonLine.ARRAY) {
       if (!isText || serde == JsonSerde.PROOFPOINT) {
         return false;
       }
@@ -64,11 +64,11 @@ final class JsonScalars {
       writeString(out, nestedText.array(), 0, nestedText.size());
     } else if (serde == JsonSerde.PROOFPOINT) {
       writeWithoutConversion(node, type);
-    } else if (kind == JsonDocument.TRUE || kind == JsonDocument.FALSE) {
+    } else if (kind == ParsedJsonLine.TRUE || kind == ParsedJsonLine.FALSE) {
       if (!isText && type != TypeKind.BOOLEAN) {
         return false;
       }
-      writeAscii(out, kind == JsonDocument.TRUE ? "true" : "false");
+      writeAscii(out, kind == ParsedJsonLine.TRUE ? "true" : "false");
     } else if (isText && serde == JsonSerde.CLOUDERA) {
       writeWithVisibleLineFeeds(node);
     } else {
@@ -119,16 +119,16 @@ final class JsonScalars {
   private void writeWithoutConversion(int node, TypeKind type) {
     byte kind = document.kind(node);
     switch (type) {
-      case BOOLEAN -> writeAscii(out, kind == JsonDocument.TRUE ? "true" : "false");
+      case BOOLEAN -> writeAscii(out, kind == ParsedJsonLine.TRUE ? "true" : "false");
       case TINYINT, SMALLINT, INT, BIGINT, FLOAT, DOUBLE, DECIMAL -> {
-        if (kind == JsonDocument.WORD) {
+        if (kind == ParsedJsonLine.WORD) {
           copy(node, out);
         } else {
           out.write('0');
         }
       }
       default -> {
-        if (kind == JsonDocument.STRING) {
+        if (kind == ParsedJsonLine.STRING) {
           writeText(node, out);
         } else {
           writeAscii(out, "null");
@@ -277,10 +277,10 @@ final class JsonScalars {
   private void writeNested(int node) {
     byte kind = document.kind(node);
     switch (kind) {
-      case JsonDocument.NULL -> writeAscii(nestedText, "null");
-      case JsonDocument.TRUE -> writeAscii(nestedText, "true");
-      case JsonDocument.FALSE -> writeAscii(nestedText, "false");
-      case JsonDocument.ARRAY -> {
+      case ParsedJsonLine.NULL -> writeAscii(nestedText, "null");
+      case ParsedJsonLine.TRUE -> writeAscii(nestedText, "true");
+      case ParsedJsonLine.FALSE -> writeAscii(nestedText, "false");
+      case ParsedJsonLine.ARRAY -> {
         nestedText.write('[');
         for (int child = node + 1; child < document.after(node); child = document.after(child)) {
           writeAscii(nestedText, child > node + 1 ? "," : "");
@@ -288,9 +288,9 @@ final class JsonScalars {
         }
         nestedText.write(']');
       }
-      case JsonDocument.OBJECT -> writeNestedObject(node);
+      case ParsedJsonLine.OBJECT -> writeNestedObject(node);
       default -> {
-        if (kind == JsonDocument.WORD
+        if (kind == ParsedJsonLine.WORD
             && serde != JsonSerde.OPENX
             && isNumber(document.text(), document.start(node), document.length(node))) {
           copy(node, nestedText);

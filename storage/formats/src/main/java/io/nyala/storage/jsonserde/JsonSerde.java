@@ -81,13 +81,13 @@ public enum JsonSerde {
                 + (known.isEmpty() ? "" : ". Nyala knows " + known));
       }
     }
-    var unused = new JsonMembers(serde.get(), format, Map.of());
+    var unused = new JsonColumnMapping(serde.get(), format, Map.of());
   }
 
   private boolean knows(String key, String value) {
     return COMMON_PROPERTIES.contains(key)
         || List.of(ownProperties.split(", ")).contains(key)
-        || (this == OPENX && key.startsWith(JsonMembers.MAPPING_PREFIX))
+        || (this == OPENX && key.startsWith(JsonColumnMapping.MAPPING_PREFIX))
         || (this == CONTRIB && value.startsWith("$"));
   }
 

@@ -19,7 +19,7 @@ import io.nyala.spi.vector.TimestampVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.storage.format.ColumnView;
 import io.nyala.storage.format.Decimal128Converter;
-import io.nyala.storage.jsonserde.JsonMembers;
+import io.nyala.storage.jsonserde.JsonColumnMapping;
 import io.nyala.storage.partition.PartitionValues;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -56,13 +56,13 @@ public final class JsonFileWriter extends LineFileWriter {
       LineOutput lines,
       StorageFormat storage,
       List<Column> columns,
-      Optional<JsonMembers> members) {
+      Optional<JsonColumnMapping> members) {
     super(lines, storage);
     this.columnTypes = columns.stream().map(Column::type).toList();
     List<String> names = columns.stream().map(Column::name).toList();
     this.columnNames = members.map(found -> found.membersOfColumns(names)).orElse(names);
     this.memberOfField = members.isPresent() ? members.get()::memberOfField : name -> name;
-    this.omitsNulls = members.filter(JsonMembers::omitsNulls).isPresent();
+    this.omitsNulls = members.filter(JsonColumnMapping::omitsNulls).isPresent();
     this.writesBinaryAsBase64 =
         !"rawstring".equalsIgnoreCase(storage.serdeProperties().get("json.binary.format"));
   }
@@ -73,7 +73,7 @@ public final class JsonFileWriter extends LineFileWriter {
         LineOutput.create(fileSystem, write, path, "{}"),
         write.storage().withTableParameters(write.tableParameters()),
         write.columns(),
-        JsonMembers.of(write.storage(), write.tableParameters()));
+        JsonColumnMapping.of(write.storage(), write.tableParameters()));
   }
 
   @Override

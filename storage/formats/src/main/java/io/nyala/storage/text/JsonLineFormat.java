@@ -5,8 +5,8 @@ import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.vector.Vector;
 import io.nyala.storage.format.ByteOutputBuffer;
 import io.nyala.storage.jsonserde.InvalidJsonException;
+import io.nyala.storage.jsonserde.JsonColumnMapping;
 import io.nyala.storage.jsonserde.JsonLineRewriter;
-import io.nyala.storage.jsonserde.JsonMembers;
 import java.util.List;
 import java.util.Map;
 
@@ -72,7 +72,7 @@ final class JsonLineFormat implements LineFormat {
 
   /** Returns a format that reads lines as the SerDe of a third party does. */
   static LineFormat ofThirdParty(
-      List<ScanColumn> columns, JsonMembers members, Map<String, String> properties) {
+      List<ScanColumn> columns, JsonColumnMapping members, Map<String, String> properties) {
     JsonLineRewriter rewriter = new JsonLineRewriter(members, columns);
     JsonLineFormat plain = new JsonLineFormat(columns, properties, false);
     return (data, starts, ends, lines) -> {

@@ -18,7 +18,7 @@ import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.FileReader;
 import io.nyala.storage.format.SerdeClasses;
-import io.nyala.storage.jsonserde.JsonMembers;
+import io.nyala.storage.jsonserde.JsonColumnMapping;
 import io.nyala.storage.lzo.LzoIndexFiles;
 import io.nyala.storage.lzo.LzopInputStream;
 import java.io.ByteArrayInputStream;
@@ -81,7 +81,8 @@ public final class TextReader implements FileReader {
     this.lines = charset == null ? lines : new Utf8ConvertingLineSource(lines, charset);
     this.batchSize = Math.max(1, Math.min(context.batchSize(), config.read().textBufferBytes()));
     this.columns = scan.outputColumns().stream().filter(ScanColumn::isStored).toList();
-    JsonMembers members = JsonMembers.of(split.storage(), scan.tableParameters()).orElse(null);
+    JsonColumnMapping members =
+        JsonColumnMapping.of(split.storage(), scan.tableParameters()).orElse(null);
     if (members != null) {
       this.format = JsonLineFormat.ofThirdParty(columns, members, storage.serdeProperties());
     } else if (SerdeClasses.rowKindOf(storage) == StorageFormat.Kind.JSON) {

@@ -2,16 +2,13 @@ package io.nyala.storage.sink;
 
 import io.nyala.semantics.hash.HashScratch;
 import io.nyala.semantics.hash.HiveHashes;
-import io.nyala.semantics.value.ByteRange;
-import io.nyala.semantics.value.Int128;
-import io.nyala.semantics.value.TimestampHolder;
+import io.nyala.semantics.hash.NestedHash;
+import io.nyala.semantics.vector.VectorView;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
-import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.Decimal128Vector;
 import io.nyala.spi.vector.DoubleVector;
-import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
 import io.nyala.storage.format.ColumnView;
@@ -25,9 +22,7 @@ public final class BucketNumbers {
   private final List<DataType> bucketColumnTypes;
   private final int bucketCount;
   private final boolean usesJavaHash;
-  private final ByteRange text = new ByteRange();
-  private final Int128 decimal = new Int128();
-  private final TimestampHolder time = new TimestampHolder();
+  private final NestedHash generalHash;
   private final HashScratch scratch = new HashScratch();
 
   /**
@@ -39,6 +34,7 @@ public final class BucketNumbers {
    */
   public BucketNumbers(List<DataType> types, int bucketCount, int version) {
     this.usesJavaHash = version == 1;
+    this.generalHash = new NestedHash(!usesJavaHash);
     this.bucketColumnTypes = List.copyOf(types);
     this.bucketCount = bucketCount;
   }
@@ -55,14 +51,13 @@ public final class BucketNumbers {
   }
 
   private void addColumnHashes(DataType type, ColumnView column, int size, int[] hashes) {
+    VectorView view = usesJavaHash || type.isNested() ? VectorView.of(column.values()) : null;
     for (int row = 0; row < size; row++) {
       int position = column.position(row);
       int hash =
-          column.values().isNull(position)
-              ? 0
-              : usesJavaHash
-                  ? (int) javaHash(type, column.values(), position)
-                  : hash(type, column, position);
+          view != null
+              ? generalHash.computeHash(type, view, position)
+              : column.values().isNull(position) ? 0 : hash(type, column, position);
       hashes[row] = 31 * hashes[row] + hash;
     }
   }
@@ -109,38 +104,5 @@ public final class BucketNumbers {
     Decimal128Vector wide = (Decimal128Vector) column.values();
     return HiveHashes.murmurHashOfDecimal(
         wide.high()[position], wide.low()[position], type.scale(), scratch);
-  }
-
-  /** Computes the SQL function hash(), which tables of version 1 use. */
-  private long javaHash(DataType type, FlatVector values, int position) {
-    if (values instanceof BytesVector bytes) {
-      text.set(bytes.data(), bytes.starts()[position], bytes.lengths()[position]);
-      return type.kind() == TypeKind.STRING
-          ? HiveHashes.javaText(text, false)
-          : HiveHashes.javaBinary(text, false);
-    }
-    if (values instanceof DoubleVector doubles) {
-      double value = doubles.values()[position];
-      return type.kind() == TypeKind.FLOAT
-          ? HiveHashes.javaFloat(value, false)
-          : HiveHashes.javaDouble(value, false);
-    }
-    if (values instanceof TimestampVector times) {
-      time.seconds = times.seconds()[position];
-      time.nanos = times.nanos()[position];
-      return type.kind() == TypeKind.TIMESTAMP
-          ? HiveHashes.javaTimestamp(time, false)
-          : HiveHashes.javaInstant(time, false);
-    }
-    if (values instanceof Decimal128Vector wide) {
-      decimal.set(wide.high()[position], wide.low()[position]);
-      return HiveHashes.javaDecimal(decimal, false, ((DecimalType) type).scale());
-    }
-    long value = ((LongVector) values).values()[position];
-    if (type instanceof DecimalType narrow) {
-      decimal.set(value >> 63, value);
-      return HiveHashes.javaDecimal(decimal, false, narrow.scale());
-    }
-    return type.kind() == TypeKind.BIGINT ? HiveHashes.javaLong(value, false) : value;
   }
 }

@@ -18,7 +18,7 @@ import io.nyala.storage.filesystem.UploadingFileSystem;
 import io.nyala.storage.format.FormatClasses;
 import io.nyala.storage.format.SerdeClasses;
 import io.nyala.storage.hdfs.HdfsAccess;
-import io.nyala.storage.jsonserde.JsonMembers;
+import io.nyala.storage.jsonserde.JsonColumnMapping;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.orc.OrcFileWriter;
 import io.nyala.storage.parquet.ParquetTableWriter;
@@ -227,7 +227,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
     }
     var unusedExtension = TextCompression.extensionOfNewFiles(storage);
     var unusedMembers =
-        JsonMembers.of(write.storage(), write.tableParameters())
+        JsonColumnMapping.of(write.storage(), write.tableParameters())
             .map(
                 members ->
                     members.membersOfColumns(write.columns().stream().map(Column::name).toList()));

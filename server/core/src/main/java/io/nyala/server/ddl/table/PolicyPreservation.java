@@ -19,7 +19,7 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TableProtection;
 import io.nyala.spi.security.TableProtection.Kind;
 import io.nyala.spi.security.TableProtection.Rule;
-import io.nyala.storage.jsonserde.JsonMembers;
+import io.nyala.storage.jsonserde.JsonColumnMapping;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -132,8 +132,8 @@ public final class PolicyPreservation {
                                 old ->
                                     old.name().equals(column.name())
                                         && old.type().equals(column.type())))
-            && JsonMembers.of(table.storage(), table.parameters())
-                .filter(JsonMembers::renamesMembers)
+            && JsonColumnMapping.of(table.storage(), table.parameters())
+                .filter(JsonColumnMapping::renamesMembers)
                 .isPresent();
     for (int i = 0; i < table.columns().size(); i++) {
       Column old = table.columns().get(i);

@@ -124,16 +124,6 @@ public final class TableClauses {
         definition.sortColumns().stream()
             .map(column -> new BucketSpec.SortColumn(column.column().name(), column.descending()))
             .toList();
-    for (Column column : columns) {
-      if (names.contains(column.name()) && column.type().isNested()) {
-        throw new NyalaException(
-            ErrorCode.NOT_SUPPORTED,
-            "CLUSTERED BY does not support column "
-                + column.name()
-                + " of type "
-                + column.type().hiveName());
-      }
-    }
     List<String> referencedNames = new ArrayList<>(names);
     sortColumns.forEach(column -> referencedNames.add(column.name()));
     for (String name : referencedNames) {

@@ -208,7 +208,7 @@ public record HiveProperty(
           storedWithoutEffect("avro.*", "Other Avro settings, which apply to HBase tables."),
           honoured(
               "mapreduce.output.fileoutputformat.compress.codec",
-              "Text, sequence and RC files. Class name of a Hadoop codec."),
+              "Text, sequence and RC files. A Hadoop codec."),
           honoured(
               "mapreduce.output.fileoutputformat.compress.type",
               "Sequence files. Compression unit: BLOCK, RECORD or NONE."),

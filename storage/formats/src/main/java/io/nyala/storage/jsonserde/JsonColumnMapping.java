@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Tells which member of a JSON document holds a column, or a field of a struct. Immutable. */
-public final class JsonMembers {
+public final class JsonColumnMapping {
   static final String MAPPING_PREFIX = "mapping.";
 
   private static final Pattern PATH_STEP =
@@ -36,7 +36,7 @@ public final class JsonMembers {
    *
    * @throws NyalaException NOT_SUPPORTED for an invalid path
    */
-  JsonMembers(JsonSerde serde, StorageFormat format, Map<String, String> tableParameters) {
+  JsonColumnMapping(JsonSerde serde, StorageFormat format, Map<String, String> tableParameters) {
     this.serde = serde;
     this.properties = format.withTableParameters(tableParameters).serdeProperties();
     if (serde == JsonSerde.AMAZON && properties.containsKey("paths")) {
@@ -50,8 +50,9 @@ public final class JsonMembers {
   }
 
   /** Returns the members of a format; empty unless it has a JSON SerDe of a third party. */
-  public static Optional<JsonMembers> of(StorageFormat format, Map<String, String> parameters) {
-    return JsonSerde.of(format).map(serde -> new JsonMembers(serde, format, parameters));
+  public static Optional<JsonColumnMapping> of(
+      StorageFormat format, Map<String, String> parameters) {
+    return JsonSerde.of(format).map(serde -> new JsonColumnMapping(serde, format, parameters));
   }
 
   private void addPathOfColumn(String column, String path) {

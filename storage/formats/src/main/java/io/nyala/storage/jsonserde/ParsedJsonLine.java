@@ -14,7 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * <p>The lenient syntax is that of org.json: single quotes, bare words, {@code =} or {@code =>} for
  * the colon, {@code ;} for the comma, a comma at the end, and omitted elements. Not thread-safe.
  */
-final class JsonDocument {
+final class ParsedJsonLine {
   static final int MISSING = -1;
 
   // The kinds of nodes.
@@ -66,7 +66,7 @@ final class JsonDocument {
   private int position;
   private int end;
 
-  JsonDocument(boolean isLenient, boolean lowersNames, boolean refusesRepeatedNames) {
+  ParsedJsonLine(boolean isLenient, boolean lowersNames, boolean refusesRepeatedNames) {
     this.isLenient = isLenient;
     this.lowersNames = lowersNames;
     this.refusesRepeatedNames = refusesRepeatedNames;
