@@ -84,6 +84,7 @@ final class OtherEngineViewsTest {
         "printed | select cast(date '2020-01-02' - date '2020-01-01' as string) h | other results",
         "parted | select date_part('second', current_timestamp) h | function date_part",
         "named | select length(user()) h | function user",
+        "lambda | select transform(array(1), x -> x)[0] h | SQL can differ",
         "elsewhere | select a h from lake.other.t | catalog lake",
         "lost | select * from t | does not return the columns"
       })

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ParquetReaders {
   /** A scan with this table parameter gets INT96 timestamps in UTC, whoever wrote them. */
-  public static final String INSTANTS_PARAMETER = "nyala.parquet.instants";
+  public static final String INSTANTS_PARAMETER = "parquet.nyala.instants";
 
   private static final int BLOOM_FILTER_BLOCK_BYTES = 32;
 

@@ -54,10 +54,9 @@ final class SparkJsonRecords implements SparkTextReader.Records {
     this.text = text;
     this.factory = factory;
     this.converter = new SparkJsonValues(factory, text.times());
+    // A column with a default value gets that value only in well-formed rows.
+    boolean hasDefaults = rows.fields.stream().anyMatch(one -> one.existenceDefault().isPresent());
     for (int field = 0; field < rows.fields.size(); field++) {
-      // A column with a default value gets that value only in well-formed rows.
-      boolean hasDefaults =
-          rows.fields.stream().anyMatch(one -> one.existenceDefault().isPresent());
       if (rows.needsAllFields() || hasDefaults || rows.builder(field) != null) {
         fieldsByName.put(rows.fields.get(field).name(), field);
       }

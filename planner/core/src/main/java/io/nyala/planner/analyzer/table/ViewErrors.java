@@ -8,6 +8,7 @@ import io.nyala.planner.parser.NamesInText;
 import io.nyala.planner.parser.Query.Relation.TableReference;
 import io.nyala.planner.parser.reader.StatementParser;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -110,7 +111,10 @@ public final class ViewErrors {
             + view.name()
             + usageDescription
             + " cannot be read. The reason is shown only to users who may read all tables of the"
-            + " view");
+            + " view"
+            + (SparkProperties.viewNamespace(view).isEmpty()
+                ? ""
+                : ". It is a view of Spark, whose SQL can differ from Hive's. Read it in Spark, or define it with ALTER VIEW … AS"));
   }
 
   /**
