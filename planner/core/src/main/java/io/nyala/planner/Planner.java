@@ -183,6 +183,20 @@ public final class Planner {
   }
 
   /**
+   * Checks the stored query of a view under other properties, with the user's privileges. In
+   * another dialect, a text can read other tables and columns than its author was allowed to.
+   */
+  public void validateView(
+      TableSnapshot view, Map<String, String> properties, PlannerContext context) {
+    DeepStackExecutor.call(
+        "nyala-plan-" + context.constants().queryId(),
+        () -> {
+          analyzer.validateView(view, properties, context);
+          return true;
+        });
+  }
+
+  /**
    * Analyses CREATE MATERIALIZED VIEW. Returns the query that computes the view's rows, and the
    * definition to store.
    *

@@ -74,6 +74,8 @@ public enum ErrorCode {
    * column.
    */
   DYNAMIC_PARTITION_STRICT(ErrorKind.USER, "42000", 10096),
+  /** Strict mode demands a condition on a partition column. */
+  NO_PARTITION_CONDITION(ErrorKind.USER, "42000", 10056),
   /** An INSERT combines IF NOT EXISTS with dynamic partition keys. */
   DYNAMIC_IF_NOT_EXISTS(ErrorKind.USER, "42000", 10127),
   INVALID_PARTITION(ErrorKind.USER, "42000", 10006),

@@ -1,5 +1,6 @@
 package io.nyala.spi.tenant;
 
+import io.nyala.spi.session.SqlDialect;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.OptionalLong;
  * @param paths the directories outside of its databases that the tenant may use
  * @param createdAt queries, audit records and costs from before this time do not belong to the
  *     tenant, even if they carry its name
+ * @param dialect the dialect in which the sessions of the tenant's members begin
  */
 public record Tenant(
     String name,
@@ -27,11 +29,25 @@ public record Tenant(
     Optional<String> poolJson,
     List<String> servers,
     List<String> paths,
-    Instant createdAt) {
+    Instant createdAt,
+    SqlDialect dialect) {
   public Tenant {
     databases = List.copyOf(databases);
     servers = List.copyOf(servers);
     paths = List.copyOf(paths);
+  }
+
+  /** Creates a tenant with Hive's dialect. */
+  public Tenant(
+      String name,
+      List<String> databases,
+      OptionalLong maxBytes,
+      OptionalLong maxFiles,
+      Optional<String> poolJson,
+      List<String> servers,
+      List<String> paths,
+      Instant createdAt) {
+    this(name, databases, maxBytes, maxFiles, poolJson, servers, paths, createdAt, SqlDialect.HIVE);
   }
 
   /** Creates a tenant that has always existed. */

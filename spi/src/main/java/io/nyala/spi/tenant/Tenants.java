@@ -2,6 +2,7 @@ package io.nyala.spi.tenant;
 
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.UserIdentity;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -68,6 +69,24 @@ public final class Tenants {
     }
     Set<String> roles = activeRoles.apply(user);
     return all.stream().filter(tenant -> roles.contains(role.nameIn(tenant.name()))).toList();
+  }
+
+  /**
+   * Returns the tenant whose defaults a new session gets: the owner of its database if the user is
+   * a member, otherwise the first tenant in which the user has the highest role.
+   */
+  public Optional<Tenant> ofSession(UserIdentity user, String database) {
+    Set<String> roles = all().isEmpty() ? Set.of() : grantedRoles(user.user(), user.groups());
+    return ofDatabase(database)
+        .filter(tenant -> roles.contains(TenantRole.READERS.nameIn(tenant.name())))
+        .or(
+            () ->
+                Arrays.stream(TenantRole.values())
+                    .flatMap(
+                        role ->
+                            all().stream()
+                                .filter(tenant -> roles.contains(role.nameIn(tenant.name()))))
+                    .findFirst());
   }
 
   /**

@@ -11,11 +11,14 @@ import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.analyzer.table.PartitionValueAnalyzer;
+import io.nyala.planner.analyzer.strict.StrictMode;
 import io.nyala.planner.analyzer.table.PolicyDraft;
 import io.nyala.planner.analyzer.table.ViewErrors;
 import io.nyala.planner.authorization.AccessTracker;
 import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.context.TextSettings;
+import io.nyala.planner.grammar.hive.ParseSettings;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.RelClusters;
 import io.nyala.planner.parser.DefinitionStatement.CreateTableAsSelect;
@@ -25,6 +28,7 @@ import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.Macro;
 import io.nyala.planner.parser.MaterializedViewStatement.CreateMaterializedView;
 import io.nyala.planner.parser.PartitionConstants;
+import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.RowChange;
 import io.nyala.planner.parser.Statement;
 import io.nyala.planner.parser.reader.StatementParser;
@@ -47,6 +51,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
@@ -80,19 +85,22 @@ public final class StatementAnalyzer {
   /** See {@link io.nyala.planner.Planner#analyze}. */
   public Analysis analyze(Statement statement, PlannerContext context) {
     if (statement instanceof Statement.QueryStatement query) {
-      return addCandidateMaterializedViews(
+      return finish(
           analyzeInTwoPasses(context, analysisContext -> analyzeQuery(query, analysisContext)),
+          statement,
           context);
     }
     if (statement instanceof Statement.Write write) {
-      return addCandidateMaterializedViews(
+      return finish(
           analyzeInTwoPasses(context, analysisContext -> analyzeWrite(write, analysisContext)),
+          statement,
           context);
     }
     if (statement instanceof CreateTableAsSelect create) {
-      return addCandidateMaterializedViews(
+      return finish(
           analyzeInTwoPasses(
               context, analysisContext -> analyzeCreateTableAs(create, analysisContext)),
+          statement,
           context);
     }
     if (statement instanceof Statement.Explain explain) {
@@ -142,6 +150,15 @@ public final class StatementAnalyzer {
     return statement instanceof Statement.MultiInsert multiInsert
         ? multiInsert.inserts()
         : List.of(statement);
+  }
+
+  private Analysis finish(Analysis analysis, Statement statement, PlannerContext context) {
+    StrictMode.check(
+        statement,
+        analysis.root(),
+        analysis.tables().stream().map(Analysis.ReadTable::name).toList(),
+        context);
+    return addCandidateMaterializedViews(analysis, context);
   }
 
   /**
@@ -208,6 +225,45 @@ public final class StatementAnalyzer {
         && a.dynamicPartitionColumns().isEmpty()
         && b.dynamicPartitionColumns().isEmpty()
         && a.staticPartition().equals(b.staticPartition());
+  }
+
+  /** See {@link io.nyala.planner.Planner#validateView}. */
+  public void validateView(
+      TableSnapshot view, Map<String, String> properties, PlannerContext context) {
+    Query query =
+        parser.parse(
+                    view.viewText().orElse(""),
+                    TextSettings.parsingOf(properties, ParseSettings.DEFAULT))
+                instanceof Statement.QueryStatement text
+            ? text.query()
+            : null;
+    if (query == null) {
+      throw SemanticErrors.withoutLocation(
+          ErrorCode.SEMANTIC_ERROR,
+          "The definition of the view " + view.name() + " is not a query");
+    }
+    PlannerContext inViewDatabase =
+        new PlannerContext(
+            view.name().database(),
+            context.accessContext(),
+            context.constants(),
+            context.settings(),
+            context.catalog(),
+            context.accessControl(),
+            context.userFunctions());
+    boolean unused =
+        analyzeInTwoPasses(
+            inViewDatabase,
+            baseContext -> {
+              AnalysisContext analysisContext =
+                  baseContext
+                      .withTextSettings(TextSettings.ofSite(context))
+                      .forViewDefinition(
+                          new TextReplacements(TextReplacements.Purpose.VIEW), properties);
+              markOutputColumnsUsed(analysisContext.analyze(query, null));
+              analysisContext.accessTracker().requireNoRowFilterOrMaskOnViewSources();
+              return true;
+            });
   }
 
   /** See {@link io.nyala.planner.Planner#validatePolicy}. */

@@ -59,7 +59,7 @@ final class HadoopConfiguration {
     ConfigurationFile hdfs = hdfsSiteSettings();
     hdfsOverrides.forEach(hdfs::set);
     hdfs.write(directory.resolve("hdfs-site.xml"));
-    hiveSiteSettings().write(directory.resolve("hive-site.xml"));
+    hiveSiteSettings().writeKeepingOtherKeys(directory.resolve("hive-site.xml"));
   }
 
   /**

@@ -24,6 +24,7 @@ final class SandboxConfiguration {
   /** The Kerberos service names of the coordinator and the two executors. */
   private static final List<String> NYALA_SERVICES = List.of("nyala", "nyala-exec1", "nyala-exec2");
 
+  private static final String HIVE_ANSWERS_KEY = "nyala.hive.site.answers";
   private static final String REMOTE_SERVERS_KEY = "nyala.remote.servers";
 
   private final SandboxLayout layout;
@@ -49,10 +50,12 @@ final class SandboxConfiguration {
     Properties settings = readSiteProperties(layout);
     this.extraRemoteServers = settings.getProperty(REMOTE_SERVERS_KEY, "");
     settings.remove(REMOTE_SERVERS_KEY);
+    coordinatorOnlyOverrides.set(HIVE_ANSWERS_KEY, followsHiveAnswers(layout));
     for (String key : new TreeSet<>(settings.stringPropertyNames())) {
       // Executors refuse unknown keys, so coordinator keys go only to the coordinators.
       boolean isForCoordinators =
           key.startsWith("nyala.costs.")
+              || key.equals(HIVE_ANSWERS_KEY)
               || key.startsWith("nyala.coordinator.warmup.")
               || key.startsWith("nyala.lineage.")
               || key.startsWith("nyala.http.");
@@ -62,6 +65,14 @@ final class SandboxConfiguration {
     }
     this.hadoopConfiguration =
         new HadoopConfiguration(layout, ports, hadoopOverrides, options.encryptsHadoopCalls());
+  }
+
+  /** Returns true for a new sandbox. An existing one keeps its value, and thus its answers. */
+  private static String followsHiveAnswers(SandboxLayout layout) throws IOException {
+    Map<String, String> earlier =
+        ConfigurationFile.read(
+            layout.configurationDirectory("coordinator").resolve("nyala-site.xml"));
+    return earlier.getOrDefault(HIVE_ANSWERS_KEY, Boolean.toString(earlier.isEmpty()));
   }
 
   /**

@@ -63,6 +63,7 @@ import io.nyala.server.session.takeover.SessionTakeover;
 import io.nyala.server.session.takeover.TakeoverConfig;
 import io.nyala.server.session.takeover.TakeoverLogin;
 import io.nyala.server.statement.RunningQueries;
+import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.store.HdfsSharedFiles;
 import io.nyala.server.store.SharedStore;
 import io.nyala.server.system.SystemCatalog;
@@ -213,6 +214,9 @@ public final class Coordinator implements AutoCloseable {
     KerberosLogin login = closeOnShutdown(KerberosLogin.logInAsInitiator(principal, keytab));
     org.apache.hadoop.conf.Configuration hadoopConfig = new org.apache.hadoop.conf.Configuration();
     HADOOP_CONFIG_FILES.forEach(hadoopConfig::addResource);
+    hadoopConfig.setBoolean(SiteDefaults.ANSWERS.name(), configuration.get(SiteDefaults.ANSWERS));
+    SiteDefaults siteDefaults = new SiteDefaults(hadoopConfig::get);
+    SiteDefaults.describeIgnored(hadoopConfig::get).ifPresent(LOG::warn);
     CountingRpcEngine.install(hadoopConfig);
     HadoopLogin.logIn(hadoopConfig, login.principal(), keytab);
     hdfsUser = UserGroupInformation.getLoginUser().getShortUserName();
@@ -410,6 +414,7 @@ public final class Coordinator implements AutoCloseable {
               operations.closeSessionOperations(session);
               catalogStatements.tableStatements().dropTemporaryTables(session.temporaryTables());
             });
+    sessions.useDefaults((user, database) -> siteDefaults.ofNewSession(tenants, user, database));
     IdentityResolver identities =
         IdentityResolver.fromConfiguration(configuration, hadoopConfig, login.realm());
     SessionTakeover takeover =

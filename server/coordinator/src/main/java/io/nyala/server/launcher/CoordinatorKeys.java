@@ -1,5 +1,6 @@
 package io.nyala.server.launcher;
 
+import io.nyala.server.statement.SiteDefaults;
 import io.nyala.spi.config.ConfigKey;
 import java.util.List;
 
@@ -179,6 +180,7 @@ public final class CoordinatorKeys {
           RESULT_DISK_BYTES,
           PLAN_CACHE_BYTES,
           WARM_UP_TIME,
+          SiteDefaults.ANSWERS,
           WarehouseCheck.MODE,
           WarehouseCheck.TRUSTED_GROUPS,
           WarehouseCheck.PUBLIC_DIRECTORIES);

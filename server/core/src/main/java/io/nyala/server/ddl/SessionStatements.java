@@ -15,6 +15,7 @@ import io.nyala.planner.parser.SessionStatement.UseDatabase;
 import io.nyala.server.ddl.function.ResourceStatements;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.TextRows;
+import io.nyala.server.option.ImpalaOptions;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
@@ -23,8 +24,11 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementScope;
+import io.nyala.server.workload.StatementWorkload;
 import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.ServiceObject;
+import io.nyala.spi.session.SqlDialect;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -77,10 +81,28 @@ record SessionStatements(
   }
 
   private static CompiledStatement compileSet(StatementScope scope, SetSetting set) {
+    SessionSettings settings = scope.context().session().settings();
+    boolean isImpala = settings.dialect() == SqlDialect.IMPALA;
+    boolean isEmpty = ImpalaOptions.unquote(set.value()).isEmpty();
+    if (isImpala && isEmpty && set.key().equalsIgnoreCase("all")) {
+      return CatalogStatementFactory.action(
+          () ->
+              settings.explicitSettings().keySet().stream()
+                  .filter(ImpalaOptions::isOption)
+                  .forEach(key -> settings.reset(List.of(key))));
+    }
+    settings.requireSettable(set.key(), set.value());
+    SessionSettings.warningFor(set.key(), set.value(), settings.dialect())
+        .ifPresent(scope.listener()::warn);
+    if (set.key().equalsIgnoreCase(ImpalaOptions.REQUEST_POOL) && !isEmpty) {
+      scope.listener().workload().ifPresent(StatementWorkload::warnIfNoPoolCanBeRequested);
+    }
     return CatalogStatementFactory.action(
         () -> {
-          scope.context().session().settings().set(set.key(), set.value());
-          SessionSettings.warningFor(set.key(), set.value()).ifPresent(scope.listener()::warn);
+          settings.set(set.key(), set.value());
+          if (isImpala && set.key().equals(SessionSetting.TIME_ZONE.key())) {
+            settings.reset(List.of("timezone")); // the query option would hide the new value
+          }
         });
   }
 
@@ -101,6 +123,9 @@ record SessionStatements(
   }
 
   private CompiledStatement showSetting(SessionSettings settings, String key) {
+    if (key.equalsIgnoreCase("all") && settings.get(key).isEmpty()) {
+      return showSettings(settings, true);
+    }
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("set"),
         rows ->

@@ -1,19 +1,23 @@
 package io.nyala.server.query;
 
 import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.context.TextSettings;
 import io.nyala.server.ddl.function.ResourceAccess;
 import io.nyala.server.function.StatementFunctions;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.statement.SessionSettings;
+import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.session.QueryConstants;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** Creates the planner's context for a statement: session, policies, time and functions. */
-record PlannerContextFactory(UserFunctions functions, Clock clock, RandomGenerator random) {
+record PlannerContextFactory(
+    UserFunctions functions, SiteDefaults site, Clock clock, RandomGenerator random) {
 
   /**
    * Creates one context for each separately planned part of a statement, such as each INSERT of a
@@ -35,6 +39,9 @@ record PlannerContextFactory(UserFunctions functions, Clock clock, RandomGenerat
 
   private PlannerContext createContext(StatementContext context, String queryId) {
     SessionSettings settings = context.session().settings();
+    Map<String, String> values = PlanningSettings.effectiveValues(settings);
+    site.answerSettings()
+        .forEach((key, value) -> values.put(TextSettings.SITE_PREFIX + key, value));
     PlannerContext plannerContext =
         new PlannerContext(
             context.session().currentDatabase(),
@@ -47,7 +54,7 @@ record PlannerContextFactory(UserFunctions functions, Clock clock, RandomGenerat
                 context.access().identity().groups(),
                 random.nextLong(),
                 context.pool()),
-            PlanningSettings.effectiveValues(settings),
+            values,
             context.snapshot(),
             context.accessControl(),
             new StatementFunctions(

@@ -8,8 +8,10 @@ import io.nyala.planner.parser.Macro;
 import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.TablePolicy.Editor;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Uses the planner to validate the expressions of constraints, macros and policies. */
@@ -43,5 +45,11 @@ record PlannerExpressionChecks(Planner planner, PlannerContextFactory plannerCon
     if (!hasEditorRights) {
       planner.validatePolicy(draft, Optional.of(Editor.UNKNOWN), session);
     }
+  }
+
+  @Override
+  public void validateView(
+      StatementContext context, TableSnapshot view, Map<String, String> properties) {
+    planner.validateView(view, properties, plannerContexts.createContext(context));
   }
 }

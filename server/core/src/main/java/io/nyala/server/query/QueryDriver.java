@@ -39,6 +39,7 @@ import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.SessionSettings;
+import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementScope;
@@ -138,7 +139,9 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     RemoteTableAccess remoteAccess =
         new RemoteTableAccess(commits.formats(), fileServices.locations());
     this.planner = planner;
-    this.plannerContexts = new PlannerContextFactory(functions, clock, random);
+    this.plannerContexts =
+        new PlannerContextFactory(
+            functions, new SiteDefaults(fileServices.hdfs().configuration()::get), clock, random);
     this.catalog = catalog;
     this.commits = commits;
     this.fileServices = fileServices;

@@ -60,6 +60,10 @@ public final class HiveSettings {
     return SETTINGS.values();
   }
 
+  static boolean contains(String key) {
+    return SETTINGS.containsKey(key);
+  }
+
   /** Returns the setting of a key if Nyala does not implement the given value of it. */
   static Optional<HiveSetting> findUnsupported(String key, String value) {
     return Optional.ofNullable(SETTINGS.get(key))

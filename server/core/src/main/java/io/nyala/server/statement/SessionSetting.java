@@ -1,6 +1,7 @@
 package io.nyala.server.statement;
 
 import io.nyala.planner.context.MaterializedViewStaleness;
+import io.nyala.server.option.ImpalaOptions;
 import io.nyala.spi.error.HiveErrors;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -118,21 +119,19 @@ public enum SessionSetting {
       "hive.default.nulls.last",
       "true",
       "Whether ORDER BY puts NULLs last in ascending order and first in descending order."
-          + " With false, the positions are reversed. Inside views, the setting is always true.",
+          + " With false, the positions are reversed. Views remember the value.",
       ValueKind.FLAG),
   /** Whether {@code GROUP BY 1} means the first column of the SELECT list. */
   GROUP_BY_POSITION(
       "hive.groupby.position.alias",
       "true",
-      "Whether a number in GROUP BY is the position of a column in SELECT. Inside views and"
-          + " access policies, the setting is always true.",
+      "Whether a number in GROUP BY is the position of a column in SELECT. Views remember the value.",
       ValueKind.FLAG),
   /** Whether {@code ORDER BY 1} means the first column of the SELECT list. */
   ORDER_BY_POSITION(
       "hive.orderby.position.alias",
       "true",
-      "Whether a number in ORDER BY is the position of a column in SELECT. Inside views and"
-          + " access policies, the setting is always true.",
+      "Whether a number in ORDER BY is the position of a column in SELECT. Views remember the value.",
       ValueKind.FLAG),
   FILE_FORMAT(
       "hive.default.fileformat",
@@ -199,21 +198,20 @@ public enum SessionSetting {
       "hive.local.time.zone",
       "UTC",
       "Time zone for current_timestamp, epoch conversions and TIMESTAMP WITH LOCAL TIME"
-          + " ZONE, for example Europe/Paris or +02:00. LOCAL means the server's time zone.",
+          + " ZONE, for example Europe/Paris or +02:00. LOCAL means the server's time zone. The server's hive-site.xml can change the default.",
       ValueKind.ZONE),
   DATE_FORMATTER(
       "hive.datetime.formatter",
       "DATETIME",
       "Pattern syntax of date_format, from_unixtime and unix_timestamp: DATETIME for Java's"
-          + " DateTimeFormatter, or SIMPLE for SimpleDateFormat. Inside views and access policies,"
-          + " the setting is always DATETIME.",
+          + " DateTimeFormatter, or SIMPLE for SimpleDateFormat. Views remember the value. The server's hive-site.xml can change the default.",
       ValueKind.DATE_FORMATTER),
   DATE_RESOLVER(
       "hive.datetime.formatter.resolver.style",
       "SMART",
       "How date_format, from_unixtime and unix_timestamp parse nonexistent dates, such as"
           + " February 30: STRICT, SMART or LENIENT. Applies only if hive.datetime.formatter is"
-          + " DATETIME. Inside views and access policies, the setting is always SMART.",
+          + " DATETIME. Views remember the value. The server's hive-site.xml can change the default.",
       ValueKind.DATE_RESOLVER),
   DROP_IGNORES_MISSING(
       "hive.exec.drop.ignorenonexistent",
@@ -268,12 +266,12 @@ public enum SessionSetting {
       "utf8_mode",
       "false",
       "Impala's query option: whether string functions count characters instead of bytes in the dialect impala. Views remember the value.",
-      ValueKind.FLAG),
+      ValueKind.IMPALA_FLAG),
   LOCAL_UNIX_TIMESTAMPS(
       "use_local_tz_for_unix_timestamp_conversions",
       "false",
       "Impala's query option: whether conversions between timestamps and seconds use the session's time zone instead of UTC in the dialect impala. Views remember the value.",
-      ValueKind.FLAG),
+      ValueKind.IMPALA_FLAG),
   STRICT_TIMESTAMP_CONVERSION(
       "hive.strict.timestamp.conversion",
       "true",
@@ -283,6 +281,36 @@ public enum SessionSetting {
       "nyala.sql.dialect.warnings",
       "false",
       "Whether a statement warns about each call that gives another answer in the other dialect.",
+      ValueKind.FLAG),
+  STRICT_MODE(
+      "hive.mapred.mode",
+      "",
+      "With strict, all checks of hive.strict.checks.* apply; with nonstrict, none. If empty, their own settings decide. The server's hive-site.xml can change the default.",
+      ValueKind.STRICT_MODE),
+  STRICT_ORDER_BY(
+      "hive.strict.checks.orderby.no.limit",
+      "false",
+      "Whether the last ORDER BY of a statement needs a LIMIT. The server's hive-site.xml can change the default.",
+      ValueKind.FLAG),
+  STRICT_OFFSET(
+      "hive.strict.checks.offset.no.orderby",
+      "false",
+      "Whether an OFFSET needs an ORDER BY. The server's hive-site.xml can change the default.",
+      ValueKind.FLAG),
+  STRICT_PARTITIONS(
+      "hive.strict.checks.no.partition.filter",
+      "false",
+      "Whether reading a partitioned table needs a condition on a partition column. The server's hive-site.xml can change the default.",
+      ValueKind.FLAG),
+  STRICT_JOINS(
+      "hive.strict.checks.cartesian.product",
+      "false",
+      "Whether a join needs an equality between its sides. The server's hive-site.xml can change the default.",
+      ValueKind.FLAG),
+  STRICT_COMPARISONS(
+      "hive.strict.checks.type.safety",
+      "false",
+      "Whether comparing a BIGINT column with a string or DOUBLE column is refused. The server's hive-site.xml can change the default.",
       ValueKind.FLAG),
   SCHEDULE_RETRIES(
       "nyala.schedule.retries",
@@ -316,6 +344,11 @@ public enum SessionSetting {
       "nyala.query.max.executors",
       "0",
       "Maximum number of executors that a query may use; 0 for all.",
+      ValueKind.COUNT),
+  MAX_ROWS(
+      "nyala.query.max.rows",
+      "0",
+      "Number of rows above which a query fails; 0 for no limit.",
       ValueKind.COUNT),
   MEMORY_LIMIT(
       "nyala.query.memory.limit.mb",
@@ -383,7 +416,7 @@ public enum SessionSetting {
   /** Returns the type of the setting as SHOW CONF displays it. */
   public String typeName() {
     return switch (valueKind) {
-      case FLAG -> "BOOLEAN";
+      case FLAG, IMPALA_FLAG -> "BOOLEAN";
       case COUNT, POSITIVE, BATCH_SIZE, SKETCH_SIZE -> "INT";
       case BYTES -> "LONG";
       case STALENESS, SECONDS -> "TIME";
@@ -395,6 +428,7 @@ public enum SessionSetting {
           IDENTIFIER_QUOTING,
           ZONE,
           DIALECT,
+          STRICT_MODE,
           DATE_FORMATTER,
           DATE_RESOLVER ->
           "STRING";
@@ -450,11 +484,11 @@ public enum SessionSetting {
     return (int) Math.max(0, Math.min(seconds, Integer.MAX_VALUE));
   }
 
-  boolean accepts(String value) {
+  public boolean accepts(String value) {
     return valueKind.accepts(normalize(value));
   }
 
-  void check(String value) {
+  public void check(String value) {
     if (!accepts(value)) {
       throw HiveErrors.invalidSetting(
           "'" + value + "' is not a valid value for " + key + ": " + documentation);
@@ -486,6 +520,9 @@ public enum SessionSetting {
     STALENESS,
     ZONE,
     DIALECT,
+    STRICT_MODE,
+    /** A flag that may be in quotes, and may be 0 or 1. */
+    IMPALA_FLAG,
     DATE_FORMATTER,
     DATE_RESOLVER;
 
@@ -496,6 +533,7 @@ public enum SessionSetting {
     String canonicalForm(String value) {
       return switch (this) {
         case FLAG,
+            STRICT_MODE,
             BYTES,
             PARTITION_MODE,
             IDENTIFIER_QUOTING,
@@ -503,7 +541,12 @@ public enum SessionSetting {
             FILE_FORMAT,
             MANAGED_FILE_FORMAT ->
             value.strip().toLowerCase(Locale.ROOT);
-        case DIALECT -> value.strip().replaceAll("^(['\"])(.*)\\1$", "$2").toLowerCase(Locale.ROOT);
+        case DIALECT -> ImpalaOptions.unquote(value).toLowerCase(Locale.ROOT);
+        case IMPALA_FLAG ->
+            ImpalaOptions.unquote(value)
+                .toLowerCase(Locale.ROOT)
+                .replaceFirst("^1$", "true")
+                .replaceFirst("^0?$", "false");
         case DATE_FORMATTER, DATE_RESOLVER -> value.strip().toUpperCase(Locale.ROOT);
         default -> value;
       };
@@ -512,7 +555,8 @@ public enum SessionSetting {
     boolean accepts(String value) {
       return switch (this) {
         case ANY -> true;
-        case FLAG -> value.equals("true") || value.equals("false");
+        case STRICT_MODE -> value.matches("((non?|un)?strict)?");
+        case FLAG, IMPALA_FLAG -> value.equals("true") || value.equals("false");
         case COUNT -> isCount(value);
         case POSITIVE -> isCount(value) && Integer.parseInt(value) > 0;
         case BYTES -> isLong(value);

@@ -1,6 +1,7 @@
 package io.nyala.server.statement;
 
 import io.nyala.planner.grammar.hive.ParseSettings;
+import io.nyala.server.option.ImpalaOptions;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
@@ -10,21 +11,27 @@ import io.nyala.storage.format.OutputCompression;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that a session has changed with SET. Keys fall into four groups:
+ * The settings that a session has changed with SET. Keys fall into these groups:
  *
  * <ul>
  *   <li>Nyala's own keys ({@code nyala.*}) have types; unknown keys and invalid values are errors.
  *   <li>Known keys of Hive keep the meaning that they have in Hive, or SET warns about their
  *       values. See {@link SessionSetting} and {@link HiveSettings}.
+ *   <li>Impala's query options take effect, or SET warns about them. See {@link ImpalaOptions}.
  *   <li>Restricted keys, such as {@code hive.security.*}, are refused.
  *   <li>All other keys are stored without validation and can be read back. They are not refused,
  *       because clients send many of them.
@@ -35,6 +42,12 @@ import org.jspecify.annotations.Nullable;
 public final class SessionSettings {
   /** The maximum number of settings, so that a session cannot fill the server's memory. */
   private static final int MAX_KEYS = 1_000;
+
+  private static final Pattern SERVER_ONLY_KEYS = Pattern.compile("(fs\\.|metaconf:).*");
+
+  /** Variables that mean the session's user, unless the session sets them. */
+  private static final Set<String> USER_VARIABLES =
+      Set.of("system:user.name", "env:USER", "env:LOGNAME");
 
   private static final String HIVECONF_PREFIX = "hiveconf:";
   private static final int MAX_CHARACTERS_PER_SETTING = 64 * 1024;
@@ -65,22 +78,75 @@ public final class SessionSettings {
   /** The settings of one statement, which override those of the session. */
   private final Map<String, String> statementOverrides;
 
-  /** Creates settings that do not count toward the memory limit that all sessions share. */
-  public SessionSettings() {
-    this(new SessionMemory(MAX_TOTAL_CHARACTERS));
+  private final SessionStart start;
+  private final ImpalaOptions impalaOptions = new ImpalaOptions(this::value);
+
+  /** Warnings about {@link #statementOverrides}. */
+  private final List<String> overrideWarnings;
+
+  /** What a session has before its first statement. */
+  private static final class SessionStart {
+    private final String user;
+    private final Queue<String> untoldWarnings = new ConcurrentLinkedQueue<>();
+    private volatile Map<String, String> defaults = Map.of();
+
+    SessionStart(String user) {
+      this.user = user;
+    }
   }
 
-  public SessionSettings(SessionMemory memory) {
-    this(new ConcurrentSkipListMap<>(), Map.of(), memory.newReservation());
+  /** Creates settings that do not count toward the memory limit that all sessions share. */
+  public SessionSettings() {
+    this(new SessionMemory(MAX_TOTAL_CHARACTERS), "");
+  }
+
+  public SessionSettings(SessionMemory memory, String user) {
+    this(
+        new ConcurrentSkipListMap<>(),
+        Map.of(),
+        memory.newReservation(),
+        new SessionStart(user),
+        List.of());
   }
 
   private SessionSettings(
       Map<String, String> sessionValues,
       Map<String, String> statementOverrides,
-      SessionMemory.Reservation memory) {
+      SessionMemory.Reservation memory,
+      SessionStart start,
+      List<String> overrideWarnings) {
     this.sessionValues = sessionValues;
     this.statementOverrides = statementOverrides;
     this.memoryReservation = memory;
+    this.start = start;
+    this.overrideWarnings = overrideWarnings;
+  }
+
+  /**
+   * Sets the values that the site and the user's tenant give a new session, in place of earlier
+   * such values. They count as set, so that everything that stores settings keeps them. RESET
+   * returns to them.
+   */
+  public void startWith(Map<String, String> defaults) {
+    start.defaults.keySet().forEach(this::remove);
+    resetTo(defaults);
+    defaults.forEach(this::set);
+  }
+
+  /** Changes the values to which RESET returns. */
+  public void resetTo(Map<String, String> defaults) {
+    start.defaults = Map.copyOf(defaults);
+  }
+
+  /** Returns the warnings about settings that came without a SET statement. Each comes once. */
+  public List<String> takeWarnings() {
+    List<String> warnings = new ArrayList<>(overrideWarnings);
+    for (String next = start.untoldWarnings.poll();
+        next != null;
+        next = start.untoldWarnings.poll()) {
+      warnings.add(next);
+    }
+    return warnings;
   }
 
   /** Releases the memory of the settings when the session ends. */
@@ -97,16 +163,18 @@ public final class SessionSettings {
    */
   public SessionSettings withOverrides(Map<String, String> settings) {
     Map<String, String> checked = new TreeMap<>();
+    List<String> warnings = new ArrayList<>();
     settings.forEach(
         (name, value) -> {
           String key = canonicalKey(name);
+          warningFor(key, value, dialect()).ifPresent(warnings::add);
           if (isSupported(key, value)) {
             check(key, value);
             requireWithinLimits(key, value, checked);
             checked.put(key, value);
           }
         });
-    return new SessionSettings(sessionValues, checked, memoryReservation);
+    return new SessionSettings(sessionValues, checked, memoryReservation, start, warnings);
   }
 
   /**
@@ -119,6 +187,7 @@ public final class SessionSettings {
    */
   public boolean setIfSupported(String name, String value) {
     String key = canonicalKey(name);
+    warningFor(key, value, dialect()).ifPresent(start.untoldWarnings::add);
     if (!isSupported(key, value)) {
       return false;
     }
@@ -143,7 +212,7 @@ public final class SessionSettings {
    * Returns the warning for a value that {@link #set} accepts but Nyala does not follow. It does
    * not repeat the value.
    */
-  public static Optional<String> warningFor(String name, String value) {
+  public static Optional<String> warningFor(String name, String value, SqlDialect dialect) {
     String key = canonicalKey(name);
     if (isIgnoredInvalidValue(key, value)) {
       return SessionSetting.find(key)
@@ -155,7 +224,46 @@ public final class SessionSettings {
                       + setting.documentation());
     }
     return HiveSettings.findUnsupported(key, value)
-        .map(setting -> "The value of " + key + " has no effect. " + setting.explanation());
+        .map(setting -> "The value of " + key + " has no effect. " + setting.explanation())
+        .or(
+            () ->
+                SessionSetting.find(key).isPresent()
+                    ? Optional.empty()
+                    : ImpalaOptions.warningFor(key, value, dialect))
+        .or(
+            () ->
+                Optional.of(key)
+                    .filter(SERVER_ONLY_KEYS.asMatchPredicate())
+                    .map(
+                        unused ->
+                            "The value of "
+                                + key
+                                + " has no effect. Only the server's configuration files control file systems and the metastore."));
+  }
+
+  /**
+   * Checks a SET statement without running it.
+   *
+   * @throws NyalaException the errors of {@link #set}; INVALID_SETTING for an invalid value of a
+   *     query option in Impala's dialect
+   */
+  public void requireSettable(String name, String value) {
+    String key = canonicalKey(name);
+    if (!isIgnoredInvalidValue(key, value)) {
+      check(key, value);
+    }
+    if (dialect() == SqlDialect.IMPALA) {
+      ImpalaOptions.findInvalid(key, value)
+          .ifPresent(
+              problem -> {
+                throw HiveErrors.invalidSetting(problem);
+              });
+    }
+  }
+
+  /** Returns whether a key changes how statements run. Other keys may hold secrets. */
+  public static boolean hasEffect(String key) {
+    return SessionSetting.find(key).isPresent() || ImpalaOptions.isTranslated(key);
   }
 
   /**
@@ -167,7 +275,7 @@ public final class SessionSettings {
   public void set(String name, String value) {
     String key = canonicalKey(name);
     if (isIgnoredInvalidValue(key, value)) {
-      remove(key);
+      resetKey(key);
       return;
     }
     check(key, value);
@@ -185,6 +293,11 @@ public final class SessionSettings {
     return key.length() + (long) value.length();
   }
 
+  private void resetKey(String key) {
+    remove(key);
+    Optional.ofNullable(start.defaults.get(key)).ifPresent(value -> set(key, value));
+  }
+
   private void remove(String key) {
     synchronized (sessionValues) {
       String removed = sessionValues.remove(key);
@@ -200,7 +313,7 @@ public final class SessionSettings {
       setting.get().check(value);
     } else if (key.startsWith("nyala.")) {
       throw HiveErrors.invalidSetting("hive configuration " + key + " does not exists.");
-    } else if (isRestricted(key)) {
+    } else if (isRestricted(key) && !HiveSettings.contains(key)) {
       throw HiveErrors.invalidSetting(
           "Cannot modify "
               + key
@@ -248,10 +361,11 @@ public final class SessionSettings {
     boolean hasKeys = false;
     for (String key : keys) {
       hasKeys = true;
-      remove(canonicalKey(key));
+      resetKey(canonicalKey(key));
     }
     if (!hasKeys) {
       List.copyOf(sessionValues.keySet()).forEach(this::remove);
+      start.defaults.forEach(this::set);
     }
   }
 
@@ -259,6 +373,9 @@ public final class SessionSettings {
   public Optional<String> get(String name) {
     String key = canonicalKey(name);
     String value = value(key);
+    if (value == null && USER_VARIABLES.contains(key) && !start.user.isEmpty()) {
+      return Optional.of(start.user);
+    }
     return value != null
         ? Optional.of(value)
         : SessionSetting.find(key).map(SessionSetting::defaultValue);
@@ -271,16 +388,19 @@ public final class SessionSettings {
    */
   private static String canonicalKey(String name) {
     String key = name.startsWith(HIVECONF_PREFIX) ? name.substring(HIVECONF_PREFIX.length()) : name;
-    return LEGACY_KEYS.getOrDefault(key, key);
+    return LEGACY_KEYS.getOrDefault(key, ImpalaOptions.canonicalKey(key));
   }
 
   public String stringValue(SessionSetting setting) {
     String value = value(setting.key());
+    if (ImpalaOptions.affects(setting.key()) && dialect() == SqlDialect.IMPALA) {
+      value = impalaOptions.replacementOf(setting.key()).orElse(value);
+    }
     return setting.normalize(value != null ? value : setting.defaultValue());
   }
 
   public int intValue(SessionSetting setting) {
-    return setting.parseNumber(stringValue(setting));
+    return impalaOptions.lowestLimit(setting.key(), setting.parseNumber(stringValue(setting)));
   }
 
   /** Returns the settings that change how a statement is parsed. */
@@ -333,6 +453,7 @@ public final class SessionSettings {
                 parameters.putIfAbsent(key, value);
               }
             });
+    parameters.putAll(impalaOptions.parquetProperties());
     return parameters;
   }
 

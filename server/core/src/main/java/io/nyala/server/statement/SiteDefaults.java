@@ -6,20 +6,46 @@ import static io.nyala.server.statement.SessionSetting.CREATE_AS_INSERT_ONLY;
 import static io.nyala.server.statement.SessionSetting.MANAGED_FILE_FORMAT;
 import static io.nyala.server.statement.SessionSetting.METASTORE_CREATE_AS_ACID;
 
+import io.nyala.spi.config.ConfigKey;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.UserIdentity;
+import io.nyala.spi.session.SqlDialect;
+import io.nyala.spi.tenant.Tenants;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The default values that the cluster's {@code hive-site.xml} defines for some session settings.
- * These settings control two things: the kind of table that CREATE TABLE creates, and the merging
- * of small files. Nyala uses these defaults to behave like the Hive installation of the same
- * cluster. Immutable.
+ * They control the kind of table that CREATE TABLE creates, the merging of small files, and, with
+ * {@link #ANSWERS}, the answers of queries. Nyala uses these defaults to behave like the Hive
+ * installation of the same cluster. Immutable.
  */
 public final class SiteDefaults {
+  /** Off by default, so that an upgrade changes no answer. New installations set the key. */
+  public static final ConfigKey<Boolean> ANSWERS =
+      ConfigKey.bool(
+          "nyala.hive.site.answers",
+          false,
+          "Whether hive-site.xml sets the defaults that change the answers of queries: time zone, date formatter and strict mode. The date formatter also applies to row filters, masks, and views that do not remember one. nyala init and new sandboxes set the key to true.");
+
+  private static final List<SessionSetting> ANSWER_SETTINGS =
+      List.of(
+          SessionSetting.TIME_ZONE,
+          SessionSetting.DATE_FORMATTER,
+          SessionSetting.DATE_RESOLVER,
+          SessionSetting.STRICT_MODE,
+          SessionSetting.STRICT_ORDER_BY,
+          SessionSetting.STRICT_OFFSET,
+          SessionSetting.STRICT_PARTITIONS,
+          SessionSetting.STRICT_JOINS,
+          SessionSetting.STRICT_COMPARISONS);
+
   private static final List<SessionSetting> TRANSACTIONAL_SETTINGS =
       List.of(CREATE_AS_ACID, METASTORE_CREATE_AS_ACID, CREATE_AS_INSERT_ONLY);
 
@@ -31,6 +57,7 @@ public final class SiteDefaults {
           SessionSetting.CONCATENATE_EXTERNAL);
 
   private final Map<SessionSetting, String> values = new EnumMap<>(SessionSetting.class);
+  private final Map<String, String> answerSettings;
 
   /**
    * Reads the defaults from the cluster's configuration.
@@ -40,9 +67,28 @@ public final class SiteDefaults {
    * table is a full ACID table.
    *
    * @param siteValueByKey returns the value of a key in the cluster's configuration files; null if
-   *     the key is not set
+   *     the key is not set. It also returns {@link #ANSWERS}
+   * @throws NyalaException INVALID_CONFIGURATION if a value that changes answers is invalid
    */
   public SiteDefaults(Function<String, @Nullable String> siteValueByKey) {
+    this.answerSettings =
+        Boolean.parseBoolean(siteValueByKey.apply(ANSWERS.name()))
+            ? answerSettingsIn(siteValueByKey)
+            : Map.of();
+    answerSettings.forEach(
+        (key, value) -> {
+          SessionSetting setting = SessionSetting.find(key).orElseThrow();
+          if (!setting.accepts(value)) {
+            throw new NyalaException(
+                ErrorCode.INVALID_CONFIGURATION,
+                "'"
+                    + value
+                    + "' in hive-site.xml is not a valid value for "
+                    + key
+                    + ": "
+                    + setting.documentation());
+          }
+        });
     TRANSACTIONAL_SETTINGS.forEach(setting -> readFlag(setting, siteValueByKey));
     boolean isTransactionalByDefault = values.containsValue("true");
     readFlag(CREATE_AS_EXTERNAL, siteValueByKey);
@@ -56,6 +102,56 @@ public final class SiteDefaults {
     if (isTransactionalByDefault && format != null && MANAGED_FILE_FORMAT.accepts(format)) {
       values.put(MANAGED_FILE_FORMAT, MANAGED_FILE_FORMAT.normalize(format));
     }
+  }
+
+  /** Returns the site's values that would change answers, whether or not they apply. */
+  private static Map<String, String> answerSettingsIn(
+      Function<String, @Nullable String> siteValueByKey) {
+    Map<String, String> found = new TreeMap<>();
+    for (SessionSetting setting : ANSWER_SETTINGS) {
+      String value = siteValueByKey.apply(setting.key());
+      if (value != null
+          && !value.isBlank()
+          && !value.strip().equalsIgnoreCase(setting.defaultValue())) {
+        found.put(setting.key(), setting.normalize(value.strip()));
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Returns a warning if the site has values that do not apply, because {@link #ANSWERS} is off.
+   */
+  public static Optional<String> describeIgnored(
+      Function<String, @Nullable String> siteValueByKey) {
+    return Optional.of(answerSettingsIn(siteValueByKey))
+        .filter(
+            found ->
+                !found.isEmpty() && !Boolean.parseBoolean(siteValueByKey.apply(ANSWERS.name())))
+        .map(
+            found ->
+                "These values of hive-site.xml do not apply, because "
+                    + ANSWERS.name()
+                    + " is not true: "
+                    + found
+                    + ".");
+  }
+
+  /** Returns the values that change answers and apply, by key. */
+  public Map<String, String> answerSettings() {
+    return answerSettings;
+  }
+
+  /** Returns the settings of a new session: the site's values, and the dialect of a tenant. */
+  public Map<String, String> ofNewSession(Tenants tenants, UserIdentity user, String database) {
+    Map<String, String> settings = new TreeMap<>(answerSettings);
+    if (tenants
+        .ofSession(user, database)
+        .filter(tenant -> tenant.dialect() == SqlDialect.IMPALA)
+        .isPresent()) {
+      settings.put(SqlDialect.SETTING, "impala");
+    }
+    return settings;
   }
 
   private void readFlag(SessionSetting setting, Function<String, @Nullable String> siteValueByKey) {

@@ -40,6 +40,7 @@ public final class StatementWorkload {
   private final long textHash;
   private final long arrivalNanos = System.nanoTime();
   private volatile ResourcePool pool;
+  private volatile long maxRows = Long.MAX_VALUE;
   private volatile Runnable threadSlotRelease = () -> {};
 
   /**
@@ -134,6 +135,30 @@ public final class StatementWorkload {
                   + " user %s may not request it. Ask an administrator for a rule that permits the"
                   + " request.")
               .formatted(pool.name(), request.user()));
+    }
+  }
+
+  /** Sets the session's own limit on the rows of the result. */
+  public void limitRows(long limit) {
+    maxRows = limit;
+  }
+
+  /** Fails if a result exceeds the limit of {@link #limitRows}. */
+  public void checkRows(long rowCount) {
+    if (rowCount > maxRows) {
+      throw new NyalaException(
+          ErrorCode.POOL_LIMIT,
+          "The query was cancelled, because it returns more than "
+              + maxRows
+              + " rows. Add a LIMIT, or raise NUM_ROWS_PRODUCED_LIMIT and nyala.query.max.rows");
+    }
+  }
+
+  /** Warns a session that asks for a pool although the site has none to choose from. */
+  public void warnIfNoPoolCanBeRequested() {
+    if (pools.definitions().pools().isEmpty()) {
+      warn(
+          "Impala's query option REQUEST_POOL has no effect, because no pools are defined. Ask an administrator to define the pool.");
     }
   }
 

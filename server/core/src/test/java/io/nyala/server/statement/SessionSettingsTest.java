@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.storage.metastore.model.StorageFormats;
 import java.util.HashMap;
 import java.util.List;
@@ -105,12 +106,12 @@ class SessionSettingsTest {
     defaults.forEach(
         (key, value) -> {
           settings.set(key, value.toUpperCase(Locale.ROOT));
-          assertThat(SessionSettings.warningFor(key, value)).as(key).isEmpty();
+          assertThat(SessionSettings.warningFor(key, value, SqlDialect.HIVE)).as(key).isEmpty();
           if (CHECKED_KEYS.contains(key) || REFUSED_KEYS.contains(key)) {
             assertRefused(() -> settings.set(key, "no such value"));
           } else if (!key.startsWith("nyala.") && !key.equals("hive.default.rcfile.serde")) {
             settings.set(key, "no such value");
-            assertThat(SessionSettings.warningFor(key, "no such value").orElse(""))
+            assertThat(SessionSettings.warningFor(key, "no such value", SqlDialect.HIVE).orElse(""))
                 .contains(key)
                 .doesNotContain("no such value");
           }
@@ -193,9 +194,9 @@ class SessionSettingsTest {
   void aStatementLeavesOutWhatIsNotFollowed() {
     SessionSettings ofStatement =
         settings.withOverrides(
-            Map.of(
-                "hive.mapred.mode", "strict", "hive.resultset.use.unique.column.names", "false"));
-    assertThat(ofStatement.get("hive.mapred.mode")).isEmpty();
+            Map.of("hive.compat", "latest", "hive.resultset.use.unique.column.names", "false"));
+    assertThat(ofStatement.get("hive.compat")).isEmpty();
+    assertThat(ofStatement.takeWarnings()).singleElement().asString().contains("hive.compat");
     assertThat(ofStatement.get("hive.resultset.use.unique.column.names")).contains("false");
     assertThatThrownBy(() -> settings.withOverrides(Map.of("nyala.unknown", "1")))
         .isInstanceOf(NyalaException.class);

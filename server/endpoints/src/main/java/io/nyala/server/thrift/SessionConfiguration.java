@@ -65,6 +65,11 @@ final class SessionConfiguration {
    *     DDL_FAILED if the database does not exist
    */
   static void apply(Session session, Map<String, String> configuration, MetadataService metadata) {
+    String database = configuration.get(DATABASE_KEY);
+    if (database != null) {
+      metadata.requireUsableDatabase(session, database);
+      session.startInDatabase(database);
+    }
     for (Map.Entry<String, String> entry : configuration.entrySet()) {
       String key = entry.getKey();
       String value = entry.getValue();
@@ -72,13 +77,10 @@ final class SessionConfiguration {
         // The session was already opened as the impersonated user, see proxyUser().
         continue;
       }
-      if (key.equals(TAKEOVER_KEY)) {
+      if (key.equals(TAKEOVER_KEY) || key.equals(DATABASE_KEY)) {
         continue;
       }
-      if (key.equals(DATABASE_KEY)) {
-        metadata.requireUsableDatabase(session, value);
-        session.useDatabase(value);
-      } else if (key.startsWith(HIVECONF_PREFIX)) {
+      if (key.startsWith(HIVECONF_PREFIX)) {
         applySetting(session, key.substring(HIVECONF_PREFIX.length()), value);
       } else if (key.startsWith(HIVEVAR_PREFIX)) {
         session.settings().set("hivevar:" + key.substring(HIVEVAR_PREFIX.length()), value);

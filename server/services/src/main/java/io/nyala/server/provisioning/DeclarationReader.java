@@ -16,6 +16,7 @@ import io.nyala.server.workload.pool.LimitUnit;
 import io.nyala.server.workload.pool.PoolDocumentReader;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.TenantRole;
 import io.nyala.spi.tenant.TenantServer;
 import io.nyala.spi.workload.ExecutorLabels;
@@ -55,7 +56,8 @@ final class DeclarationReader {
           "pool",
           "executorGroup",
           "servers",
-          "paths");
+          "paths",
+          "dialect");
 
   static final JsonMapper MAPPER =
       JsonMapper.builder()
@@ -136,7 +138,8 @@ final class DeclarationReader {
                 "paths",
                 MAX_OBJECTS,
                 "a directory such as \"/data/sales\", whose URI has at most 1000 characters and none of * ? { } $ , \\",
-                matching(PATH.asMatchPredicate())));
+                matching(PATH.asMatchPredicate())),
+            readDialect(root.path("dialect")));
     try {
       var unused = PoolDocumentReader.readTenantPool(name, declaration.poolJson());
     } catch (NyalaException e) {
@@ -196,6 +199,13 @@ final class DeclarationReader {
           value);
     }
     return bytes;
+  }
+
+  private static SqlDialect readDialect(JsonNode value) {
+    return value.isMissingNode()
+        ? SqlDialect.HIVE
+        : SqlDialect.named(text(value))
+            .orElseThrow(() -> wrongValue("dialect", "\"hive\" or \"impala\"", value));
   }
 
   private static OptionalLong readFiles(JsonNode value) {

@@ -51,7 +51,8 @@ record StoredTenant(
         Optional.of(declaration.poolJson()),
         declaration.servers(),
         declaration.paths(),
-        createdAt);
+        createdAt,
+        declaration.dialect());
   }
 
   Map<String, Object> toJson() {

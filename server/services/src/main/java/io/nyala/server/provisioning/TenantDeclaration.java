@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.server.workload.pool.LimitUnit;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.TenantRole;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +29,8 @@ record TenantDeclaration(
     Map<String, Object> pool,
     String executorGroup,
     List<String> servers,
-    List<String> paths) {
+    List<String> paths,
+    SqlDialect dialect) {
 
   /** The direct members of a role. */
   record Members(List<String> users, List<String> groups) {}
@@ -48,7 +50,16 @@ record TenantDeclaration(
 
   TenantDeclaration withPaths(List<String> normalized) {
     return new TenantDeclaration(
-        name, databases, maxBytes, maxFiles, members, pool, executorGroup, servers, normalized);
+        name,
+        databases,
+        maxBytes,
+        maxFiles,
+        members,
+        pool,
+        executorGroup,
+        servers,
+        normalized,
+        dialect);
   }
 
   /** Returns the tenant's pool as an element of {@code pools} in the definition of pools. */
@@ -79,6 +90,7 @@ record TenantDeclaration(
     json.put("executorGroup", executorGroup);
     json.put("servers", servers);
     json.put("paths", paths);
+    json.put("dialect", dialect == SqlDialect.HIVE ? "" : dialect.name().toLowerCase(Locale.ROOT));
     json.values().removeIf(List.of("", List.of(), Map.of())::contains);
     return json;
   }

@@ -19,7 +19,7 @@ import io.nyala.security.identity.SafeNames;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.schedule.ScheduleDefinition.Source;
 import io.nyala.server.statement.CompiledStatement;
-import io.nyala.server.statement.SessionSetting;
+import io.nyala.server.statement.SessionSettings;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementScope;
@@ -262,8 +262,7 @@ public final class ScheduleStatements {
         .keySet()
         .removeIf(
             key ->
-                SessionSetting.find(key).isEmpty()
-                    && !HiveProperty.isOrcOrParquetWriterSetting(key));
+                !SessionSettings.hasEffect(key) && !HiveProperty.isOrcOrParquetWriterSetting(key));
     if (body.text().length() + settings.toString().length() > MAX_SOURCE_CHARACTERS) {
       throw new NyalaException(
           ErrorCode.STATEMENT_TOO_LARGE,

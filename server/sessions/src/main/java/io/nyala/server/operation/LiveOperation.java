@@ -1,6 +1,5 @@
 package io.nyala.server.operation;
 
-import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
 import io.nyala.server.watch.LiveStatement;
 import io.nyala.spi.tenant.StatementReach;
@@ -32,7 +31,7 @@ record LiveOperation(Operation operation, SessionSettings statementSettings)
   @Override
   public Map<String, String> settings() {
     Map<String, String> settings = statementSettings.explicitSettings();
-    settings.keySet().removeIf(key -> SessionSetting.find(key).isEmpty());
+    settings.keySet().removeIf(key -> !SessionSettings.hasEffect(key));
     return settings;
   }
 

@@ -1,18 +1,24 @@
 package io.nyala.server.operation;
 
+import io.nyala.planner.parser.reader.StatementOutline;
 import io.nyala.server.query.SqlCompiler;
 import io.nyala.server.result.PromisedOrder;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.ResumeProperties;
+import io.nyala.server.statement.SessionSetting;
+import io.nyala.server.statement.SessionSettings;
 import io.nyala.server.statement.StatementSecrets;
 import io.nyala.spi.cost.Cost;
+import io.nyala.spi.error.ErrorKind;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.vector.VectorBatch;
 import java.math.BigDecimal;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -38,12 +44,7 @@ record StatementCompilerAndRunner(
     String queryId = operation.queryId();
     log.info("Compiling command(queryId=" + queryId + "): " + StatementSecrets.hideSecrets(text));
     long start = System.nanoTime();
-    CompiledStatement compiled =
-        compiler.compile(
-            statementSession,
-            queryId,
-            VariableSubstitution.apply(text, statementSession.settings()),
-            operation.listener());
+    CompiledStatement compiled = compileWithVariables(operation, statementSession, compiler);
     operation.costMeter().reach().markCompiled();
     log.info("Semantic Analysis Completed (retrial = false)");
     log.info("Created Hive schema: " + formatSchemaForLog(compiled));
@@ -78,6 +79,27 @@ record StatementCompilerAndRunner(
     }
     operation.stateMachine().advanceTo(OperationState.RUNNING);
     return compiled;
+  }
+
+  private static CompiledStatement compileWithVariables(
+      Operation operation, SessionWithSettings session, SqlCompiler compiler) {
+    SessionSettings settings = session.settings();
+    settings.takeWarnings().forEach(operation.listener()::warn);
+    String text = VariableSubstitution.apply(operation.statement(), settings);
+    Optional<String> unreplaced = VariableSubstitution.warningFor(text, settings);
+    unreplaced.ifPresent(operation.listener()::warn);
+    int maxRows = settings.intValue(SessionSetting.MAX_ROWS);
+    operation
+        .workload()
+        .limitRows(maxRows > 0 && StatementOutline.isQuery(text) ? maxRows : Long.MAX_VALUE);
+    try {
+      return compiler.compile(session, operation.queryId(), text, operation.listener());
+    } catch (NyalaException e) {
+      // Clients do not show the log of a statement that fails to compile.
+      throw unreplaced.isEmpty() || e.code().kind() != ErrorKind.USER
+          ? e
+          : new NyalaException(e.code(), e.getMessage() + " (" + unreplaced.get() + ")", e);
+    }
   }
 
   private static String formatSchemaForLog(CompiledStatement compiled) {
@@ -184,15 +206,18 @@ record StatementCompilerAndRunner(
     }
     ResultSpool spool = operation.resultSpool().get();
     return new ResultConsumer() {
+      private final AtomicLong rowCount = new AtomicLong();
 
       @Override
       public void accept(VectorBatch batch) {
+        operation.workload().checkRows(rowCount.addAndGet(batch.size()));
 
         spool.accept(batch);
       }
 
       @Override
       public boolean prepareForRerun() {
+        rowCount.set(0);
         return spool.prepareForRerun();
       }
     };

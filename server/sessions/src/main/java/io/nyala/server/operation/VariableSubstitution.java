@@ -1,6 +1,7 @@
 package io.nyala.server.operation;
 
 import io.nyala.planner.grammar.hive.GrammarLimits;
+import io.nyala.planner.parser.token.ScriptSplitter;
 import io.nyala.server.statement.SessionSettings;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -11,9 +12,8 @@ import java.util.regex.Pattern;
 /**
  * Replaces {@code ${hivevar:x}}, {@code ${hiveconf:x}} and {@code ${x}} in a statement with the
  * values of the session's variables and settings. {@code ${x}} is short for {@code ${hivevar:x}}.
- * References to variables that are not set stay unchanged. References with the prefix {@code
- * system:} or {@code env:} are never replaced, because their values would reveal the server's own
- * environment.
+ * References to variables that are not set stay unchanged. {@code ${env:x}} and {@code ${system:x}}
+ * refer to what the session has set under these names, never to the server's own environment.
  */
 public final class VariableSubstitution {
   private static final Pattern VARIABLE_REFERENCE = Pattern.compile("\\$\\{([^}$\\u0020]+)}");
@@ -22,7 +22,7 @@ public final class VariableSubstitution {
   private VariableSubstitution() {}
 
   public static String apply(String text, SessionSettings settings) {
-    if (settings.get("hive.variable.substitute").filter("false"::equalsIgnoreCase).isPresent()) {
+    if (isTurnedOff(settings)) {
       return text;
     }
     String current = text;
@@ -66,9 +66,34 @@ public final class VariableSubstitution {
     if (name.startsWith("hiveconf:")) {
       return settings.get(name.substring("hiveconf:".length()));
     }
-    if (name.startsWith("system:") || name.startsWith("env:")) {
-      return Optional.empty();
+    if (isOfEnvironment(name)) {
+      return settings.get(name);
     }
     return settings.get(name.startsWith("hivevar:") ? name : "hivevar:" + name);
+  }
+
+  private static boolean isOfEnvironment(String name) {
+    return name.startsWith("system:") || name.startsWith("env:");
+  }
+
+  /** Returns a warning if a substituted text still refers to the server's environment. */
+  static Optional<String> warningFor(String substituted, SessionSettings settings) {
+    if (!substituted.contains("${") || isTurnedOff(settings)) {
+      return Optional.empty();
+    }
+    return VARIABLE_REFERENCE
+        .matcher(ScriptSplitter.withoutLineComments(substituted))
+        .results()
+        .map(reference -> reference.group(1))
+        .filter(VariableSubstitution::isOfEnvironment)
+        .findFirst()
+        .map(
+            name ->
+                "The variable ${%1$s} is not replaced, because the server's environment is secret. Give it a value with SET %1$s=value, or with Beeline's option --hiveconf %1$s=value."
+                    .formatted(name));
+  }
+
+  private static boolean isTurnedOff(SessionSettings settings) {
+    return settings.get("hive.variable.substitute").filter("false"::equalsIgnoreCase).isPresent();
   }
 }

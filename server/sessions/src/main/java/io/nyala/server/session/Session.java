@@ -25,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ public final class Session implements StatementSession {
   private volatile String currentDatabase = "default";
   private volatile Instant lastUsedAt;
   private volatile boolean closed;
+  private volatile Function<String, Map<String, String>> defaultsByDatabase = database -> Map.of();
   private final SessionMemory.Reservation overlayMemory;
   private volatile Optional<Rehearsal> rehearsal = Optional.empty();
   private volatile @Nullable SessionSharing sharing;
@@ -64,7 +66,7 @@ public final class Session implements StatementSession {
       long connectionId,
       SessionMemory sessionMemory,
       Clock clock) {
-    this.settings = new SessionSettings(sessionMemory);
+    this.settings = new SessionSettings(sessionMemory, identity.user());
     this.macrosAndPreparedStatements = new SessionDefinitions(sessionMemory);
     this.overlayMemory = sessionMemory.newReservation();
     this.id = requireNonNull(id);
@@ -100,6 +102,21 @@ public final class Session implements StatementSession {
   @Override
   public Optional<Rehearsal> rehearsal() {
     return rehearsal;
+  }
+
+  /** Gives a new session the default settings of the site and of the user's tenant. */
+  void startWithDefaults(Function<String, Map<String, String>> byDatabase) {
+    defaultsByDatabase = byDatabase;
+    startInDatabase(currentDatabase);
+  }
+
+  /**
+   * Selects the database that the client names when it connects, and with it the tenant whose
+   * defaults apply. Call this method before any setting of the client is applied.
+   */
+  public void startInDatabase(String database) {
+    useDatabase(database);
+    settings.startWith(defaultsByDatabase.apply(currentDatabase));
   }
 
   public HandleId id() {

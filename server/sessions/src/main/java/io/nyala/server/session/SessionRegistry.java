@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -37,6 +38,8 @@ public final class SessionRegistry {
   private final Consumer<Session> onClose;
   private final SessionMemory sessionMemory = SessionMemory.sizedFromHeap();
   private final DrainGate drainGate = new DrainGate();
+  private volatile BiFunction<UserIdentity, String, Map<String, String>> defaults =
+      (user, database) -> Map.of();
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -62,6 +65,11 @@ public final class SessionRegistry {
     this.onClose = onClose;
   }
 
+  /** Gives new sessions the settings that a function returns for their user and database. */
+  public void useDefaults(BiFunction<UserIdentity, String, Map<String, String>> settings) {
+    defaults = settings;
+  }
+
   /**
    * Opens a session.
    *
@@ -71,6 +79,12 @@ public final class SessionRegistry {
     Session session =
         new Session(HandleId.random(randomness), identity, connectionId, sessionMemory, clock);
     register(session);
+    try {
+      session.startWithDefaults(database -> defaults.apply(identity, database));
+    } catch (RuntimeException e) {
+      close(session);
+      throw e;
+    }
     LOG.info(
         "session {} opened by {} for {} from {}",
         session.id(),
@@ -90,6 +104,7 @@ public final class SessionRegistry {
   public <T extends SessionSharing> T adopt(
       HandleId id, UserIdentity identity, Function<Session, T> sharing) {
     Session session = new Session(id, identity, -1, sessionMemory, clock);
+    session.settings().resetTo(defaults.apply(identity, session.currentDatabase()));
     T record = sharing.apply(session);
     session.enableSharing(record);
     register(session);

@@ -3,15 +3,18 @@ package io.nyala.server.setup.check;
 import io.nyala.server.launcher.LauncherChecks;
 import io.nyala.server.setup.ProcessKind;
 import io.nyala.server.setup.check.Checklist.Step;
+import io.nyala.server.statement.SiteDefaults;
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.config.SiteFile;
+import io.nyala.spi.error.NyalaException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
@@ -108,6 +111,28 @@ final class ConfigurationChecks {
           "fs.defaultFS names the local file system.",
           "Set fs.defaultFS in core-site.xml to the cluster's HDFS.");
     }
-    return Finding.ok("The default file system is " + fileSystem + ".");
+    String fileSystemText = "The default file system is " + fileSystem + ".";
+    return process.isCoordinator()
+        ? checkAnswerSettings(process, hadoop, fileSystemText)
+        : Finding.ok(fileSystemText);
+  }
+
+  /** Reports the values of hive-site.xml that change answers, and whether they apply. */
+  private static Finding checkAnswerSettings(
+      CheckedProcess process, Configuration hadoop, String textIfOk) {
+    hadoop.setBoolean(SiteDefaults.ANSWERS.name(), process.site().get(SiteDefaults.ANSWERS));
+    Optional<String> ignored = SiteDefaults.describeIgnored(hadoop::get);
+    if (ignored.isPresent()) {
+      return Finding.warning(
+          ignored.get(),
+          "To get Hive's answers, set the key to true. Queries and views can then give other rows than today; read docs/reference/settings.md first.");
+    }
+    try {
+      Map<String, String> applied = new SiteDefaults(hadoop::get).answerSettings();
+      return Finding.ok(
+          textIfOk + (applied.isEmpty() ? "" : " Sessions begin with " + applied + "."));
+    } catch (NyalaException e) {
+      return Finding.failure(String.valueOf(e.getMessage()), "Correct the value.");
+    }
   }
 }

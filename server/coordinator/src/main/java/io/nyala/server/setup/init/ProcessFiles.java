@@ -7,6 +7,7 @@ import io.nyala.security.SecurityKeys;
 import io.nyala.server.http.HttpKeys;
 import io.nyala.server.launcher.CoordinatorKeys;
 import io.nyala.server.setup.ProcessKind;
+import io.nyala.server.statement.SiteDefaults;
 import io.nyala.spi.config.ProcessKeys;
 import io.nyala.transport.tls.TlsConfigKeys;
 import java.nio.file.Path;
@@ -82,6 +83,7 @@ record ProcessFiles(InstallPlan plan, ServiceUserMapping serviceUser) {
     addClusterMemberKeys(site, plan.coordinators(), directory);
     addHttpKeys(site);
     site.add(CoordinatorKeys.THRIFT_PORT, plan.layout().port(InitOption.THRIFT_PORT))
+        .add(SiteDefaults.ANSWERS, true)
         .add(HttpKeys.PORT, plan.layout().port(InitOption.HTTP_PORT))
         .add(HttpKeys.ADMINISTRATORS, String.join(",", plan.policies().administrators()))
         .add(TlsConfigKeys.KEY_STORE, directory.resolve(InstallKeys.KEY_STORE))

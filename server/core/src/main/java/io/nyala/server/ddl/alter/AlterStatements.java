@@ -53,6 +53,7 @@ import io.nyala.server.ddl.table.PolicyPreservation;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.ExpressionChecks;
 import io.nyala.server.ddl.task.TableChangeCompiler;
+import io.nyala.server.ddl.view.ViewSettingChecks;
 import io.nyala.server.merge.FileMerges;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
@@ -75,6 +76,7 @@ import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.table.TableFormats;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Registers ALTER TABLE, ALTER VIEW and TRUNCATE TABLE in the {@link StatementRegistry}. Each form
@@ -159,7 +161,7 @@ public final class AlterStatements {
             })
         .handleInScope(
             (scope, target, statement) -> compileChange(table, scope, target, statement));
-    registerTableChanges(tables);
+    registerTableChanges(tables, expressions);
     registerStatisticsChanges(tables);
     registerColumnChanges(tables, expressions);
     registerFormatChanges(tables);
@@ -194,7 +196,7 @@ public final class AlterStatements {
     return compiled;
   }
 
-  private void registerTableChanges(Section tables) {
+  private void registerTableChanges(Section tables, ExpressionChecks expressions) {
     tables
         .change(Rename.class, "ALTER TABLE … RENAME TO", "alter table u rename to n")
         .allowUnderImpersonation()
@@ -214,7 +216,12 @@ public final class AlterStatements {
         .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(READ, UrlObject.class)
-        .handle(propertyChanges::compileSet);
+        .handle(
+            (context, target, partition, set) -> {
+              ViewSettingChecks.checkChange(
+                  context, expressions, target, set.properties().keySet(), set.properties());
+              return propertyChanges.compileSet(context, target, partition, set);
+            });
     tables
         .change(
             UnsetProperties.class,
@@ -224,7 +231,11 @@ public final class AlterStatements {
         .allowedOnMaterializedViews()
         .withoutSelectCheckOnAllColumns()
         .handlerRequires(SELECT, ColumnObject.class)
-        .handle(propertyChanges::compileUnset);
+        .handle(
+            (context, target, partition, unset) -> {
+              ViewSettingChecks.checkChange(context, expressions, target, unset.keys(), Map.of());
+              return propertyChanges.compileUnset(context, target, partition, unset);
+            });
     tables
         .change(
             SetLocation.class,

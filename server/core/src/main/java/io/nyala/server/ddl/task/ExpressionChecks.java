@@ -5,7 +5,9 @@ import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.Macro;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableSnapshot;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Validates the expressions of constraints, macros and policies before they are stored. The planner
@@ -33,4 +35,10 @@ public interface ExpressionChecks {
    * @param hasEditorRights whether the saved policy's subqueries will have the rights of this user
    */
   void validatePolicy(StatementContext context, PolicyDraft draft, boolean hasEditorRights);
+
+  /**
+   * Checks the stored query of a view under other properties, with the privileges that ALTER VIEW
+   * AS needs.
+   */
+  void validateView(StatementContext context, TableSnapshot view, Map<String, String> properties);
 }

@@ -56,6 +56,7 @@ public record MaterializedViewStatements(
       throw HiveErrors.wrappedSemanticError("Table already exists: " + name);
     }
     Map<String, String> properties = new HashMap<>(create.definition().properties());
+    ViewSettingChecks.requireValidValues(properties);
     properties.putAll(analysis.tableParameters());
     properties.putAll(analysis.definition().settings());
     properties.remove(Materialization.BUILD_PARAMETER);

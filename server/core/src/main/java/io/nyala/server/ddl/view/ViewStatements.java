@@ -60,6 +60,7 @@ public final class ViewStatements {
     int keyCount =
         PartitionedViews.checkCreate(context, statement.partitionColumns(), columns, existing);
     Map<String, String> parameters = withoutSparkDefinition(statement.properties());
+    ViewSettingChecks.requireValidValues(parameters);
     parameters.putAll(analysis.settings());
     statement.comment().ifPresent(comment -> parameters.put("comment", comment));
     return CatalogStatementFactory.rehearsableAction(

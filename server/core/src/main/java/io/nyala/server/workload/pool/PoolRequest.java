@@ -1,5 +1,6 @@
 package io.nyala.server.workload.pool;
 
+import io.nyala.server.option.ImpalaOptions;
 import io.nyala.spi.security.UserIdentity;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,7 @@ public record PoolRequest(
    */
   private static final List<String> POOL_SETTINGS =
       List.of(
-          "REQUEST_POOL",
-          "request_pool",
+          ImpalaOptions.REQUEST_POOL,
           "hivevar:wmpool",
           "tez.queue.name",
           "mapreduce.job.queuename",
@@ -91,20 +91,11 @@ public record PoolRequest(
 
   private static String requestedPool(Function<String, Optional<String>> settings) {
     for (String setting : POOL_SETTINGS) {
-      String name = unquote(settings.apply(setting).orElse("").strip());
+      String name = ImpalaOptions.unquote(settings.apply(setting).orElse(""));
       if (!name.isEmpty()) {
         return name.startsWith(ROOT_PREFIX) ? name.substring(ROOT_PREFIX.length()) : name;
       }
     }
     return "";
-  }
-
-  /** Removes enclosing quotes, which SET keeps as part of the value. */
-  private static String unquote(String value) {
-    boolean isQuoted =
-        value.length() >= 2
-            && (value.startsWith("'") || value.startsWith("\""))
-            && value.endsWith(value.substring(0, 1));
-    return isQuoted ? value.substring(1, value.length() - 1) : value;
   }
 }

@@ -51,7 +51,7 @@ final class BrowserSessions {
           .operations()
           .prepareSession(
               session, () -> services.metadata().requireUsableDatabase(session, database));
-      session.useDatabase(database);
+      session.startInDatabase(database);
     } catch (RuntimeException e) {
       services.sessions().close(session);
       throw e;
