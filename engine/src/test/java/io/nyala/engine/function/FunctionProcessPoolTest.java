@@ -10,6 +10,7 @@ import io.nyala.spi.expression.Expression;
 import io.nyala.spi.expression.Expression.ColumnReference;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.function.FunctionResource;
+import io.nyala.spi.function.ResourceKind;
 import io.nyala.spi.function.UserFunction;
 import io.nyala.spi.function.UserFunctionCall;
 import io.nyala.spi.function.UserFunctionKind;
@@ -43,6 +44,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -157,6 +160,60 @@ class FunctionProcessPoolTest {
 
   private static Object hostile(String deed, String object) {
     return call("Hostile", List.of(text(deed), text(object))).get(0);
+  }
+
+  private static FunctionResource resource(ResourceKind kind, String name, Path file)
+      throws IOException {
+    return new FunctionResource(file.toString(), Sha256.hex(Files.readAllBytes(file)), kind, name);
+  }
+
+  private static Path zip(String entry) throws IOException {
+    Path file = Files.createTempFile(directory, "archive", ".zip");
+    try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(file))) {
+      out.putNextEntry(new ZipEntry(entry));
+      out.write('z');
+    }
+    return file;
+  }
+
+  private static List<Object> lookUp(List<FunctionResource> resources, String... names) {
+    UserFunction function = new UserFunction("f", "org.example.Lookup", resources);
+    try (Evaluation evaluation =
+        open(
+            pool,
+            "alice",
+            function,
+            List.of(new ColumnReference(0, DataType.STRING)),
+            OptionalInt.empty(),
+            new CancellationToken())) {
+      return list(evaluation.evaluate(new VectorBatch(names.length, strings(names))).join());
+    }
+  }
+
+  @Test
+  void aFunctionReadsItsOwnFilesAndNoOthers() throws IOException {
+    Path words = Files.writeString(directory.resolve("words"), "w");
+    List<FunctionResource> resources =
+        List.of(
+            jar,
+            resource(ResourceKind.FILE, "words.txt", words),
+            resource(ResourceKind.ARCHIVE, "a.zip", zip("d/z.txt")));
+    String own = (String) lookUp(resources, "").get(0);
+
+    assertThat(
+            lookUp(
+                resources,
+                "words.txt",
+                "./a.zip/d/z.txt",
+                own + "/words.txt",
+                words.toString(),
+                "../.." + words))
+        .containsExactly("w", "z", "w", "AccessControlException", "AccessControlException");
+    assertThat(lookUp(List.of(jar), own + "/words.txt", words.toString().substring(1)))
+        .containsOnly("AccessControlException");
+    List<FunctionResource> escaping =
+        List.of(jar, resource(ResourceKind.ARCHIVE, "a.zip", zip("../../x")));
+    assertThatThrownBy(() -> lookUp(escaping, "")).hasMessageContaining("did not start");
   }
 
   @Test

@@ -14,6 +14,9 @@ import io.nyala.semantics.function.Signature;
 import io.nyala.semantics.kernel.MiscKernels;
 import io.nyala.semantics.kernel.PatternKernels;
 import io.nyala.semantics.kernel.date.DateRoundingKernels;
+import io.nyala.semantics.reflect.JavaMethodCall;
+import io.nyala.semantics.reflect.JavaMethodKernel;
+import io.nyala.semantics.reflect.PermittedMethods;
 import io.nyala.semantics.type.NestedTypes;
 import io.nyala.semantics.type.TypeCoercion;
 import io.nyala.spi.expression.Expression;
@@ -35,6 +38,7 @@ final class MiscFunctions {
   static void addTo(FunctionTable table) {
     addConversionFunctions(table);
     addTimestampFunctions(table);
+    addJavaMethods(table);
     table
         .scalar("typeof", "typeof(x) - the name of the type of x")
         .signatureRule(
@@ -203,5 +207,26 @@ final class MiscFunctions {
       }
     }
     return Signature.scalar(Collections.nCopies(argumentTypes.size(), STRING), BOOLEAN);
+  }
+
+  private static void addJavaMethods(FunctionTable table) {
+    table
+        .scalar(
+            "reflect",
+            "reflect(class, method, arguments...) - the result of a permitted Java method, as a string")
+        .alias("java_method")
+        .note(PermittedMethods.describe().toArray(String[]::new))
+        .note(
+            "Also: java.util.UUID.randomUUID, java.lang.Math.random, java.lang.System.currentTimeMillis")
+        .example("reflect('java.net.URLDecoder', 'decode', 'a%20b', 'UTF-8')", "a b")
+        .signatureRuleWithConstants(JavaMethodCall::signature)
+        .statefulColumnKernel(() -> new JavaMethodKernel("reflect"));
+    table
+        .scalar(
+            "reflect2",
+            "reflect2(value, method, arguments...) - the result of a method of a string or number; see reflect")
+        .example("reflect2('abc', 'length')", "3")
+        .signatureRuleWithConstants(JavaMethodCall::signature)
+        .statefulColumnKernel(() -> new JavaMethodKernel("reflect2"));
   }
 }

@@ -10,12 +10,6 @@ final class RefusedFunctions {
   private RefusedFunctions() {}
 
   static void addTo(FunctionTable table) {
-    for (String name : new String[] {"java_method", "reflect", "reflect2"}) {
-      table.refused(
-          name,
-          "it could call any Java method inside the server. Define a function with CREATE"
-              + " FUNCTION instead; such a function runs in a separate process");
-    }
     table.refused(
         "in_file", "it would read files of the server. Join with a table of the values instead");
     table.refused(

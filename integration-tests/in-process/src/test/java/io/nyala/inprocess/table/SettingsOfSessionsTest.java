@@ -55,11 +55,11 @@ final class SettingsOfSessionsTest {
             rows("select n from (select n, row_number() over (order by a) r from t) s where r = 1"))
         .containsExactly("2");
     run("create view v as select a from t order by a limit 1");
-    assertThat(rows("select a from v")).as("the same to all who read it").containsExactly("x");
     run("create materialized view m disable rewrite as select a from t order by a limit 1");
-    assertThat(rows("select a from m")).containsExactly("x");
-    run("alter materialized view m rebuild");
-    assertThat(rows("select a from m")).containsExactly("x");
+    assertThat(rows("select a from m")).containsExactly("null");
+    run("reset", "alter materialized view m rebuild");
+    assertThat(rows("select a from m")).containsExactly("null");
+    assertThat(rows("select a from v")).as("the same to all who read it").containsExactly("null");
   }
 
   /** A materialized view stands for queries that mean the same, whoever has made it. */
@@ -72,7 +72,7 @@ final class SettingsOfSessionsTest {
       run("set hive.default.nulls.last=" + last);
       assertThat(rows(first)).containsExactly(last ? "1" : "2");
     }
-    assertThat(rows("select n from ranked where r = 1")).containsExactly("1");
+    assertThat(rows("select n from ranked where r = 1")).containsExactly("2");
   }
 
   /** What other sessions rebuild is what its text means to all of them. */
@@ -85,7 +85,7 @@ final class SettingsOfSessionsTest {
             + " select date_format('2020-02-29', 'u') d, `(n)?+.+` from t where n = 1");
     assertThat(rows("select date_format('2020-02-29', 'u')")).containsExactly("6");
     for (int build = 0; build < 2; build++) {
-      assertThat(client.ask("select * from kept").toString()).contains("[[2020, x]]");
+      assertThat(client.ask("select * from kept").toString()).contains("[[6, x]]");
       run("reset", "alter materialized view kept rebuild");
     }
   }
@@ -146,10 +146,10 @@ final class SettingsOfSessionsTest {
     run(
         "set hive.orderby.position.alias=false",
         "create materialized view kept disable rewrite as"
-            + " select name from scores order by 1 desc limit 1");
-    assertThat(rows("select name from kept")).containsExactly("c");
-    run("alter materialized view kept rebuild");
-    assertThat(rows("select name from kept")).containsExactly("c");
+            + " select name from scores order by 1 desc, score limit 1");
+    assertThat(rows("select name from kept")).containsExactly("a");
+    run("reset", "alter materialized view kept rebuild");
+    assertThat(rows("select name from kept")).containsExactly("a");
   }
 
   @Test

@@ -202,7 +202,7 @@ class PolicyEquivalenceTest {
         "create temporary function f as 'java.lang.System'",
         "select java_method('java.lang.System', 'exit', 1)",
         "select reflect('java.lang.System', 'getenv', 'HOME')",
-        "select reflect2(id, 'toString') from lab.people",
+        "select reflect2(id, 'getClass') from lab.people",
         "select in_file('root', '/etc/passwd')",
         "select transform(name) using '/bin/cat' as x from lab.people",
         "select input__file__name from lab.people",

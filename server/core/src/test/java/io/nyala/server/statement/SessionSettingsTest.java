@@ -201,4 +201,49 @@ class SessionSettingsTest {
     assertThatThrownBy(() -> settings.withOverrides(Map.of("nyala.unknown", "1")))
         .isInstanceOf(NyalaException.class);
   }
+
+  @Test
+  void queryOptionsLowerLimitsButNeverRaiseThem() {
+    settings.set("MEM_LIMIT", "'1.5GB'");
+    settings.set("Exec_Time_Limit_S", "600");
+    settings.set("hive.query.timeout.seconds", "1min");
+    settings.set("num_nodes", "1");
+    assertThat(settings.intValue(SessionSetting.MEMORY_LIMIT)).isEqualTo(1536);
+    assertThat(settings.intValue(SessionSetting.QUERY_TIMEOUT)).isEqualTo(60);
+    assertThat(settings.intValue(SessionSetting.MAX_EXECUTORS)).isEqualTo(1);
+
+    settings.set("mem_limit", "\"\"");
+    settings.set("COMPRESSION_CODEC", "zstd:12");
+    assertThat(settings.intValue(SessionSetting.MEMORY_LIMIT)).isZero();
+    assertThat(
+            settings.writeParameters(
+                StorageFormats.text(Map.of()), Map.of("parquet.compression", "GZIP")))
+        .containsEntry("parquet.compression", "ZSTD")
+        .containsEntry("parquet.compression.codec.zstd.level", "12");
+  }
+
+  @Test
+  void timezoneIsAVariableInHiveAndAnOptionInImpala() {
+    settings.set("TIMEZONE", "'Asia/Tokyo'");
+    assertThat(settings.get("TIMEZONE")).contains("'Asia/Tokyo'");
+    assertThat(settings.zone().getId()).isEqualTo("UTC");
+    settings.set("nyala.sql.dialect", "impala");
+    assertThat(settings.zone().getId()).isEqualTo("Asia/Tokyo");
+  }
+
+  @Test
+  void theSiteChangesAnswersOnlyWithItsKey() {
+    Map<String, String> site = new HashMap<>(Map.of("hive.local.time.zone", "Asia/Tokyo"));
+    assertThat(new SiteDefaults(site::get).answerSettings()).isEmpty();
+    assertThat(SiteDefaults.describeIgnored(site::get).orElseThrow()).contains("Asia/Tokyo");
+
+    site.put("nyala.hive.site.answers", "true");
+    settings.startWith(new SiteDefaults(site::get).answerSettings());
+    settings.set("hive.local.time.zone", "UTC");
+    settings.reset(List.of());
+    assertThat(settings.zone().getId()).isEqualTo("Asia/Tokyo");
+
+    site.put("hive.local.time.zone", "Nowhere");
+    assertThatThrownBy(() -> new SiteDefaults(site::get)).hasMessageContaining("hive-site.xml");
+  }
 }

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.server.provisioning.StoredTenant.Progress;
+import io.nyala.server.statement.SiteDefaults;
 import io.nyala.server.takeover.InMemoryRecords;
+import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.tenant.Tenant;
+import io.nyala.spi.tenant.TenantRole;
 import io.nyala.spi.tenant.Tenants;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,6 +62,39 @@ final class TenantStoreTest {
     byte[] written = TenantStore.encodeWith(store.current(), store.current().all().get(0));
     assertThat(DeclarationReader.MAPPER.readTree(written).get("tenants"))
         .isEqualTo(DeclarationReader.MAPPER.readTree(fixture).get("tenants"));
+  }
+
+  @Test
+  void aSessionGetsTheDialectOfItsDatabaseOrOfItsHighestRole() {
+    Tenants ofMember =
+        new Tenants(
+            user ->
+                user.user().equals("ann")
+                    ? Set.of(
+                        TenantRole.READERS.nameIn("a"),
+                        TenantRole.READERS.nameIn("b"),
+                        TenantRole.WRITERS.nameIn("b"))
+                    : Set.of());
+    TenantStore declared = new TenantStore(zooKeeper.connect(), ofMember);
+    declared.put(declared.current(), tenant("a", "d"));
+    TenantDeclaration impala =
+        DeclarationReader.read("{\"name\":\"b\",\"databases\":[\"e\"],\"dialect\":\"Impala\"}");
+    declared.put(
+        declared.current(),
+        new StoredTenant(
+            DeclarationReader.asStored(impala),
+            Instant.EPOCH,
+            Progress.APPLIED,
+            List.of("e"),
+            List.of()));
+    UserIdentity ann = new UserIdentity("ann", "ann", Set.of(), "");
+    SiteDefaults site = new SiteDefaults(key -> null);
+
+    assertThat(site.ofNewSession(ofMember, ann, "default"))
+        .containsEntry("nyala.sql.dialect", "impala");
+    assertThat(site.ofNewSession(ofMember, ann, "d")).isEmpty();
+    assertThat(site.ofNewSession(ofMember, new UserIdentity("bob", "bob", Set.of(), ""), "e"))
+        .isEmpty();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.nyala.planner.analyzer.expression;
 
+import io.nyala.planner.analyzer.strict.StrictMode;
 import io.nyala.planner.analyzer.dialect.AddedCalls;
 import io.nyala.planner.analyzer.dialect.ImpalaLiterals;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
@@ -498,6 +499,8 @@ public final class ExpressionAnalyzer {
               + ". It is a window function and needs OVER (…)");
     }
     TableFunctionAnalyzer.requireNotTableFunction(call);
+Optional<SqlExpression> replacement = ReflectCalls.replace(call);
+if (replacement.isPresent()) { return analyze(replacement.get()); }
     FunctionDefinition definition =
         callBuilder.requireBuiltInFunction(call.name(), call.location());
     if (definition.kind() == FunctionKind.AGGREGATE) {
@@ -513,7 +516,8 @@ public final class ExpressionAnalyzer {
     if (!call.arguments().isEmpty() && AddedCalls.needsImpalaLiterals(call.name())) {
       arguments.set(0, analyzeSignedNumber(call.arguments().get(0), true).orElse(arguments.get(0)));
     }
-    Optional<RexNode> inDialect = dialectCalls.scalar(call, arguments);
+    StrictMode.checkComparison(analysisContext, call.name(), arguments);
+Optional<RexNode> inDialect = dialectCalls.scalar(call, arguments);
     if (inDialect.isPresent()) {
       return inDialect.get();
     }
