@@ -61,6 +61,8 @@ public final class PermittedMethods {
     add(DigestUtils.class, "md5Hex sha1Hex sha256Hex sha384Hex sha512Hex shaHex");
     add(Base64.class, "encodeBase64String encodeBase64URLSafeString isBase64");
     add(Hex.class, "encodeHexString");
+    add("org.json.simple.JSONObject", "escape", JsonSimple.class);
+    add("org.json.simple.JSONValue", "escape", JsonSimple.class);
     addCommonsLang();
   }
 

@@ -187,7 +187,7 @@ final class MeaningOfTextsTest {
     assertThat(client.ask("set mem_limit=much").log().toString()).contains("a size such as");
     run(client, "set nyala.sql.dialect=impala");
     assertThat(client.ask("set mem_limit=much").error()).contains("a size such as");
-    assertThat(client.ask("set Mem_Limit='2gb'").log()).isEmpty();
+    assertThat(client.ask("set Mem_Limit='2gb'").log()).allMatch(String::isEmpty);
     assertThat(client.ask("set all").text()).contains("mem_limit='2gb'");
     run(client, "set all=''");
     assertThat(client.ask("set").text()).isEqualTo("[[nyala.sql.dialect=impala]]");

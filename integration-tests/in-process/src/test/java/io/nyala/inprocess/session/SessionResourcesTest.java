@@ -111,11 +111,25 @@ final class SessionResourcesTest {
     assertThat(ann.ask("add jar f.jar").error()).startsWith("ACCESS_DENIED").contains("f.jar");
 
     policies
-        .allow("ann", AccessAction.READ, "*")
+        .allow("ann", AccessAction.READ, "file://" + jars + "/f.jar").allow("ann", AccessAction.READ, server.storage().files().locations().normalize(file))
         .allow("ann", "default/people")
         .rowFilter("ann", "default.people", "a = 2");
     run(ann, "add jar f.jar", "add file f.jar#words");
     assertThat(ann.ask("add file " + file).error()).startsWith("ACCESS_DENIED");
+    assertThat(
+            server
+                .client(
+                    "bob",
+                    policies
+                        .allow("bob", AccessAction.TEMPUDFADMIN, "*")
+                        .allow("bob", "default/people")
+                        .allow(
+                            "bob",
+                            AccessAction.READ,
+                            server.storage().files().locations().normalize(file)))
+                .ask("add file " + file)
+                .error())
+        .isEmpty();
     assertThat(admin("add file " + file).ask("list files").rows()).hasSize(1);
   }
 }

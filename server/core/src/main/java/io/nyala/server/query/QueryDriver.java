@@ -200,6 +200,10 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
     return accessControl;
   }
 
+  public SiteDefaults siteDefaults() {
+    return plannerContexts.site();
+  }
+
   /** Declares the statements that this class compiles itself: queries, PREPARE and EXECUTE. */
   private void registerQueries() {
     statementRegistry

@@ -366,22 +366,15 @@ public enum SessionSetting {
       Set.of("textfile", "sequencefile", "rcfile", "orc", "parquet", "avro");
 
   /**
-   * The settings of Hive whose values every release has checked. Scripts may contain any value for
-   * the other settings, so a new setting does not belong here.
+   * The settings whose values Hive and every release have checked. Scripts may contain any value
+   * for the other settings, so a new setting does not belong here.
    */
   private static final Set<SessionSetting> STRICT_SETTINGS =
       Set.of(
-          DYNAMIC_PARTITION,
-          DYNAMIC_PARTITION_MODE,
           MAX_DYNAMIC_PARTITIONS,
           MAX_DYNAMIC_PARTITIONS_PER_NODE,
-          GATHER_STATISTICS,
-          GATHER_COLUMN_STATISTICS,
-          HISTOGRAMS,
           HISTOGRAM_SIZE,
-          UNIQUE_COLUMN_NAMES,
           QUOTED_IDENTIFIERS,
-          VIEW_REWRITING,
           MATERIALIZED_VIEW_MAX_STALENESS,
           TIME_ZONE,
           QUERY_TIMEOUT);
@@ -555,7 +548,7 @@ public enum SessionSetting {
     boolean accepts(String value) {
       return switch (this) {
         case ANY -> true;
-        case STRICT_MODE -> value.matches("((non?|un)?strict)?");
+        case STRICT_MODE -> value.isEmpty() || PARTITION_MODE.accepts(value);
         case FLAG, IMPALA_FLAG -> value.equals("true") || value.equals("false");
         case COUNT -> isCount(value);
         case POSITIVE -> isCount(value) && Integer.parseInt(value) > 0;
@@ -576,7 +569,7 @@ public enum SessionSetting {
         case DIALECT -> value.matches("hive|impala");
         case DATE_FORMATTER -> value.matches("DATETIME|SIMPLE");
         case DATE_RESOLVER -> value.matches("STRICT|SMART|LENIENT");
-        case PARTITION_MODE -> value.equals("strict") || value.equals("nonstrict");
+        case PARTITION_MODE -> value.matches("(non?|un)?strict"); // as scripts spell it
       };
     }
 

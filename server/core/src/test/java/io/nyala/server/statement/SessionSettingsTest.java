@@ -69,20 +69,13 @@ class SessionSettingsTest {
     assertThat(settings.get("hivevar:v7")).contains("y");
   }
 
-  /** Version 78e58a47 checked the values of these keys of Hive, and of no others. */
+  /** Both Hive and version 78e58a47 check the values of these keys. */
   private static final Set<String> CHECKED_KEYS =
       Set.of(
-          "hive.exec.dynamic.partition",
-          "hive.exec.dynamic.partition.mode",
           "hive.exec.max.dynamic.partitions",
           "hive.exec.max.dynamic.partitions.pernode",
-          "hive.stats.autogather",
-          "hive.stats.column.autogather",
-          "hive.stats.kll.enable",
           "hive.stats.kll.k.param",
-          "hive.resultset.use.unique.column.names",
           "hive.support.quoted.identifiers",
-          "hive.materializedview.rewriting",
           "hive.materializedview.rewriting.time.window",
           "hive.local.time.zone",
           "hive.query.timeout.seconds");

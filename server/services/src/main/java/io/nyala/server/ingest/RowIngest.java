@@ -141,8 +141,9 @@ public final class RowIngest {
             config.maxBytes(),
             config.readTimeout())) {
       admissionCheck.run();
-      return write(
-          batch, body, Session.withoutClient(batch.user(), batch.table().database(), clock));
+      Session session = Session.withoutClient(batch.user(), batch.table().database(), clock);
+      session.settings().startWith(driver.siteDefaults().answerSettings());
+      return write(batch, body, session);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

@@ -1,6 +1,5 @@
 package io.nyala.planner.analyzer.expression;
 
-import io.nyala.planner.analyzer.strict.StrictMode;
 import io.nyala.planner.analyzer.dialect.AddedCalls;
 import io.nyala.planner.analyzer.dialect.ImpalaLiterals;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
@@ -9,6 +8,7 @@ import io.nyala.planner.analyzer.scope.NameResolver;
 import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
 import io.nyala.planner.analyzer.scope.TextReplacements;
+import io.nyala.planner.analyzer.strict.StrictMode;
 import io.nyala.planner.authorization.AccessTracker;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
@@ -499,8 +499,10 @@ public final class ExpressionAnalyzer {
               + ". It is a window function and needs OVER (…)");
     }
     TableFunctionAnalyzer.requireNotTableFunction(call);
-Optional<SqlExpression> replacement = ReflectCalls.replace(call);
-if (replacement.isPresent()) { return analyze(replacement.get()); }
+    Optional<SqlExpression> replacement = ReflectCalls.replace(call);
+    if (replacement.isPresent()) {
+      return analyze(replacement.get());
+    }
     FunctionDefinition definition =
         callBuilder.requireBuiltInFunction(call.name(), call.location());
     if (definition.kind() == FunctionKind.AGGREGATE) {
@@ -517,7 +519,7 @@ if (replacement.isPresent()) { return analyze(replacement.get()); }
       arguments.set(0, analyzeSignedNumber(call.arguments().get(0), true).orElse(arguments.get(0)));
     }
     StrictMode.checkComparison(analysisContext, call.name(), arguments);
-Optional<RexNode> inDialect = dialectCalls.scalar(call, arguments);
+    Optional<RexNode> inDialect = dialectCalls.scalar(call, arguments);
     if (inDialect.isPresent()) {
       return inDialect.get();
     }

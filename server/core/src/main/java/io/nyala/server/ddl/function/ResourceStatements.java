@@ -66,7 +66,7 @@ public record ResourceStatements(ResourceAccess access) {
                 "The jar "
                     + named.name()
                     + " is not needed, because Nyala has its classes built in");
-      } else if (add.kind() == ResourceKind.JAR && !access.exists(context, resource.get().uri())) {
+      } else if (add.kind() == ResourceKind.JAR && isMissing(context, resource.get())) {
         scope
             .listener()
             .warn(
@@ -76,6 +76,14 @@ public record ResourceStatements(ResourceAccess access) {
     }
     return CatalogStatementFactory.action(
         () -> context.session().temporaryFunctions().addResources(added));
+  }
+
+  private boolean isMissing(StatementContext context, ResourceLocation jar) {
+    try {
+      return !access.exists(context, jar.uri());
+    } catch (NyalaException e) {
+      return false; // CREATE FUNCTION reports that the file system cannot be reached
+    }
   }
 
   private CompiledStatement compileDelete(StatementContext context, DeleteResources delete) {
