@@ -111,7 +111,8 @@ final class SessionResourcesTest {
     assertThat(ann.ask("add jar f.jar").error()).startsWith("ACCESS_DENIED").contains("f.jar");
 
     policies
-        .allow("ann", AccessAction.READ, "file://" + jars + "/f.jar").allow("ann", AccessAction.READ, server.storage().files().locations().normalize(file))
+        .allow("ann", AccessAction.READ, "file://" + jars + "/f.jar")
+        .allow("ann", AccessAction.READ, server.storage().files().locations().normalize(file))
         .allow("ann", "default/people")
         .rowFilter("ann", "default.people", "a = 2");
     run(ann, "add jar f.jar", "add file f.jar#words");

@@ -347,7 +347,9 @@ final class QueryBasedStatements {
     return text -> {
       PlannerContext plannerContext = plannerContexts.createContext(scope.context());
       return new WriteSource(
-          planner.analyze(planner.parse(text), plannerContext), plannerContext, scope);
+          planner.analyze(planner.parse(text), plannerContext.forGeneratedQuery()),
+          plannerContext,
+          scope);
     };
   }
 
