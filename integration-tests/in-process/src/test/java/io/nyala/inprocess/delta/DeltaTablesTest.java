@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
@@ -191,8 +192,7 @@ final class DeltaTablesTest {
         .isEqualTo("[[1]]");
     assertThat(lab.error("select * from timed for system_version as of 4"))
         .contains("has no version 4");
-    assertThat(lab.error("select * from classic for system_version as of 1"))
-        .contains("has no version 1");
+    assertThat(lab.error("select * from classic version as of 1")).contains("has no version 1");
     assertThat(lab.error("select * from timed for system_version as of 'main'"))
         .contains("no branches");
 
@@ -593,5 +593,27 @@ final class DeltaTablesTest {
         .tableEditor()
         .alterParameters(new TableName("other", name), "somebody", Map.of(key, value));
     assertThat(lab.rows("select * from other." + name + " where p = 2")).isEqualTo("[[2, 2]]");
+  }
+
+  @Test
+  void sparksPlaceholderLocationIsReplacedByItsPath() throws Exception {
+    lab.register("classic", "placeholder");
+    Consumer<String> moveTo =
+        location ->
+            lab.server
+                .storage()
+                .editors()
+                .tableEditor()
+                .alterStorage(
+                    new TableName("default", "placeholder"),
+                    "",
+                    List.of(),
+                    storage -> storage.setLocation("file:" + directory + location));
+    moveTo.accept("/warehouse/placeholder-__PLACEHOLDER__");
+    assertThat(lab.rows("select sum(id) from placeholder")).isEqualTo("[[9]]");
+    moveTo.accept("/lake/sales");
+    assertThat(lab.error("select * from placeholder"))
+        .startsWith("NOT_SUPPORTED")
+        .contains("'path'");
   }
 }
