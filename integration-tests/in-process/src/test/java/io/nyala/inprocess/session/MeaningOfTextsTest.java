@@ -180,7 +180,7 @@ final class MeaningOfTextsTest {
 
   @Test
   void queryOptionsTakeEffectOrWarn() {
-    Client client = admin();
+    Client client = admin("show conf 'hive.exec.parallel'");
     assertThat(client.ask("set TIMEZONE='Asia/Tokyo'").log().toString())
         .contains("no effect in Hive's dialect");
     assertThat(client.ask("set mt_dop=4").log().toString()).contains("MT_DOP has no effect");

@@ -116,6 +116,7 @@ final class ConfigurationReference {
 
         [Impala's query options](impala.md#query-options) take effect or give a warning.
 
+        Keys of file systems and the metastore, such as `dfs.replication`, give a warning; those of security are refused.
         All other Hive settings tune Hive's own engine. Nyala accepts them and shows them with `SET key`, but they have no
         effect.
         """);

@@ -44,7 +44,7 @@ public final class HiveSettings {
    */
   public record HiveSetting(String key, Kind kind, String fixedValue, String meaning) {
     /** Explains that other values are not supported. */
-    String explanation() {
+    public String explanation() {
       return "The setting controls "
           + meaning
           + "; only "
@@ -58,6 +58,10 @@ public final class HiveSettings {
   /** Returns all settings in the order of their keys. */
   public static Collection<HiveSetting> all() {
     return SETTINGS.values();
+  }
+
+  public static Optional<HiveSetting> find(String key) {
+    return Optional.ofNullable(SETTINGS.get(key));
   }
 
   static boolean contains(String key) {

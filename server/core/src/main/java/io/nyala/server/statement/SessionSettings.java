@@ -43,7 +43,14 @@ public final class SessionSettings {
   /** The maximum number of settings, so that a session cannot fill the server's memory. */
   private static final int MAX_KEYS = 1_000;
 
-  private static final Pattern SERVER_ONLY_KEYS = Pattern.compile("(fs\\.|metaconf:).*");
+  /** Keys that only the server's own configuration files can set. */
+  private static final Pattern SERVER_ONLY_KEYS =
+      Pattern.compile("(metaconf:|(fs|dfs|hadoop|metastore|hive\\.metastore)\\.).*");
+
+  /** Words of server-only keys that are refused, because their user relies on a protection. */
+  private static final Pattern SECURITY_WORDS =
+      Pattern.compile(
+          "(?i)security|kerberos|keytab|principal|token|sasl|ssl|encrypt|protection|permission|acl|auth|password|proxyuser|ugi|uris");
 
   /** Variables that mean the session's user, unless the session sets them. */
   private static final Set<String> USER_VARIABLES =
@@ -234,6 +241,7 @@ public final class SessionSettings {
             () ->
                 Optional.of(key)
                     .filter(SERVER_ONLY_KEYS.asMatchPredicate())
+                    .filter(unused -> !hasEffect(key) && !HiveSettings.contains(key))
                     .map(
                         unused ->
                             "The value of "
@@ -476,10 +484,10 @@ public final class SessionSettings {
   private static boolean isRestricted(String key) {
     return key.startsWith("hive.server2.")
         || key.startsWith("hive.security.")
-        || key.startsWith("hive.metastore.")
-        || key.startsWith("metastore.")
-        || key.startsWith("hadoop.")
-        || key.startsWith("dfs.")
+        || (SERVER_ONLY_KEYS.matcher(key).matches()
+            && !key.startsWith("fs.")
+            && !key.startsWith("metaconf:")
+            && SECURITY_WORDS.matcher(key).find())
         || key.equals("hive.conf.restricted.list");
   }
 }

@@ -47,6 +47,14 @@ class SessionSettingsTest {
     assertThat(settings.explicitSettings()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"dfs.replication", "hive.metastore.warehouse.dir", "fs.s3a.endpoint"})
+  void otherKeysOfTheServerGiveAWarning(String key) {
+    settings.set(key, "2");
+    assertThat(SessionSettings.warningFor(key, "2", SqlDialect.HIVE).orElseThrow())
+        .contains("has no effect");
+  }
+
   @Test
   void hiveconfIsTheSettingItselfAndHivevarAVariable() {
     settings.set("hiveconf:x", "1");

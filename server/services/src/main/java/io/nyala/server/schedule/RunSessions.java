@@ -40,7 +40,9 @@ public record RunSessions(
       session.useDatabase(source.database());
       // The text has the dialect of the session that has defined it, whatever the tenant's default
       // is.
-      session.settings().set(SqlDialect.SETTING, "hive");
+      if (session.settings().dialect() != SqlDialect.HIVE) {
+        session.settings().set(SqlDialect.SETTING, "hive");
+      }
       source.settings().forEach(session.settings()::set);
       // Variables were already substituted when the query was defined, and must not be substituted
       // a second time.

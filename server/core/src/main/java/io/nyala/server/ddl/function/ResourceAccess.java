@@ -8,6 +8,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.function.ResourceKind;
 import io.nyala.spi.function.ResourceLocation;
+import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.local.LocalDirectories;
@@ -54,6 +55,9 @@ public final class ResourceAccess {
         resource.kind() == ResourceKind.JAR && BUILT_IN_JAR.matcher(resource.name()).matches();
     try {
       String url = locate(context, resource.uri());
+      if (isBuiltIn && !mayRead(context, url)) {
+        return Optional.empty(); // a statement that succeeds leaves no denial in the audit
+      }
       requireReadable(context, resource.kind(), url);
       boolean mayBeMissing =
           resource.kind() == ResourceKind.JAR && !isBuiltIn && !context.locations().isLocal(url);
@@ -108,6 +112,14 @@ public final class ResourceAccess {
         .filter(file -> !context.mayReadLocation(shared) || !exists(context, shared))
         .map(LocalFile::url)
         .orElse(shared);
+  }
+
+  private static boolean mayRead(StatementContext context, String url) {
+    return context.locations().isLocal(url)
+        ? context
+            .accessControl()
+            .isAllowed(context.access(), new AccessRequest(READ, new UrlObject(url)))
+        : context.mayReadLocation(url);
   }
 
   private void requireReadable(StatementContext context, ResourceKind kind, String url) {

@@ -9,6 +9,7 @@ import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.HiveSettings;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.ResultSchema.ResultColumn;
 import io.nyala.server.statement.SessionSetting;
@@ -184,14 +185,28 @@ final class ClusterActivityStatements {
   }
 
   CompiledStatement compileShowConfiguration(ShowConfiguration statement) {
-    SessionSetting setting =
-        SessionSetting.find(statement.key())
+    String key = statement.key();
+    List<String> row =
+        SessionSetting.find(key)
+            .map(
+                setting ->
+                    List.of(setting.defaultValue(), setting.typeName(), setting.documentation()))
+            .or(
+                () ->
+                    HiveSettings.find(key)
+                        .map(
+                            setting ->
+                                List.of(setting.fixedValue(), "STRING", setting.explanation())))
+            .or(
+                () ->
+                    Optional.of(List.of("", "STRING", "The setting has no effect in Nyala."))
+                        .filter(unused -> key.matches("(hive|mapred|mapreduce|tez)\\..+")))
             .orElseThrow(
                 () ->
                     HiveErrors.ddlTaskError(
-                        ErrorCode.DDL_FAILED, "invalid configuration name " + statement.key()));
+                        ErrorCode.DDL_FAILED, "invalid configuration name " + key));
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("default", "type", "desc"),
-        rows -> rows.add(setting.defaultValue(), setting.typeName(), setting.documentation()));
+        rows -> rows.add(row.get(0), row.get(1), row.get(2)));
   }
 }
