@@ -6,8 +6,8 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.jdbc.JdbcProperties;
+import io.nyala.storage.jdbc.dialect.DatabaseDialects;
 import io.nyala.storage.jdbc.dialect.JdbcUrl;
-import io.nyala.storage.jdbc.dialect.SqlDialects;
 import io.nyala.storage.metastore.model.ConnectorInfo;
 import java.util.HashMap;
 import java.util.List;
@@ -88,7 +88,7 @@ public final class ConnectorDefinitions {
     } catch (NyalaException e) {
       throw invalidConnectorError(connector, "its URL is refused. " + e.getMessage());
     }
-    if (SqlDialects.ofDatabaseType(connector.type()).filter(url.dialect()::equals).isEmpty()) {
+    if (DatabaseDialects.ofDatabaseType(connector.type()).filter(url.dialect()::equals).isEmpty()) {
       throw invalidConnectorError(
           connector,
           "its type does not fit its URL. Use TYPE '"

@@ -3,7 +3,7 @@ package io.nyala.storage.jdbc;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import io.nyala.storage.jdbc.sql.BoundSql;
 import io.nyala.storage.jdbc.sql.BoundValues;
 import java.sql.BatchUpdateException;
@@ -65,7 +65,7 @@ final class DatabaseSession implements AutoCloseable {
     this.purpose = purpose;
   }
 
-  SqlDialect dialect() {
+  DatabaseDialect dialect() {
     return login.url().dialect();
   }
 

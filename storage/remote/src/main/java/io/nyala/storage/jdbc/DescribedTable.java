@@ -5,7 +5,7 @@ import io.nyala.spi.catalog.RemoteTable;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import io.nyala.storage.jdbc.dialect.TextComparisonSupport;
 import io.nyala.storage.jdbc.sql.BoundSql;
 import io.nyala.storage.jdbc.sql.SourceTable;
@@ -53,7 +53,7 @@ record DescribedTable(
       DatabaseSession session,
       Connection connection)
       throws SQLException {
-    SqlDialect dialect = session.dialect();
+    DatabaseDialect dialect = session.dialect();
     Optional<QualifiedTable> name =
         query.isPresent()
             ? Optional.empty()
@@ -119,7 +119,7 @@ record DescribedTable(
     return names.indexOf(similar.size() == 1 ? similar.get(0) : name);
   }
 
-  SqlDialect dialect() {
+  DatabaseDialect dialect() {
     return login.url().dialect();
   }
 }

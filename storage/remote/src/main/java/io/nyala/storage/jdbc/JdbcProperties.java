@@ -3,8 +3,8 @@ package io.nyala.storage.jdbc;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.RemoteTable;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.jdbc.dialect.DatabaseDialects;
 import io.nyala.storage.jdbc.dialect.JdbcUrl;
-import io.nyala.storage.jdbc.dialect.SqlDialects;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -62,7 +62,7 @@ public record JdbcProperties(RemoteTable table) {
     }
     Optional<String> type = table.property(DATABASE_TYPE);
     if (type.isPresent()
-        && SqlDialects.ofDatabaseType(type.get()).filter(url.dialect()::equals).isEmpty()) {
+        && DatabaseDialects.ofDatabaseType(type.get()).filter(url.dialect()::equals).isEmpty()) {
       throw table.invalidPropertyError(
           DATABASE_TYPE, "does not fit the URL. Set it to " + url.dialect().databaseType());
     }

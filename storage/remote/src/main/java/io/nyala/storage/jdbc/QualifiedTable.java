@@ -1,7 +1,7 @@
 package io.nyala.storage.jdbc;
 
 import io.nyala.spi.catalog.RemoteTable;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -36,7 +36,7 @@ record QualifiedTable(List<String> qualifiers, String name) {
    * Reads the name from the properties. A name without quotes is converted to the case in which the
    * database stores such names.
    */
-  static QualifiedTable of(RemoteTable table, SqlDialect dialect, DatabaseMetaData database)
+  static QualifiedTable of(RemoteTable table, DatabaseDialect dialect, DatabaseMetaData database)
       throws SQLException {
     List<String> parts = parse(table, JdbcProperties.TABLE, database);
     return new QualifiedTable(
@@ -47,8 +47,8 @@ record QualifiedTable(List<String> qualifiers, String name) {
   }
 
   /** Returns the namespace that {@code hive.sql.catalog} and {@code hive.sql.schema} name. */
-  static List<String> qualifiers(RemoteTable table, SqlDialect dialect, DatabaseMetaData database)
-      throws SQLException {
+  static List<String> qualifiers(
+      RemoteTable table, DatabaseDialect dialect, DatabaseMetaData database) throws SQLException {
     List<String> catalog = parse(table, JdbcProperties.CATALOG, database);
     List<String> schema = parse(table, JdbcProperties.SCHEMA, database);
     if (dialect.hasCatalogsInsteadOfSchemas()) {
@@ -95,7 +95,7 @@ record QualifiedTable(List<String> qualifiers, String name) {
     return database.storesLowerCaseIdentifiers() ? name.toLowerCase(Locale.ROOT) : name;
   }
 
-  String toQuotedSql(SqlDialect dialect) {
+  String toQuotedSql(DatabaseDialect dialect) {
     return qualifiers.stream().map(part -> dialect.quote(part) + ".").collect(Collectors.joining())
         + dialect.quote(name);
   }
@@ -109,7 +109,7 @@ record QualifiedTable(List<String> qualifiers, String name) {
    * Returns the schema (in MySQL, the database) that contains this table. For an unqualified name,
    * this is the connection's default.
    */
-  Optional<String> namespace(Connection connection, SqlDialect dialect) throws SQLException {
+  Optional<String> namespace(Connection connection, DatabaseDialect dialect) throws SQLException {
     if (!qualifiers.isEmpty()) {
       return Optional.of(qualifiers.get(qualifiers.size() - 1));
     }
@@ -118,7 +118,7 @@ record QualifiedTable(List<String> qualifiers, String name) {
   }
 
   /** Lists the tables and views in this table's namespace whose names match a LIKE pattern. */
-  List<String> listTablesInNamespace(Connection connection, SqlDialect dialect, String pattern)
+  List<String> listTablesInNamespace(Connection connection, DatabaseDialect dialect, String pattern)
       throws SQLException {
     List<String> names = new ArrayList<>();
     Optional<String> namespace = namespace(connection, dialect);

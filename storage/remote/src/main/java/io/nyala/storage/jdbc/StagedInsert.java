@@ -8,7 +8,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.source.RemoteReport;
 import io.nyala.storage.jdbc.DatabaseSession.Purpose;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import io.nyala.storage.jdbc.dialect.StagingLayout;
 import io.nyala.storage.remote.RemoteTransaction;
 import java.sql.Connection;
@@ -68,7 +68,7 @@ final class StagedInsert implements RemoteTransaction {
   private static final int MAX_IN_LIST_SIZE = 1000;
 
   private final DescribedTable target;
-  private final SqlDialect dialect;
+  private final DatabaseDialect dialect;
   private final QualifiedTable targetName;
   private final String actionForErrorMessages;
   private volatile String stagingTableName = "";

@@ -14,7 +14,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.vector.VectorBatch;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn.Kind;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import io.nyala.storage.jdbc.dialect.StagingLayout;
 import io.nyala.storage.jdbc.sql.BoundSql;
 import io.nyala.storage.remote.RemoteWriter;
@@ -48,7 +48,7 @@ final class StagingWriter implements RemoteWriter {
   private final List<Kind> columnKinds;
   private final long writerNumber;
   private final DatabaseSession session;
-  private final SqlDialect dialect;
+  private final DatabaseDialect dialect;
   private final CancellationToken cancellation;
   private final CancellationToken.Registration cancellationRegistration;
   private final ByteRange reusedBytes = new ByteRange();

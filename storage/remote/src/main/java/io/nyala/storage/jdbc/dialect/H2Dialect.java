@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * The dialect of an H2 database server. An embedded database is refused, because it would run
  * inside this process, where its SQL can read files and run Java code.
  */
-final class H2Dialect extends SqlDialect {
+final class H2Dialect extends DatabaseDialect {
   private static final Pattern URL_PATTERN =
       Pattern.compile("jdbc:h2:(tcp://|ssl://)([^/;,]+)(/(?:mem:)?[\\w./~-]+)(?:;(.*))?");
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param parameters the driver's parameters, limited to those that the dialect permits
  */
 public record JdbcUrl(
-    SqlDialect dialect,
+    DatabaseDialect dialect,
     String scheme,
     List<Server> servers,
     String path,
@@ -66,14 +66,14 @@ public record JdbcUrl(
     if (text.length() > MAX_LENGTH) {
       throw invalidUrlError("it has more than " + MAX_LENGTH + " characters");
     }
-    for (SqlDialect dialect : SqlDialects.ALL) {
+    for (DatabaseDialect dialect : DatabaseDialects.ALL) {
       if (dialect.urlPrefixes().stream().anyMatch(text::startsWith)) {
         return dialect.parseUrl(text);
       }
     }
     throw invalidUrlError(
         "it must begin with one of "
-            + SqlDialects.ALL.stream()
+            + DatabaseDialects.ALL.stream()
                 .flatMap(dialect -> dialect.urlPrefixes().stream())
                 .collect(Collectors.joining(", ")));
   }

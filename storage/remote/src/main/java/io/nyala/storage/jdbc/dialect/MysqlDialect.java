@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * The dialect of MySQL and MariaDB. Either database's driver can be used. The properties of both
  * drivers are always set, because each driver ignores those that it does not know.
  */
-final class MysqlDialect extends SqlDialect {
+final class MysqlDialect extends DatabaseDialect {
   private static final DriverClass MYSQL_DRIVER =
       new DriverClass("com.mysql.cj.jdbc.Driver", "mysql://");
   private static final DriverClass MARIADB_DRIVER =

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * descriptor or a TNS alias are refused, because they specify servers, wallets and files in ways
  * that cannot be checked.
  */
-final class OracleDialect extends SqlDialect {
+final class OracleDialect extends DatabaseDialect {
   private static final Pattern SERVICE_URL_PATTERN =
       Pattern.compile("jdbc:oracle:thin:@(//|tcps?://)?([^/,]+)(/[\\w$.-]+)");
   private static final Pattern SID_URL_PATTERN =

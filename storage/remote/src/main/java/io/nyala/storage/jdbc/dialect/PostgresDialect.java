@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * The dialect of PostgreSQL. The connection properties used here are defined in the driver's class
  * {@code PGProperty}.
  */
-final class PostgresDialect extends SqlDialect {
+final class PostgresDialect extends DatabaseDialect {
   private static final String SCHEME = "postgresql://";
   private static final Pattern URL_PATTERN =
       Pattern.compile("jdbc:postgresql://([^/?]+)(/[\\w$.-]+)(?:\\?(.*))?");

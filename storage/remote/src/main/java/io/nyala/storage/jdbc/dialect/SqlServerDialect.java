@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * would then look the port up on the host, and the port could not be checked against the list of
  * allowed servers.
  */
-final class SqlServerDialect extends SqlDialect {
+final class SqlServerDialect extends DatabaseDialect {
   private static final String SCHEME = "sqlserver://";
   private static final Pattern URL_PATTERN = Pattern.compile("jdbc:sqlserver://([^;,]+)(?:;(.*))?");
   private static final Set<String> PERMITTED_URL_PARAMETERS =

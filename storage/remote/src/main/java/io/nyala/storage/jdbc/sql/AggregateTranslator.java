@@ -6,14 +6,14 @@ import io.nyala.spi.plan.AggregateCall;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import java.util.List;
 
 /**
  * Translates the aggregates COUNT, SUM, AVG, MIN and MAX, and grouping keys, to the SQL of a remote
  * database.
  */
-record AggregateTranslator(SqlDialect dialect, List<SqlTerm> columns) {
+record AggregateTranslator(DatabaseDialect dialect, List<SqlTerm> columns) {
   /**
    * In Hive, the SUM of a decimal has this many more digits of precision than the decimal, but at
    * most 38 in total.

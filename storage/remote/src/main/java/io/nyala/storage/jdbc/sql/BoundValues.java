@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.nyala.semantics.text.CivilCalendar;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.TimestampValue;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import java.math.BigDecimal;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -33,7 +33,7 @@ public final class BoundValues {
    * Returns a bound parameter for a constant. Throws {@link Untranslatable} if one of the supported
    * databases might receive a changed value, for example a rounded timestamp.
    */
-  static BoundSql toBindParameter(SqlDialect dialect, Literal literal) throws Untranslatable {
+  static BoundSql toBindParameter(DatabaseDialect dialect, Literal literal) throws Untranslatable {
     Object value = literal.value();
     requireTranslatable(
         value != null
@@ -72,7 +72,8 @@ public final class BoundValues {
   }
 
   /** Sets all parameters of a statement. */
-  public static void bind(SqlDialect dialect, PreparedStatement statement, List<Literal> values)
+  public static void bind(
+      DatabaseDialect dialect, PreparedStatement statement, List<Literal> values)
       throws SQLException {
     int index = 0;
     for (Literal literal : values) {

@@ -14,7 +14,7 @@ import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.jdbc.dialect.ComparisonAgreement;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import io.nyala.storage.jdbc.dialect.TextComparisonSupport;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.function.Function;
  * aliases c0, c1, ….
  */
 public final class SelectTranslator {
-  private final SqlDialect dialect;
+  private final DatabaseDialect dialect;
   private final TextComparisonSupport textRules;
   private final Function<TableSnapshot, SourceTable> sourceTableLookup;
   private int aliasCount;
@@ -55,7 +55,7 @@ public final class SelectTranslator {
   }
 
   private SelectTranslator(
-      SqlDialect dialect,
+      DatabaseDialect dialect,
       TextComparisonSupport textRules,
       Function<TableSnapshot, SourceTable> sourceTableLookup) {
     this.dialect = dialect;
@@ -69,7 +69,7 @@ public final class SelectTranslator {
    */
   public static Optional<TranslatedSelect> translate(
       PushedQuery query,
-      SqlDialect dialect,
+      DatabaseDialect dialect,
       TextComparisonSupport textRules,
       Function<TableSnapshot, SourceTable> sourceTableLookup) {
     SelectTranslator translator = new SelectTranslator(dialect, textRules, sourceTableLookup);
@@ -97,7 +97,7 @@ public final class SelectTranslator {
 
   /** Returns the SELECT that reads the given columns from all rows of a table. */
   public static TranslatedSelect selectColumnsOfAllRows(
-      SqlDialect dialect, SourceTable table, List<ScanColumn> scanned) {
+      DatabaseDialect dialect, SourceTable table, List<ScanColumn> scanned) {
     List<SqlTerm> columns = new ArrayList<>();
     for (ScanColumn declared : scanned) {
       String sql =
@@ -110,7 +110,7 @@ public final class SelectTranslator {
   }
 
   private static String columnSql(
-      SqlDialect dialect, String alias, DatabaseColumn column, DataType declared) {
+      DatabaseDialect dialect, String alias, DatabaseColumn column, DataType declared) {
     String name = alias + "." + dialect.quote(column.name());
     return switch (column.kind()) {
       case INTEGER, DECIMAL, DATE, TIMESTAMP, OTHER ->

@@ -15,7 +15,7 @@ import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.DataType.VarcharType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.jdbc.dialect.ComparisonAgreement;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import io.nyala.storage.jdbc.dialect.TextComparisonSupport;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -29,7 +29,8 @@ import java.util.Set;
  * expressions that cannot raise an error in the database are translated. Integer arithmetic is
  * therefore left out: on overflow, Hive wraps around, but databases raise an error.
  */
-record TermTranslator(SqlDialect dialect, TextComparisonSupport textRules, List<SqlTerm> columns) {
+record TermTranslator(
+    DatabaseDialect dialect, TextComparisonSupport textRules, List<SqlTerm> columns) {
   private static final Set<String> COMPARISONS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
   /** The most values that Oracle accepts in an IN list. */

@@ -2,7 +2,7 @@ package io.nyala.storage.jdbc.sql;
 
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.Optional;
  *     projects the rows of one table. Only such a SELECT can be split
  */
 public record TranslatedSelect(
-    SqlDialect dialect, BoundSql sql, Optional<BoundSql> fromAndWhere, boolean hasWhere) {
+    DatabaseDialect dialect, BoundSql sql, Optional<BoundSql> fromAndWhere, boolean hasWhere) {
 
   public boolean isSplittable() {
     return fromAndWhere.isPresent();

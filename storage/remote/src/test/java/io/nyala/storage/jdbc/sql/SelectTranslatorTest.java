@@ -21,8 +21,8 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn;
 import io.nyala.storage.jdbc.dialect.DatabaseColumn.Kind;
-import io.nyala.storage.jdbc.dialect.SqlDialect;
-import io.nyala.storage.jdbc.dialect.SqlDialects;
+import io.nyala.storage.jdbc.dialect.DatabaseDialect;
+import io.nyala.storage.jdbc.dialect.DatabaseDialects;
 import io.nyala.storage.jdbc.dialect.TextComparisonSupport;
 import java.math.BigDecimal;
 import java.util.List;
@@ -54,8 +54,8 @@ class SelectTranslatorTest {
           1);
   private static final PushedQuery IDS = new PushedQuery.Read(TABLE, List.of(0));
 
-  private static SqlDialect dialect(String type) {
-    return SqlDialects.ofDatabaseType(type).orElseThrow();
+  private static DatabaseDialect dialect(String type) {
+    return DatabaseDialects.ofDatabaseType(type).orElseThrow();
   }
 
   private static String sql(String type, PushedQuery query) {

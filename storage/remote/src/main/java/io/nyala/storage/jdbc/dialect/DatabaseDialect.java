@@ -23,11 +23,11 @@ import java.util.Properties;
  * SQL standard and allow little pushdown, so a new dialect gives correct results without overriding
  * them. Stateless.
  */
-public abstract class SqlDialect {
+public abstract class DatabaseDialect {
   /** The class name of a JDBC driver, and the scheme of the URLs that the driver accepts. */
   record DriverClass(String name, String scheme) {}
 
-  SqlDialect() {}
+  DatabaseDialect() {}
 
   /**
    * Returns the value of the table property {@code hive.sql.database.type} that selects this
