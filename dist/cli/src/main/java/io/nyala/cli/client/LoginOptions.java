@@ -75,6 +75,8 @@ public final class LoginOptions {
       description = "File whose first line is the password.")
   private @Nullable Path passwordFile;
 
+  private List<String> sandboxLogin = List.of();
+
   /**
    * Returns whether the user gave an option that selects a server or the sandbox (the local trial
    * cluster).
@@ -96,10 +98,20 @@ public final class LoginOptions {
   }
 
   public Connection connect() throws IOException, SQLException, InterruptedException {
+    return connect(Map.of());
+  }
+
+  /**
+   * Opens a session with the given keys. All sessions of a command share one login to the sandbox.
+   */
+  public Connection connect(Map<String, String> sessionKeys)
+      throws IOException, SQLException, InterruptedException {
     Properties properties = new Properties();
+    sessionKeys.forEach((key, value) -> properties.setProperty("set." + key, value));
     String address = url == null ? "" : toNyalaUrl(url);
     if (url == null || dataDirectory != null || principal != null) {
-      List<String> login = logInToSandbox();
+      List<String> login = sandboxLogin.isEmpty() ? logInToSandbox() : sandboxLogin;
+      sandboxLogin = login;
       properties.setProperty("ticketCache", login.get(0));
       System.setProperty("java.security.krb5.conf", login.get(1));
       address = url == null ? login.get(2) : address;

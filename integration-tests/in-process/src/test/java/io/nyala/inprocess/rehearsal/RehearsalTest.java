@@ -10,6 +10,7 @@ import io.nyala.server.statement.AbstractStatementEntry;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
+import io.nyala.spi.session.RehearsalProtocol;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -162,7 +163,7 @@ class RehearsalTest {
         "create table r (a string) row format serde 'org.apache.hadoop.hive.serde2.RegexSerDe' with serdeproperties ('input.regex' = '(.*)')");
     refuse("insert into r values ('x')", "can only read");
     accept(rehearsal, "alter table ice add columns (c int)");
-    refuse("select c from ice", CatalogOverlay.NOT_JUDGED);
+    refuse("select c from ice", RehearsalProtocol.NOT_JUDGED);
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
+import io.nyala.spi.session.RehearsalProtocol;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.HashSet;
@@ -59,10 +60,10 @@ public final class StatementRehearsal implements ExecutionListener {
       String text,
       Function<ExecutionListener, CompiledStatement> compiler,
       UnaryOperator<NyalaException> redact) {
-    if (text.strip().equalsIgnoreCase("set " + Rehearsal.KEY)) {
-      // A server that only stores the key answers with the client's own value.
+    if (text.strip().equalsIgnoreCase("set " + RehearsalProtocol.KEY)) {
+
       return CatalogStatementFactory.rows(
-          TextRows.stringSchema("set"), rows -> rows.add(Rehearsal.KEY + "=active"));
+          TextRows.stringSchema("set"), rows -> rows.add(RehearsalProtocol.CONFIRMATION));
     }
     try {
       return overlay.runAsCurrentGate(() -> applyEffect(compiler.apply(this), redact));

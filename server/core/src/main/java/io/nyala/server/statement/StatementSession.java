@@ -94,8 +94,5 @@ public interface StatementSession {
    * @param loadsFunctions whether the classes of users' functions are loaded and asked for their
    *     types
    */
-  record Rehearsal(CatalogOverlay overlay, boolean loadsFunctions) {
-    /** The key with which a client opens a rehearsal. It is no setting, so SET cannot change it. */
-    public static final String KEY = "nyala.session.rehearsal";
-  }
+  record Rehearsal(CatalogOverlay overlay, boolean loadsFunctions) {}
 }

@@ -2,9 +2,9 @@ package io.nyala.server.thrift;
 
 import io.nyala.server.metadata.MetadataService;
 import io.nyala.server.session.Session;
-import io.nyala.server.statement.StatementSession.Rehearsal;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.RehearsalProtocol;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,15 +97,15 @@ final class SessionConfiguration {
   }
 
   private static void applySetting(Session session, String key, String value) {
-    if (key.equals(Rehearsal.KEY)) {
-      if (!value.equals("true") && !value.equals("load-functions")) {
+    if (key.equals(RehearsalProtocol.KEY)) {
+      if (!value.equals("true") && !value.equals(RehearsalProtocol.LOAD_FUNCTIONS)) {
         throw new NyalaException(
             ErrorCode.INVALID_SETTING,
             "The value of "
                 + key
                 + " must be true or load-functions. Leave the key out to run statements");
       }
-      session.beginRehearsal(value.equals("load-functions"));
+      session.beginRehearsal(value.equals(RehearsalProtocol.LOAD_FUNCTIONS));
       return;
     }
     if (key.startsWith("hive.server2.")) {

@@ -5,6 +5,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.ChangeGate;
 import io.nyala.spi.session.ChangeStep;
+import io.nyala.spi.session.RehearsalProtocol;
 import java.lang.ref.SoftReference;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. Other classes of the package access the fields under the lock of this object.
  */
 public final class CatalogOverlay extends ChangeGate {
-  /** Begins the message of an error that says nothing about the statement in a real session. */
-  public static final String NOT_JUDGED = "A rehearsal cannot judge this statement: ";
-
   /** Maximum total length of the definitions. A table of 30 columns takes about 3,000. */
   private static final long MAX_CHARACTERS = 32 << 20;
 
@@ -81,7 +79,7 @@ public final class CatalogOverlay extends ChangeGate {
 
   /** Returns the error for something that only a real session can find out. */
   public static NyalaException notJudgedError(String reason) {
-    return new NyalaException(ErrorCode.NOT_SUPPORTED, NOT_JUDGED + reason);
+    return new NyalaException(ErrorCode.NOT_SUPPORTED, RehearsalProtocol.NOT_JUDGED + reason);
   }
 
   @Override

@@ -1,0 +1,258 @@
+package io.nyala.assess.rehearsal;
+
+import io.nyala.assess.input.SqlText;
+import io.nyala.assess.report.Finding;
+import io.nyala.assess.report.Place;
+import io.nyala.assess.report.Verdict;
+import io.nyala.cli.client.Printable;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.session.RehearsalProtocol;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Turns the server's errors and warnings into findings. The first sentence of a message, without
+ * the names in it, is the cause. The other sentences are the remedy.
+ */
+public final class Causes {
+  static final String MISSING_TABLE = "A table or view does not exist";
+  static final String MISSING_DATABASE = "A database does not exist";
+  static final String MISSING_JAR = "A jar or the class of a function is missing";
+  static final String MISSING_COLUMN = "A column or alias does not exist";
+  static final String DENIED = "You lack a privilege";
+  static final String EXISTS = "The object exists already";
+
+  private static final Pattern PREFIX =
+      Pattern.compile(
+          "^(Error while \\w++ statement: |FAILED: |\\w*Exception:? (\\[Error \\d++]: )?|Execution Error, return code \\d++ from [\\w.]++ |org\\.apache\\.[\\w.]++: )++");
+  private static final Pattern POSITION = Pattern.compile("(?i)^(?:line )?(\\d{1,7}):\\d++:? ?");
+  private static final Pattern SENTENCE_END =
+      Pattern.compile(
+          "(?<![A-Z.]\\w?)\\. ++(?=[A-Z`])|; (?=(?:use|run|choose|write|add|set|remove|did you|cast|drop|ask|try|give|leave|name|put)\\b)");
+  private static final Pattern QUOTED = Pattern.compile("(?<!\\w)'([^']*+)'");
+  private static final Pattern PARTICULAR =
+      Pattern.compile(
+          "\\w++:/[^\\s,;)]*+|(?<![\\w./])[a-z_]\\w*+\\.[a-z_]\\w*+(?![.\\w(]\\w)|(?<![\\w.(,])\\d++(?![\\w.])");
+  private static final Pattern TABLE_IN_STATEMENT =
+      Pattern.compile(
+          "(?i)\\b(?:table|view|from|join|into|exists)\\s++`?(?:\\w++`?\\.`?)?(?!table\\b|if\\b)(\\w++)");
+
+  /** Warnings about the moment, and not about the statement. */
+  private static final Pattern PASSING_WARNING =
+      Pattern.compile(
+          "^(Policies that name the database|The statement (was delayed|waits|has waited))|\\bqueue of\\b");
+
+  /** Codes from this number on are failures of resources and of other services. */
+  private static final int FIRST_SERVICE_CODE = 50_100;
+
+  /** An error that says more about the site than about the statement. */
+  private record Obstacle(Pattern message, String cause, String remedy) {
+    Obstacle(String message, String cause, String remedy) {
+      this(Pattern.compile(message), cause, remedy);
+    }
+  }
+
+  private static final List<Obstacle> OBSTACLES =
+      List.of(
+          new Obstacle(
+              HiveErrors.PERMISSION_DENIED,
+              DENIED,
+              "Assess as the user who runs the script. A denied object may also be missing"),
+          new Obstacle(
+              "^" + HiveErrors.TABLE_NOT_FOUND + "|^Parent table not found",
+              MISSING_TABLE,
+              "Add the script that creates it, or choose its database with --database"),
+          new Obstacle(
+              "^" + HiveErrors.DATABASE_NOT_FOUND,
+              MISSING_DATABASE,
+              "Add the script that creates it, or create it"),
+          new Obstacle(
+              "\\.jar\\b.*(does not exist|not found|No such file)|Unable to load UDF class|[Cc]lass \\S++ (was )?not found",
+              MISSING_JAR,
+              "Put the jar where the statement names it"),
+          new Obstacle(
+              "No files matching|Invalid path|^(Cannot \\w++ \\S++ )?File \\S++ does not exist",
+              "A file that the statement reads is missing",
+              "Assess the statement when its input exists"),
+          new Obstacle(
+              "Partition not found|[Pp]artition .{0,200}does not exist",
+              "A partition does not exist",
+              "Assess the statement when the partition exists"),
+          new Obstacle(
+              "non-empty directory|directory is not empty|contains files of another table",
+              "The directory of a new table has files",
+              "Assess the statement before its table is created"),
+          new Obstacle(
+              "(?i)already exists",
+              EXISTS,
+              "Assess the statement before it has run, or add IF NOT EXISTS"));
+
+  private Causes() {}
+
+  /** Returns the finding for the error of a statement. */
+  public static Finding ofError(SQLException error, String sql) {
+    String full = String.valueOf(error.getMessage());
+    int unjudged = full.indexOf(RehearsalProtocol.NOT_JUDGED);
+    if (unjudged >= 0) {
+      String reason = full.substring(unjudged + RehearsalProtocol.NOT_JUDGED.length());
+      String[] parts = SENTENCE_END.split(reason, 3);
+      return new Finding(
+          Verdict.NOT_JUDGED,
+          "A rehearsal cannot judge the statement: " + parts[0],
+          parts.length > 1 ? parts[1] : "Run the statement on test data",
+          parts.length > 2 ? parts[2] : "");
+    }
+    String message = PREFIX.matcher(full).replaceFirst("");
+    Matcher position = POSITION.matcher(message);
+    int lineOffset = position.find() ? Math.max(0, Integer.parseInt(position.group(1)) - 1) : 0;
+    message = position.replaceFirst("").strip();
+    boolean isSyntaxError = full.contains(HiveErrors.syntaxError("").getMessage());
+    for (Obstacle obstacle : OBSTACLES) {
+      if (!isSyntaxError && obstacle.message().matcher(message).find()) {
+        return new Finding(
+            Verdict.NOT_JUDGED, obstacle.cause(), obstacle.remedy(), message, lineOffset);
+      }
+    }
+    if (error.getSQLState() != null
+        && (error.getSQLState().equals("HYT00")
+            || (error.getErrorCode() >= FIRST_SERVICE_CODE
+                && error.getErrorCode() != ErrorCode.INTERNAL_ERROR.vendorCode()))) {
+      return new Finding(
+          Verdict.NOT_JUDGED,
+          "The server lacked time, resources or another service",
+          "See the message, and run the command again",
+          message);
+    }
+    return isSyntaxError
+        ? syntaxError(message, sql, lineOffset)
+        : refusal(error.getErrorCode(), message, sql, lineOffset);
+  }
+
+  private static Finding syntaxError(String message, String sql, int lineOffset) {
+    String[] parts = SENTENCE_END.split(message, 2);
+    Matcher token = QUOTED.matcher(parts[0]);
+    String first = SqlText.withoutComments(sql).split("[^A-Za-z]", 2)[0].toUpperCase(Locale.ROOT);
+    String near =
+        token.find() && token.group(1).matches("\\w{1,30}|\\W{1,3}|<EOF>")
+            ? " at " + token.group(1).toUpperCase(Locale.ROOT)
+            : "";
+    return new Finding(
+        Verdict.REFUSED,
+        "Syntax error" + near + (first.isEmpty() ? "" : " in " + first),
+        parts.length > 1
+            ? sentence(parts[1])
+            : "Check that the old server accepts the statement, and that --dialect is right. docs/reference/language.md lists the statements",
+        parts[0],
+        lineOffset);
+  }
+
+  private static Finding refusal(int code, String message, String sql, int lineOffset) {
+    String[] parts = SENTENCE_END.split(message, 2);
+    if (code == ErrorCode.INVALID_FUNCTION.vendorCode()) {
+      return new Finding(
+          Verdict.REFUSED,
+          parts[0],
+          "If it is a function of your site, add the script that creates it with --init. Otherwise choose one from docs/reference/language.md",
+          message,
+          lineOffset);
+    }
+    if (code == ErrorCode.INVALID_COLUMN.vendorCode()
+        || code == ErrorCode.INVALID_COLUMN_REFERENCE.vendorCode()) {
+      return new Finding(
+          Verdict.REFUSED,
+          MISSING_COLUMN,
+          "Check the name, and whether the table has the definition that the script expects",
+          message,
+          lineOffset);
+    }
+    boolean hasGeneralRemedy = parts.length > 1 && !parts[1].startsWith("did you");
+    return new Finding(
+        Verdict.REFUSED,
+        generalize(parts[0], sql),
+        hasGeneralRemedy
+            ? sentence(parts[1])
+            : "Change the statement; docs/reference/differences.md lists what differs from Hive",
+        hasGeneralRemedy ? parts[0] : message,
+        lineOffset);
+  }
+
+  /** Returns the findings for the warnings of an accepted statement. */
+  static List<Finding> ofWarnings(List<String> warnings, String sql) {
+    return warnings.stream()
+        .filter(warning -> !PASSING_WARNING.matcher(warning).find())
+        .map(
+            warning -> {
+              String[] parts = SENTENCE_END.split(warning, 2);
+              return new Finding(
+                  Verdict.DIFFERENT,
+                  warning.startsWith("Answers differently") ? parts[0] : generalize(parts[0], sql),
+                  parts.length > 1 ? sentence(parts[1]) : "Check the result with --compare",
+                  parts[0]);
+            })
+        .toList();
+  }
+
+  private static String sentence(String text) {
+    return text.substring(0, 1).toUpperCase(Locale.ROOT)
+        + text.substring(1).replaceFirst("\\.$", "");
+  }
+
+  /**
+   * Removes the names and values from a message, but keeps those of classes, settings and
+   * functions.
+   */
+  private static String generalize(String message, String sql) {
+    String general =
+        QUOTED
+            .matcher(message)
+            .replaceAll(
+                name ->
+                    name.group(1).matches("\\w++(\\.[\\w$-]++){2,}+")
+                            || sql.toLowerCase(Locale.ROOT).contains(name.group(1) + "(")
+                        ? "$0"
+                        : "…");
+    general = PARTICULAR.matcher(general).replaceAll("…");
+    for (String table :
+        TABLE_IN_STATEMENT
+            .matcher(sql)
+            .results()
+            .map(match -> match.group(1))
+            .distinct()
+            .limit(100)
+            .toList()) {
+      general =
+          general.replaceAll(
+              "(?i)(?<=\\b(table|view|of|into) )" + table + "(?=[,:]| \\(|$| (has|is|cannot)\\b)",
+              "…");
+    }
+    return Printable.shortened(general.replaceFirst("\\.$", "").replaceAll("\\s++", " "), 300);
+  }
+
+  /** Returns a finding that is the consequence of an earlier statement. */
+  static Finding causedBy(Place earlier, int lineOffset) {
+    return new Finding(
+        Verdict.NOT_JUDGED,
+        "An earlier statement was refused or not judged",
+        "Settle that statement first",
+        "Depends on " + earlier.source() + ":" + earlier.line(),
+        lineOffset);
+  }
+
+  /** Returns whether a refusal holds whatever the names and values in its statement are. */
+  static boolean isCertain(Finding finding) {
+    return finding.verdict() == Verdict.REFUSED
+        && (finding.cause().startsWith("Invalid function")
+            || finding.cause().toLowerCase(Locale.ROOT).contains("not supported"));
+  }
+
+  /** Returns whether a statement has failed for want of a database, table, column or function. */
+  public static boolean lacksDefinition(Finding finding) {
+    return Set.of(MISSING_DATABASE, MISSING_TABLE, MISSING_COLUMN).contains(finding.cause())
+        || finding.cause().startsWith("Invalid function");
+  }
+}

@@ -1,0 +1,53 @@
+package io.nyala.assess.report;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Arrays;
+import java.util.Locale;
+
+/** Writes a report as one JSON object. */
+final class JsonReport {
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+
+  private JsonReport() {}
+
+  static void write(Report report, PrintWriter out) throws IOException {
+    ObjectNode root = JSON.createObjectNode().put("allWorks", report.allWorks());
+    ObjectNode totals = root.putObject("totals");
+    report
+        .totals()
+        .forEach(
+            (kind, counts) -> {
+              ObjectNode total = totals.putObject(kind).put("all", Arrays.stream(counts).sum());
+              ReportFormat.COLUMNS.forEach(
+                  verdict -> total.put(nameOf(verdict), counts[verdict.ordinal()]));
+            });
+    ArrayNode causes = root.putArray("causes");
+    for (Report.Cause cause : report.rankedCauses()) {
+      causes
+          .addObject()
+          .put("verdict", nameOf(cause.verdict))
+          .put("cause", cause.text)
+          .put("remedy", cause.remedy)
+          .put("count", cause.findings)
+          .put("executions", cause.executions)
+          .put("files", cause.files.size())
+          .putPOJO("places", cause.places);
+    }
+    ObjectNode scripts = root.putObject("scripts");
+    report.scripts().forEach((file, verdict) -> scripts.put(file, nameOf(verdict)));
+    root.putPOJO("comparisons", report.timings());
+    root.putPOJO("notes", report.notes());
+    JSON.writerWithDefaultPrettyPrinter().writeValue(out, root);
+    out.println();
+  }
+
+  private static String nameOf(Verdict verdict) {
+    return verdict.name().toLowerCase(Locale.ROOT);
+  }
+}

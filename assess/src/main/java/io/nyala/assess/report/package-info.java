@@ -1,0 +1,8 @@
+/**
+ * Collects the verdicts of an assessment, and writes them as text, JSON or HTML. Nothing here talks
+ * to a server. Read {@link io.nyala.assess.report.Report} first.
+ */
+@NullMarked
+package io.nyala.assess.report;
+
+import org.jspecify.annotations.NullMarked;

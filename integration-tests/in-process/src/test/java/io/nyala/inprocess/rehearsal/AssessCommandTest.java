@@ -1,0 +1,220 @@
+package io.nyala.inprocess.rehearsal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nyala.assess.command.AssessMain;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.ProgressBar;
+import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.jdbc.NyalaDriver;
+import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.server.thrift.TestEndpoint;
+import io.nyala.spi.catalog.TableName;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code nyala assess} against servers in this process. */
+class AssessCommandTest {
+  @TempDir static Path root;
+  private static LocalServer server;
+  private static TestEndpoint endpoint;
+  private static LocalServer.Client admin;
+  @TempDir Path scripts;
+  private int status;
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = LocalServer.withSettings(root.resolve("new"), Map.of());
+    TestAccessControl policies = new TestAccessControl().allow("bob", "default/t");
+    endpoint = server.endpoint(policies);
+    admin = server.client("admin", policies);
+    createTable(admin, "(1, 'one'), (2, 'two')");
+  }
+
+  private static void createTable(LocalServer.Client client, String rows) {
+    assertThat(client.ask("create table t (a int, s string)").error()).isEmpty();
+    assertThat(client.ask("insert into t values " + rows).error()).isEmpty();
+  }
+
+  @AfterAll
+  static void stop() {
+    endpoint.close();
+    server.close();
+  }
+
+  private static String url(TestEndpoint port, String user) throws Exception {
+    return "jdbc:nyala://localhost:%d/default;principal=%s@NYALA.TEST;user.principal=%s;keytab=%s;failover=true"
+        .formatted(port.port(), TestEndpoint.SERVICE, user, TestEndpoint.REALM.keytab(user));
+  }
+
+  private String assess(String url, String... arguments) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text);
+    String[] all =
+        Stream.concat(Stream.of("assess", "-u", url), Stream.of(arguments)).toArray(String[]::new);
+    status =
+        AssessMain.RUNNER.run(new ConsolePrompter(out, null, new ProgressBar(null)), out, out, all);
+    return text.toString().replace(scripts + "/", "");
+  }
+
+  /** Returns each place as "file:line verdict cause". */
+  private List<String> findings(String user, String... arguments) throws Exception {
+    String json =
+        assess(
+            url(endpoint, user),
+            Stream.concat(Stream.of("--format=json"), Stream.of(arguments)).toArray(String[]::new));
+    assertThat(json).startsWith("{");
+    List<String> findings = new ArrayList<>();
+    for (JsonNode cause : new ObjectMapper().readTree(json).get("causes")) {
+      cause
+          .get("places")
+          .forEach(
+              place ->
+                  findings.add(
+                      place.get("source").asText()
+                          + ":"
+                          + place.get("line")
+                          + " "
+                          + cause.get("verdict").asText()
+                          + " "
+                          + cause.get("cause").asText()));
+    }
+    return findings;
+  }
+
+  private void write(String name, String... lines) throws IOException {
+    Files.write(scripts.resolve(name), List.of(lines));
+  }
+
+  @Test
+  void definitionsOfOneFileServeTheOthers() throws Exception {
+    write("a_clean.sql", "drop table shop.orders;");
+    write(
+        "b_report.sql",
+        "use shop;",
+        "create table report as select total from totals;",
+        "create temporary table tmp (a int);");
+    write(
+        "c_views.sql",
+        "create view shop.totals as select sum(price) total from shop.orders where day = '${day}';");
+    write(
+        "d_tables.sql",
+        "create database shop;",
+        "create table shop.orders (price int, day string);",
+        "create table t (other int);");
+    write(
+        "e_again.sql",
+        "create temporary table shop.tmp (b int);",
+        "select b from shop.tmp;",
+        "select other from t;");
+    assertThat(assess(url(endpoint, "admin"), scripts.toString(), "--hivevar", "day=1"))
+        .contains("Everything works")
+        .containsPattern("scripts +5 +5 ");
+    assertThat(status).isZero();
+    assertThat(admin.ask("show databases").text()).doesNotContain("shop");
+    assertThat(admin.ask("select count(s) from t").text()).isEqualTo("[[2]]");
+    assertThat(endpoint.sessions.openSessions()).isEmpty();
+  }
+
+  @Test
+  void eachStatementGetsItsVerdictAndLine() throws Exception {
+    write(
+        "a.hql",
+        "select a,",
+        "  no_such(a) from t;",
+        "create table b (a int) stored as nothing;",
+        "select * from b;",
+        "select * from absent;",
+        "select * from t where s = '${day}';",
+        "select transform (a) using '${program}' from t;",
+        "select s, count(*) from t group by 1;",
+        "selct 1;",
+        "create table nodb.n (a int);",
+        "select a from nodb.n;",
+        "set hive.exec.default.partition.name=x;");
+    assertThat(findings("admin", scripts.toString()))
+        .map(text -> text.substring(0, Math.min(45, text.length())).strip())
+        .containsExactlyInAnyOrder("?");
+    assertThat(status).isEqualTo(3);
+  }
+
+  @Test
+  void runsWithTheRightsOfItsUser() throws Exception {
+    write("a.sql", "select a from t;", "drop table t;");
+    assertThat(findings("bob", scripts.toString()))
+        .containsExactly("a.sql:2 not_judged You lack a privilege");
+  }
+
+  @Test
+  void rehearsalIsNotHandedToAnotherCoordinator() throws Exception {
+    try (Connection unused =
+        new NyalaDriver()
+            .connect(
+                url(endpoint, "bob") + ";set.nyala.session.rehearsal=true", new Properties())) {
+      assertThat(endpoint.sessions.openSessions())
+          .singleElement()
+          .matches(session -> !session.canBeTakenOver());
+    }
+  }
+
+  @Test
+  void catalogShowsTablesPartitionsAndViewsThatCannotBeRead() throws Exception {
+    for (String sql :
+        List.of(
+            "create database c_1",
+            "create table c_1.gone (a int)",
+            "create view c_1.v as select a from c_1.gone",
+            "drop table c_1.gone",
+            "create table c_1.fine (a int)",
+            "create table c_1.p (a int) partitioned by (d int)",
+            "alter table c_1.p add partition (d = 1)")) {
+      assertThat(admin.ask(sql).error()).isEmpty();
+    }
+    server
+        .storage()
+        .editors()
+        .tableEditor()
+        .alterStorage(
+            new TableName("c_1", "p"),
+            "admin",
+            List.of("d=1"),
+            storage -> storage.setInputFormat("org.example.OwnFormat"));
+    assertThat(findings("admin", "--catalog", "c_1")).containsExactlyInAnyOrder("?");
+    assertThat(assess(url(endpoint, "bob"), "--catalog", "c_1"))
+        .contains("does not exist, or you may not see it");
+  }
+
+  @Test
+  void comparisonFindsThePlantedDifference() throws Exception {
+    write(
+        "a.sql",
+        "insert into t values (3, 'three');",
+        "select a, rand(), map('k', a) from t;",
+        "select a, s from t;");
+    try (LocalServer old = LocalServer.withSettings(root.resolve("old"), Map.of());
+        TestEndpoint port = old.endpoint(new TestAccessControl())) {
+      LocalServer.Client client = old.client("admin", new TestAccessControl());
+      createTable(client, "(2, 'zwei'), (1, 'one')");
+      assertThat(
+              assess(url(endpoint, "admin"), scripts.toString(), "--compare", url(port, "admin")))
+          .contains("a.sql:2: equal, apart from _c1", "a.sql:3: different", "2 | zwei", "2 | two");
+      assertThat(client.ask("select count(*) from t").text()).isEqualTo("[[2]]");
+    }
+    assertThat(admin.ask("select count(*) from t").text()).isEqualTo("[[2]]");
+  }
+}
