@@ -21,6 +21,10 @@
       <groupId>io.nyala</groupId><artifactId>nyala-assess</artifactId><version>${project.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.nyala</groupId><artifactId>nyala-cli</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-failover</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -6,7 +6,7 @@ import io.nyala.assess.input.Script;
 import io.nyala.assess.rehearsal.CatalogAssessor;
 import io.nyala.assess.rehearsal.Rehearsal;
 import io.nyala.assess.rehearsal.ScriptAssessor;
-import io.nyala.assess.report.Report;
+import io.nyala.assess.report.Assessment;
 import io.nyala.assess.report.ReportFormat;
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.LoginOptions;
@@ -152,7 +152,8 @@ final class AssessCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     checkArguments();
     ReportFormat chosen = chooseFormat();
-    Report report = new Report(places != null ? places : chosen == ReportFormat.TEXT ? 10 : 1_000);
+    Assessment report =
+        new Assessment(places != null ? places : chosen == ReportFormat.TEXT ? 10 : 1_000);
     Stream.of(variables, settings)
         .forEach(
             values ->
@@ -220,7 +221,8 @@ final class AssessCommand implements Callable<Integer> {
         : name.endsWith(".json") ? ReportFormat.JSON : ReportFormat.TEXT;
   }
 
-  private void assessFiles(Report report) throws IOException, SQLException, InterruptedException {
+  private void assessFiles(Assessment report)
+      throws IOException, SQLException, InterruptedException {
     Map<String, String> values = new HashMap<>();
     variables.forEach((name, value) -> values.put("hivevar:" + name, value));
     settings.forEach((key, value) -> values.put("hiveconf:" + key, value));
@@ -258,7 +260,7 @@ final class AssessCommand implements Callable<Integer> {
     }
   }
 
-  private void write(Report report, ReportFormat chosen) throws IOException {
+  private void write(Assessment report, ReportFormat chosen) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     if (output == null) {
       chosen.write(report, out);

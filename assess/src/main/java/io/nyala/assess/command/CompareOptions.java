@@ -3,7 +3,7 @@ package io.nyala.assess.command;
 import io.nyala.assess.compare.OldServer;
 import io.nyala.assess.compare.QueryComparer;
 import io.nyala.assess.rehearsal.Server;
-import io.nyala.assess.report.Report;
+import io.nyala.assess.report.Assessment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ final class CompareOptions {
   }
 
   /** Connects to the old server; returns null without --compare. */
-  @Nullable QueryComparer open(Server nyala, Report report)
+  @Nullable QueryComparer open(Server nyala, Assessment report)
       throws IOException, SQLException, InterruptedException {
     if (url == null) {
       return null;

@@ -5,10 +5,10 @@ import io.nyala.assess.input.Step;
 import io.nyala.assess.rehearsal.Causes;
 import io.nyala.assess.rehearsal.ScriptAssessor;
 import io.nyala.assess.rehearsal.Server;
-import io.nyala.assess.report.Finding;
+import io.nyala.assess.report.Assessment;
+import io.nyala.assess.report.Judgment;
+import io.nyala.assess.report.Problem;
 import io.nyala.assess.report.QueryTiming;
-import io.nyala.assess.report.Report;
-import io.nyala.assess.report.Verdict;
 import io.nyala.assess.syntax.ParsedText;
 import io.nyala.cli.client.QuotedSql;
 import io.nyala.planner.parser.Query;
@@ -42,10 +42,10 @@ public final class QueryComparer implements AutoCloseable {
   private final QuerySession old;
   private final QuerySession nyala;
   private final Options options;
-  private final Report report;
+  private final Assessment report;
 
   /** Connects to the old server at once, so that a wrong URL fails before the work begins. */
-  public QueryComparer(Server oldServer, Server nyalaServer, Options options, Report report)
+  public QueryComparer(Server oldServer, Server nyalaServer, Options options, Assessment report)
       throws SQLException, IOException, InterruptedException {
     this.old = new QuerySession(oldServer, options.timeout(), true);
     this.nyala = new QuerySession(nyalaServer, options.timeout(), false);
@@ -74,10 +74,10 @@ public final class QueryComparer implements AutoCloseable {
     boolean isSetupKnown = true;
     for (int i = 0; i < judged.findings().size(); i++) {
       Step step = judged.script().steps().get(i);
-      List<Finding> findings = judged.findings().get(i);
+      List<Problem> findings = judged.findings().get(i);
       boolean isAccepted =
           step.doubt().isEmpty()
-              && findings.stream().allMatch(finding -> finding.verdict() == Verdict.DIFFERENT);
+              && findings.stream().allMatch(finding -> finding.verdict() == Judgment.DIFFERENT);
       Optional<ParsedText> text =
           step.sql().isEmpty() ? Optional.empty() : ParsedText.parse(step.sql(), dialect);
       if (judged.script().isLog()) {
@@ -102,7 +102,7 @@ public final class QueryComparer implements AutoCloseable {
           && isAccepted
           && isSetupKnown
           && Collections.disjoint(defined, SqlText.words(step.sql()))) {
-        List<Finding> all = new ArrayList<>(findings);
+        List<Problem> all = new ArrayList<>(findings);
         compare(step, new QueryShape(step.sql(), query.get()), setup).ifPresent(all::add);
         judged.findings().set(i, all);
       } else if (query.isPresent()) {
@@ -127,10 +127,10 @@ public final class QueryComparer implements AutoCloseable {
     }
   }
 
-  private Optional<Finding> compare(Step step, QueryShape shape, List<String> setup)
+  private Optional<Problem> compare(Step step, QueryShape shape, List<String> setup)
       throws IOException, InterruptedException {
-    AnswerComparison.Asker askNyala = sql -> nyala.ask(setup, sql, options.maxRows());
-    AnswerComparison.Asker askOld =
+    AnswerCheck.Asker askNyala = sql -> nyala.ask(setup, sql, options.maxRows());
+    AnswerCheck.Asker askOld =
         sql -> {
           try {
             return old.ask(setup, sql, options.maxRows());
@@ -142,8 +142,8 @@ public final class QueryComparer implements AutoCloseable {
     // spared.
     try (Answer nyalaAnswer = askNyala.ask(step.sql());
         Answer oldAnswer = askOld.ask(step.sql())) {
-      AnswerComparison.Result result =
-          new AnswerComparison(shape, options.tolerance(), askOld, askNyala)
+      AnswerCheck.Result result =
+          new AnswerCheck(shape, options.tolerance(), askOld, askNyala)
               .compare(oldAnswer, nyalaAnswer);
       report.addTiming(
           new QueryTiming(
@@ -157,27 +157,27 @@ public final class QueryComparer implements AutoCloseable {
       return result.finding();
     } catch (TimeoutException e) {
       return Optional.of(
-          new Finding(
-              Verdict.NOT_JUDGED,
+          new Problem(
+              Judgment.NOT_JUDGED,
               "A compared query took too long",
               "Raise --timeout",
               "It was cancelled after " + options.timeout().toSeconds() + " seconds"));
     } catch (OldServerFailure e) {
       return Optional.of(
-          new Finding(
-              Verdict.NOT_JUDGED,
+          new Problem(
+              Judgment.NOT_JUDGED,
               "The query fails on the old server",
               "See the message",
               String.valueOf(e.getMessage()).lines().findFirst().orElse("")));
     } catch (SQLException e) {
-      Finding finding = Causes.ofError(e, step.sql());
+      Problem finding = Causes.ofError(e, step.sql());
       if (Causes.lacksDefinition(finding)) {
         report.note(
             "Queries that were not compared, because they need what an earlier statement would create");
         return Optional.empty();
       }
       return Optional.of(
-          new Finding(
+          new Problem(
               finding.verdict(),
               "The query fails when it runs: " + finding.cause(),
               finding.remedy(),

@@ -157,4 +157,16 @@ record QueryShape(String sql, Query query) {
     Matcher limit = LAST_LIMIT.matcher(SqlText.withoutComments(sql));
     return limit.find() ? Optional.of(limit.replaceFirst("LIMIT " + rows)) : Optional.empty();
   }
+
+  /** Returns false if a result with this many rows is certain to have all rows of the query. */
+  static boolean mayLeaveRowsOut(Query.Limit limit, long rows) {
+    return limit.offset().isPresent()
+        || limit
+            .count()
+            .filter(
+                count ->
+                    !(count instanceof SqlExpression.NumberLiteral number)
+                        || number.text().equals(Long.toString(rows)))
+            .isPresent();
+  }
 }

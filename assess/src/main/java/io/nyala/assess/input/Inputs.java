@@ -1,7 +1,7 @@
 package io.nyala.assess.input;
 
+import io.nyala.assess.report.Assessment;
 import io.nyala.assess.report.Place;
-import io.nyala.assess.report.Report;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.AccessDeniedException;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** Finds the scripts and logs in files and directories, and reads them. */
 public final class Inputs {
   private static final Pattern SCRIPT_NAME =
-      Pattern.compile("(?i).*\\.(sql|hql|hiveql|hsql|ql|q|hive|ddl|dml|impala|iql)(\\.gz)?");
+      Pattern.compile("(?i).*\\.(sql|hql|hiveql|hsql|ql|q|hive|ddl|dml|impala|iql|sh)(\\.gz)?");
   private static final Pattern LOG_NAME =
       Pattern.compile("(?i).*(\\.(log|out|json|jsonl|info)\\b|audit).*");
 
@@ -45,20 +45,20 @@ public final class Inputs {
       Optional<Charset> encoding) {}
 
   private final Options options;
-  private final Report report;
+  private final Assessment report;
   private final LogReader logs;
   private final Set<Path> seen = new HashSet<>();
   private final List<Path> scriptFiles = new ArrayList<>();
   private final List<Script> unreadable = new ArrayList<>();
 
-  private Inputs(Options options, Report report) {
+  private Inputs(Options options, Assessment report) {
     this.options = options;
     this.report = report;
     this.logs = new LogReader(report, options.encoding());
   }
 
   /** Reads all paths. A file that another script includes is not a script of its own. */
-  public static List<Script> read(List<Path> paths, Options options, Report report)
+  public static List<Script> read(List<Path> paths, Options options, Assessment report)
       throws IOException {
     Inputs inputs = new Inputs(options, report);
     for (Path path : paths) {

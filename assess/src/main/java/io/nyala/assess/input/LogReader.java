@@ -4,10 +4,10 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import io.nyala.assess.report.Finding;
+import io.nyala.assess.report.Assessment;
+import io.nyala.assess.report.Judgment;
 import io.nyala.assess.report.Place;
-import io.nyala.assess.report.Report;
-import io.nyala.assess.report.Verdict;
+import io.nyala.assess.report.Problem;
 import io.nyala.cli.client.CommandException;
 import io.nyala.spi.session.SqlDialect;
 import java.io.BufferedReader;
@@ -60,7 +60,7 @@ final class LogReader {
     final String sql;
     final boolean isMultiline;
     Optional<String> database;
-    Optional<Finding> doubt = Optional.empty();
+    Optional<Problem> doubt = Optional.empty();
     long count;
 
     Logged(int line, String sql, boolean isMultiline, Optional<String> database) {
@@ -71,7 +71,7 @@ final class LogReader {
     }
   }
 
-  private final Report report;
+  private final Assessment report;
   private final Optional<Charset> encoding;
   private final Map<String, Logged> byText = new HashMap<>();
   private final Map<Path, List<Logged>> byFile = new LinkedHashMap<>();
@@ -87,7 +87,7 @@ final class LogReader {
   private Path file = Path.of("");
   private long statementsInFile;
 
-  LogReader(Report report, Optional<Charset> encoding) {
+  LogReader(Assessment report, Optional<Charset> encoding) {
     this.report = report;
     this.encoding = encoding;
   }
@@ -243,8 +243,8 @@ final class LogReader {
     if (isRedacted) {
       logged.doubt =
           Optional.of(
-              new Finding(
-                  Verdict.WORKS,
+              new Problem(
+                  Judgment.WORKS,
                   "The audit has the statement without its literals",
                   "Assess the script itself, or set nyala.audit.statements to full",
                   ""));

@@ -1,9 +1,9 @@
 package io.nyala.assess.input;
 
-import io.nyala.assess.report.Finding;
+import io.nyala.assess.report.Assessment;
+import io.nyala.assess.report.Judgment;
 import io.nyala.assess.report.Place;
-import io.nyala.assess.report.Report;
-import io.nyala.assess.report.Verdict;
+import io.nyala.assess.report.Problem;
 import io.nyala.cli.client.CommandException;
 import io.nyala.planner.parser.token.ScriptSplitter;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class ScriptReader {
 
   private final Inputs.Options options;
   private final Map<String, List<Path>> filesByName;
-  private final Report report;
+  private final Assessment report;
   private final Variables variables;
   private final List<Step> steps = new ArrayList<>();
   private final Deque<Path> openFiles = new ArrayDeque<>();
@@ -47,7 +47,7 @@ final class ScriptReader {
   private int includeCount;
 
   /** Creates the reader. {@code filesByName} are all scripts of the assessment. */
-  ScriptReader(Inputs.Options options, Map<String, List<Path>> filesByName, Report report) {
+  ScriptReader(Inputs.Options options, Map<String, List<Path>> filesByName, Assessment report) {
     this.options = options;
     this.filesByName = filesByName;
     this.report = report;
@@ -91,6 +91,10 @@ final class ScriptReader {
       String text = TextDecoder.decode(bytes, options.encoding());
       if (text.indexOf('\0') >= 0) {
         throw new IOException("It is not a text file");
+      }
+      if (file.toString().endsWith(".sh")) {
+        ShellScript.constantsOf(text).forEach(variables::setDefault);
+        text = ShellScript.sqlOf(text);
       }
       split(file, withoutHashComments(text));
     } catch (IOException e) {
@@ -171,13 +175,13 @@ final class ScriptReader {
       sql = sql.substring(SqlText.skipBlanks(sql, 0));
     }
     List<String> missing = variables.missingIn(sql);
-    Optional<Finding> doubt =
+    Optional<Problem> doubt =
         missing.stream()
             .findFirst()
             .map(
                 name ->
-                    new Finding(
-                        Verdict.NOT_JUDGED,
+                    new Problem(
+                        Judgment.NOT_JUDGED,
                         "The variable ${" + name + "} has no value",
                         "Add "
                             + (name.startsWith("hiveconf:") ? "--hiveconf " : "--hivevar ")

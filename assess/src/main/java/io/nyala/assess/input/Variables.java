@@ -42,6 +42,11 @@ final class Variables {
         value);
   }
 
+  /** Gives a value to a variable that has none. */
+  void setDefault(String name, String value) {
+    values.putIfAbsent("hivevar:" + name, value);
+  }
+
   private static String qualify(String name) {
     return name.regionMatches(true, 0, "var:", 0, 4) ? "hivevar:" + name.substring(4) : name;
   }

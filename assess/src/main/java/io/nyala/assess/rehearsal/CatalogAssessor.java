@@ -1,9 +1,9 @@
 package io.nyala.assess.rehearsal;
 
-import io.nyala.assess.report.Finding;
+import io.nyala.assess.report.Assessment;
+import io.nyala.assess.report.Judgment;
 import io.nyala.assess.report.Place;
-import io.nyala.assess.report.Report;
-import io.nyala.assess.report.Verdict;
+import io.nyala.assess.report.Problem;
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.Printable;
 import io.nyala.cli.client.QuotedSql;
@@ -43,7 +43,7 @@ public final class CatalogAssessor {
 
   private final Server server;
   private final boolean loadsFunctions;
-  private final Report report;
+  private final Assessment report;
   private final Consumer<String> progress;
   private final List<Rehearsal> rehearsals = new ArrayList<>();
   private final Set<String> policyWarnings = new HashSet<>();
@@ -51,7 +51,7 @@ public final class CatalogAssessor {
 
   /** Creates the assessor. {@code progress} receives a line after each object, on any thread. */
   public CatalogAssessor(
-      Server server, boolean loadsFunctions, Report report, Consumer<String> progress) {
+      Server server, boolean loadsFunctions, Assessment report, Consumer<String> progress) {
     this.server = server;
     this.loadsFunctions = loadsFunctions;
     this.report = report;
@@ -156,7 +156,7 @@ public final class CatalogAssessor {
                         Place.of(warning.replaceFirst("^Policy (\\d++).*", "policy $1")),
                         Causes.ofWarnings(List.of(warning), "")));
       } catch (SQLException e) {
-        Finding finding = Causes.ofError(e, "");
+        Problem finding = Causes.ofError(e, "");
         if (finding.cause().equals(Causes.DENIED)) {
           report.note(
               "Databases whose policies were not checked, because you do not administer them");
@@ -238,18 +238,18 @@ public final class CatalogAssessor {
     }
   }
 
-  private static Finding findingOf(SQLException error, Probe probe) {
-    Finding finding = Causes.ofError(error, probe.sql());
-    if (probe.kind().equals("policies") && finding.verdict() == Verdict.REFUSED) {
-      return new Finding(
-          Verdict.REFUSED,
+  private static Problem findingOf(SQLException error, Probe probe) {
+    Problem finding = Causes.ofError(error, probe.sql());
+    if (probe.kind().equals("policies") && finding.verdict() == Judgment.REFUSED) {
+      return new Problem(
+          Judgment.REFUSED,
           "A row filter or mask does not compile",
           "Correct the policy. Until then, its members cannot read the table",
           finding.message());
     }
     if (probe.kind().equals("policies") && finding.cause().equals(Causes.MISSING_TABLE)) {
-      return new Finding(
-          Verdict.NOT_JUDGED,
+      return new Problem(
+          Judgment.NOT_JUDGED,
           "A policy names a table that does not exist",
           "Remove the policy if the table is gone for good",
           finding.message());
@@ -257,8 +257,8 @@ public final class CatalogAssessor {
     boolean isBrokenView =
         probe.kind().equals("views") && finding.cause().equals(Causes.MISSING_TABLE);
     return isBrokenView
-        ? new Finding(
-            Verdict.REFUSED,
+        ? new Problem(
+            Judgment.REFUSED,
             "A view reads a table that does not exist",
             "Create the table, or drop the view",
             finding.message())
@@ -266,10 +266,10 @@ public final class CatalogAssessor {
   }
 
   /** Lets DESCRIBE load the class, unless the rehearsal has declined to load it. */
-  private List<Finding> judgeFunction(Connection listing, String function) {
+  private List<Problem> judgeFunction(Connection listing, String function) {
     int dot = function.indexOf('.');
     String name = quote(function.substring(0, dot), function.substring(dot + 1));
-    Optional<Finding> obstacle =
+    Optional<Problem> obstacle =
         rehearsals
             .get(0)
             .rehearse("SELECT " + name + "()")
@@ -279,7 +279,7 @@ public final class CatalogAssessor {
       if (obstacle
           .filter(
               finding ->
-                  finding.verdict() == Verdict.NOT_JUDGED
+                  finding.verdict() == Judgment.NOT_JUDGED
                       && !finding.cause().equals(Causes.MISSING_JAR))
           .isPresent()) {
         return List.of(obstacle.get());
@@ -292,8 +292,8 @@ public final class CatalogAssessor {
       obstacle = Optional.of(Causes.ofError(e, ""));
     }
     return List.of(
-        new Finding(
-            Verdict.REFUSED,
+        new Problem(
+            Judgment.REFUSED,
             "A function cannot be loaded",
             "Put its jar where the function names it, or create the function again with USING JAR",
             obstacle.orElseThrow().message()));

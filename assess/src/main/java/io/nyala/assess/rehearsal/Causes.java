@@ -1,9 +1,9 @@
 package io.nyala.assess.rehearsal;
 
 import io.nyala.assess.input.SqlText;
-import io.nyala.assess.report.Finding;
+import io.nyala.assess.report.Judgment;
 import io.nyala.assess.report.Place;
-import io.nyala.assess.report.Verdict;
+import io.nyala.assess.report.Problem;
 import io.nyala.cli.client.Printable;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
@@ -33,7 +33,7 @@ public final class Causes {
   private static final Pattern POSITION = Pattern.compile("(?i)^(?:line )?(\\d{1,7}):\\d++:? ?");
   private static final Pattern SENTENCE_END =
       Pattern.compile(
-          "(?<![A-Z.]\\w?)\\. ++(?=[A-Z`])|; (?=(?:use|run|choose|write|add|set|remove|did you|cast|drop|ask|try|give|leave|name|put)\\b)");
+          "(?<!\\.)\\. ++(?=[A-Z`])|; (?=(?:use|run|choose|write|add|set|remove|did you|cast|drop|ask|try|give|leave|name|put)\\b)");
   private static final Pattern QUOTED = Pattern.compile("(?<!\\w)'([^']*+)'");
   private static final Pattern PARTICULAR =
       Pattern.compile(
@@ -95,14 +95,14 @@ public final class Causes {
   private Causes() {}
 
   /** Returns the finding for the error of a statement. */
-  public static Finding ofError(SQLException error, String sql) {
+  public static Problem ofError(SQLException error, String sql) {
     String full = String.valueOf(error.getMessage());
     int unjudged = full.indexOf(RehearsalProtocol.NOT_JUDGED);
     if (unjudged >= 0) {
       String reason = full.substring(unjudged + RehearsalProtocol.NOT_JUDGED.length());
       String[] parts = SENTENCE_END.split(reason, 3);
-      return new Finding(
-          Verdict.NOT_JUDGED,
+      return new Problem(
+          Judgment.NOT_JUDGED,
           "A rehearsal cannot judge the statement: " + parts[0],
           parts.length > 1 ? parts[1] : "Run the statement on test data",
           parts.length > 2 ? parts[2] : "");
@@ -114,16 +114,16 @@ public final class Causes {
     boolean isSyntaxError = full.contains(HiveErrors.syntaxError("").getMessage());
     for (Obstacle obstacle : OBSTACLES) {
       if (!isSyntaxError && obstacle.message().matcher(message).find()) {
-        return new Finding(
-            Verdict.NOT_JUDGED, obstacle.cause(), obstacle.remedy(), message, lineOffset);
+        return new Problem(
+            Judgment.NOT_JUDGED, obstacle.cause(), obstacle.remedy(), message, lineOffset);
       }
     }
     if (error.getSQLState() != null
         && (error.getSQLState().equals("HYT00")
             || (error.getErrorCode() >= FIRST_SERVICE_CODE
                 && error.getErrorCode() != ErrorCode.INTERNAL_ERROR.vendorCode()))) {
-      return new Finding(
-          Verdict.NOT_JUDGED,
+      return new Problem(
+          Judgment.NOT_JUDGED,
           "The server lacked time, resources or another service",
           "See the message, and run the command again",
           message);
@@ -133,7 +133,7 @@ public final class Causes {
         : refusal(error.getErrorCode(), message, sql, lineOffset);
   }
 
-  private static Finding syntaxError(String message, String sql, int lineOffset) {
+  private static Problem syntaxError(String message, String sql, int lineOffset) {
     String[] parts = SENTENCE_END.split(message, 2);
     Matcher token = QUOTED.matcher(parts[0]);
     String first = SqlText.withoutComments(sql).split("[^A-Za-z]", 2)[0].toUpperCase(Locale.ROOT);
@@ -141,9 +141,9 @@ public final class Causes {
         token.find() && token.group(1).matches("\\w{1,30}|\\W{1,3}|<EOF>")
             ? " at " + token.group(1).toUpperCase(Locale.ROOT)
             : "";
-    return new Finding(
-        Verdict.REFUSED,
-        "Syntax error" + near + (first.isEmpty() ? "" : " in " + first),
+    return new Problem(
+        Judgment.REFUSED,
+        "Syntax error" + near + (first.isEmpty() || near.endsWith(" " + first) ? "" : " in " + first),
         parts.length > 1
             ? sentence(parts[1])
             : "Check that the old server accepts the statement, and that --dialect is right. docs/reference/language.md lists the statements",
@@ -151,11 +151,11 @@ public final class Causes {
         lineOffset);
   }
 
-  private static Finding refusal(int code, String message, String sql, int lineOffset) {
+  private static Problem refusal(int code, String message, String sql, int lineOffset) {
     String[] parts = SENTENCE_END.split(message, 2);
     if (code == ErrorCode.INVALID_FUNCTION.vendorCode()) {
-      return new Finding(
-          Verdict.REFUSED,
+      return new Problem(
+          Judgment.REFUSED,
           parts[0],
           "If it is a function of your site, add the script that creates it with --init. Otherwise choose one from docs/reference/language.md",
           message,
@@ -163,16 +163,16 @@ public final class Causes {
     }
     if (code == ErrorCode.INVALID_COLUMN.vendorCode()
         || code == ErrorCode.INVALID_COLUMN_REFERENCE.vendorCode()) {
-      return new Finding(
-          Verdict.REFUSED,
+      return new Problem(
+          Judgment.REFUSED,
           MISSING_COLUMN,
           "Check the name, and whether the table has the definition that the script expects",
           message,
           lineOffset);
     }
     boolean hasGeneralRemedy = parts.length > 1 && !parts[1].startsWith("did you");
-    return new Finding(
-        Verdict.REFUSED,
+    return new Problem(
+        Judgment.REFUSED,
         generalize(parts[0], sql),
         hasGeneralRemedy
             ? sentence(parts[1])
@@ -182,14 +182,14 @@ public final class Causes {
   }
 
   /** Returns the findings for the warnings of an accepted statement. */
-  static List<Finding> ofWarnings(List<String> warnings, String sql) {
+  static List<Problem> ofWarnings(List<String> warnings, String sql) {
     return warnings.stream()
         .filter(warning -> !PASSING_WARNING.matcher(warning).find())
         .map(
             warning -> {
               String[] parts = SENTENCE_END.split(warning, 2);
-              return new Finding(
-                  Verdict.DIFFERENT,
+              return new Problem(
+                  Judgment.DIFFERENT,
                   warning.startsWith("Answers differently") ? parts[0] : generalize(parts[0], sql),
                   parts.length > 1 ? sentence(parts[1]) : "Check the result with --compare",
                   parts[0]);
@@ -234,9 +234,9 @@ public final class Causes {
   }
 
   /** Returns a finding that is the consequence of an earlier statement. */
-  static Finding causedBy(Place earlier, int lineOffset) {
-    return new Finding(
-        Verdict.NOT_JUDGED,
+  static Problem causedBy(Place earlier, int lineOffset) {
+    return new Problem(
+        Judgment.NOT_JUDGED,
         "An earlier statement was refused or not judged",
         "Settle that statement first",
         "Depends on " + earlier.source() + ":" + earlier.line(),
@@ -244,14 +244,14 @@ public final class Causes {
   }
 
   /** Returns whether a refusal holds whatever the names and values in its statement are. */
-  static boolean isCertain(Finding finding) {
-    return finding.verdict() == Verdict.REFUSED
+  static boolean isCertain(Problem finding) {
+    return finding.verdict() == Judgment.REFUSED
         && (finding.cause().startsWith("Invalid function")
             || finding.cause().toLowerCase(Locale.ROOT).contains("not supported"));
   }
 
   /** Returns whether a statement has failed for want of a database, table, column or function. */
-  public static boolean lacksDefinition(Finding finding) {
+  public static boolean lacksDefinition(Problem finding) {
     return Set.of(MISSING_DATABASE, MISSING_TABLE, MISSING_COLUMN).contains(finding.cause())
         || finding.cause().startsWith("Invalid function");
   }

@@ -24,8 +24,10 @@ public final class Rehearsal implements AutoCloseable {
   record Outcome(Optional<SQLException> error, List<String> warnings) {}
 
   private final Connection connection;
+  private final String database;
 
-  private Rehearsal(Connection connection) {
+  private Rehearsal(Connection connection, String database) {
+    this.database = database;
     this.connection = connection;
   }
 
@@ -47,23 +49,21 @@ public final class Rehearsal implements AutoCloseable {
       }
       throw e;
     }
-    boolean isConfirmed = false;
     try (Statement statement = connection.createStatement();
         ResultSet answer = statement.executeQuery("SET " + RehearsalProtocol.KEY)) {
-      isConfirmed = answer.next() && RehearsalProtocol.CONFIRMATION.equals(answer.getString(1));
-    } finally {
-      if (!isConfirmed) {
-        connection.close();
+      if (!answer.next() || !RehearsalProtocol.CONFIRMATION.equals(answer.getString(1))) {
+        throw new CommandException(refusal);
       }
+      return new Rehearsal(connection, answer.getString(2));
+    } catch (SQLException | CommandException e) {
+      connection.close();
+      throw e;
     }
-    if (!isConfirmed) {
-      throw new CommandException(refusal);
-    }
-    return new Rehearsal(connection);
   }
 
-  public String database() throws SQLException {
-    return connection.getSchema();
+  /** Returns the database in which the session has begun. */
+  public String database() {
+    return database;
   }
 
   /** Rehearses a statement. Throws only if the session is lost. */

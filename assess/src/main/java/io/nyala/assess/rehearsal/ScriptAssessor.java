@@ -3,17 +3,16 @@ package io.nyala.assess.rehearsal;
 import io.nyala.assess.input.Script;
 import io.nyala.assess.input.SqlText;
 import io.nyala.assess.input.Step;
-import io.nyala.assess.report.Finding;
+import io.nyala.assess.report.Assessment;
+import io.nyala.assess.report.Judgment;
 import io.nyala.assess.report.Place;
-import io.nyala.assess.report.Report;
-import io.nyala.assess.report.Verdict;
+import io.nyala.assess.report.Problem;
 import io.nyala.assess.syntax.KnownDifferences;
 import io.nyala.assess.syntax.ParsedText;
 import io.nyala.cli.client.ProgressBar;
 import io.nyala.cli.client.QuotedSql;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.session.SqlDialect;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,7 +62,7 @@ public final class ScriptAssessor {
   }
 
   /** A script with the findings of each of its steps. */
-  public record Judged(Script script, List<List<Finding>> findings) {}
+  public record Judged(Script script, List<List<Problem>> findings) {}
 
   private final ScriptSession session;
   private final Options options;
@@ -77,8 +76,7 @@ public final class ScriptAssessor {
   private long done;
   private long total;
 
-  public ScriptAssessor(Rehearsal rehearsal, Options options, ProgressBar progress)
-      throws SQLException {
+  public ScriptAssessor(Rehearsal rehearsal, Options options, ProgressBar progress) {
     this.session = new ScriptSession(rehearsal);
     this.options = options;
     this.progress = progress;
@@ -123,13 +121,13 @@ public final class ScriptAssessor {
   }
 
   /** Returns whether the definitions of other scripts could change the findings. */
-  private static boolean lacksObject(List<Finding> findings) {
+  private static boolean lacksObject(List<Problem> findings) {
     return findings.stream()
         .anyMatch(
             finding -> concernsDefinitions(finding) || finding.message().startsWith("Depends on "));
   }
 
-  private static boolean concernsDefinitions(Finding finding) {
+  private static boolean concernsDefinitions(Problem finding) {
     // A policy for owners denies a table until the user has created it.
     return finding.cause().equals(Causes.DENIED)
         || (Causes.lacksDefinition(finding) && !finding.cause().equals(Causes.MISSING_DATABASE));
@@ -152,7 +150,7 @@ public final class ScriptAssessor {
         session.useStatement(step.database()).ifPresent(this::attempt);
       }
       if (isOpen) {
-        List<Finding> findings = judge(step, failedUse);
+        List<Problem> findings = judge(step, failedUse);
         if (isFirstPass) {
           judged.findings().add(findings);
           progress.show("Assessing", ++done, total);
@@ -169,18 +167,18 @@ public final class ScriptAssessor {
     }
   }
 
-  private List<Finding> judge(Step step, Optional<Place> failedUse) {
+  private List<Problem> judge(Step step, Optional<Place> failedUse) {
     if (step.sql().isEmpty()) {
       return step.doubt().stream().toList();
     }
-    List<Finding> findings = attempt(step.sql());
+    List<Problem> findings = attempt(step.sql());
     boolean isAccepted =
         findings.stream()
             .allMatch(
                 each ->
-                    each.verdict() == Verdict.DIFFERENT
+                    each.verdict() == Judgment.DIFFERENT
                         || each.cause().equals(Causes.MISSING_DATABASE));
-    Optional<Finding> failure = isAccepted ? Optional.empty() : Optional.of(findings.get(0));
+    Optional<Problem> failure = isAccepted ? Optional.empty() : Optional.of(findings.get(0));
     Optional<Place> earlier =
         failure
             .flatMap(finding -> earlierFailure(step, finding))
@@ -204,23 +202,23 @@ public final class ScriptAssessor {
     if (!isAccepted && step.sql().matches("(?is)add\\s++jar.*")) {
       failedDefinitions.put(step.place().source() + "/jar", step.place());
     }
-    Optional<Finding> doubt =
-        step.doubt().filter(each -> each.verdict() != Verdict.WORKS || !isAccepted);
+    Optional<Problem> doubt =
+        step.doubt().filter(each -> each.verdict() != Judgment.WORKS || !isAccepted);
     if (doubt.isPresent() && (earlier.isPresent() || failure.filter(Causes::isCertain).isEmpty())) {
       return List.of(
-          new Finding(
-              Verdict.NOT_JUDGED,
+          new Problem(
+              Judgment.NOT_JUDGED,
               doubt.get().cause(),
               doubt.get().remedy(),
               doubt.get().message()));
     }
     return earlier
-        .map(place -> List.of(Causes.causedBy(place, failure.map(Finding::lineOffset).orElse(0))))
+        .map(place -> List.of(Causes.causedBy(place, failure.map(Problem::lineOffset).orElse(0))))
         .orElse(findings);
   }
 
   /** Returns the statement that should have defined what a failed statement lacks. */
-  private Optional<Place> earlierFailure(Step step, Finding finding) {
+  private Optional<Place> earlierFailure(Step step, Problem finding) {
     if (finding.cause().equals(Causes.MISSING_JAR)) {
       return Optional.ofNullable(failedDefinitions.get(step.place().source() + "/jar"))
           .filter(place -> !place.equals(step.place()));
@@ -241,11 +239,11 @@ public final class ScriptAssessor {
   }
 
   /** Rehearses a statement, after removing the obstacles that only the assessment has. */
-  private List<Finding> attempt(String sql) {
+  private List<Problem> attempt(String sql) {
     Rehearsal.Outcome outcome = session.rehearse(sql);
-    List<Finding> findings = new ArrayList<>();
-    Optional<Finding> failure = outcome.error().map(error -> Causes.ofError(error, sql));
-    Matcher database = MISSING_DATABASE_NAME.matcher(failure.map(Finding::message).orElse(""));
+    List<Problem> findings = new ArrayList<>();
+    Optional<Problem> failure = outcome.error().map(error -> Causes.ofError(error, sql));
+    Matcher database = MISSING_DATABASE_NAME.matcher(failure.map(Problem::message).orElse(""));
     Optional<SqlText.Definition> created =
         SqlText.definition(sql).filter(each -> each.verb().equals("create"));
     boolean exists = failure.filter(finding -> finding.cause().equals(Causes.EXISTS)).isPresent();
@@ -283,29 +281,29 @@ public final class ScriptAssessor {
   }
 
   /** Adds the findings to a report. A statement that several scripts include is counted once. */
-  public static void addTo(Report report, List<Judged> scripts) {
-    Map<Place, List<Finding>> included = new LinkedHashMap<>();
+  public static void addTo(Assessment report, List<Judged> scripts) {
+    Map<Place, List<Problem>> included = new LinkedHashMap<>();
     for (Judged judged : scripts) {
       for (int i = 0; i < judged.findings().size(); i++) {
         Place place = judged.script().steps().get(i).place();
         if (place.source().equals(judged.script().file())) {
-          report.add(Report.STATEMENTS, place, judged.findings().get(i));
+          report.add(Assessment.STATEMENTS, place, judged.findings().get(i));
         } else {
           included.merge(
               place,
               judged.findings().get(i),
               (first, second) ->
-                  Verdict.of(second).compareTo(Verdict.of(first)) < 0 ? second : first);
+                  Judgment.of(second).compareTo(Judgment.of(first)) < 0 ? second : first);
         }
       }
     }
-    included.forEach((place, findings) -> report.add(Report.STATEMENTS, place, findings));
+    included.forEach((place, findings) -> report.add(Assessment.STATEMENTS, place, findings));
     scripts.stream()
         .filter(judged -> !judged.script().isLog())
         .forEach(
             judged ->
                 report.addScript(
                     judged.script().file(),
-                    Verdict.of(judged.findings().stream().flatMap(List::stream).toList())));
+                    Judgment.of(judged.findings().stream().flatMap(List::stream).toList())));
   }
 }

@@ -4,7 +4,6 @@ import io.nyala.assess.input.SqlText;
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.QuotedSql;
 import io.nyala.spi.session.SqlDialect;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -26,7 +25,7 @@ final class ScriptSession {
   private final List<String> cleanUp = new ArrayList<>();
   private String database;
 
-  ScriptSession(Rehearsal rehearsal) throws SQLException {
+  ScriptSession(Rehearsal rehearsal) {
     this.rehearsal = rehearsal;
     this.firstDatabase = rehearsal.database();
     this.database = firstDatabase;

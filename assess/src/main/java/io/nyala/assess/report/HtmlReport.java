@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes a report as one page that runs no script and loads nothing. */
-record HtmlReport(Report report, PrintWriter out) {
+record HtmlReport(Assessment report, PrintWriter out) {
   /** The places of this many causes are unfolded. */
   private static final int OPEN_CAUSES = 3;
 
@@ -46,9 +46,9 @@ record HtmlReport(Report report, PrintWriter out) {
     out.println(element("p", report.summary()));
     writeTotals();
     report.notes().forEach(note -> out.println(element("p", note)));
-    Verdict section = Verdict.WORKS;
+    Judgment section = Judgment.WORKS;
     int rank = 0;
-    for (Report.Cause cause : report.rankedCauses()) {
+    for (Assessment.Cause cause : report.rankedCauses()) {
       if (cause.verdict != section) {
         section = cause.verdict;
         out.println(
@@ -99,7 +99,7 @@ record HtmlReport(Report report, PrintWriter out) {
     out.println("</table></div>");
   }
 
-  private void write(Report.Cause cause, int rank) {
+  private void write(Assessment.Cause cause, int rank) {
     out.println(
         "<section class=" + classOf(cause.verdict) + ">" + element("h3", rank + ". " + cause.text));
     out.println(element("p", "Remedy: " + cause.remedy));
@@ -107,7 +107,7 @@ record HtmlReport(Report report, PrintWriter out) {
         (rank <= OPEN_CAUSES && cause.places.size() <= 10 ? "<details open>" : "<details>")
             + element("summary", cause.extent())
             + "<ul>");
-    for (Report.Occurrence place : cause.places) {
+    for (Assessment.Occurrence place : cause.places) {
       out.print("<li>" + element("b", Place.format(place.source(), place.line())));
       out.print(place.count() > 1 ? " (" + place.count() + " times)" : "");
       out.print(place.excerpt().isEmpty() ? "" : element("pre", place.excerpt()));
@@ -143,7 +143,7 @@ record HtmlReport(Report report, PrintWriter out) {
     out.println("</table></div>");
   }
 
-  private static String classOf(Verdict verdict) {
+  private static String classOf(Judgment verdict) {
     return verdict.name().toLowerCase(Locale.ROOT);
   }
 

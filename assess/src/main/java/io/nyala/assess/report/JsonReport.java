@@ -16,7 +16,7 @@ final class JsonReport {
 
   private JsonReport() {}
 
-  static void write(Report report, PrintWriter out) throws IOException {
+  static void write(Assessment report, PrintWriter out) throws IOException {
     ObjectNode root = JSON.createObjectNode().put("allWorks", report.allWorks());
     ObjectNode totals = root.putObject("totals");
     report
@@ -28,7 +28,7 @@ final class JsonReport {
                   verdict -> total.put(nameOf(verdict), counts[verdict.ordinal()]));
             });
     ArrayNode causes = root.putArray("causes");
-    for (Report.Cause cause : report.rankedCauses()) {
+    for (Assessment.Cause cause : report.rankedCauses()) {
       causes
           .addObject()
           .put("verdict", nameOf(cause.verdict))
@@ -47,7 +47,7 @@ final class JsonReport {
     out.println();
   }
 
-  private static String nameOf(Verdict verdict) {
+  private static String nameOf(Judgment verdict) {
     return verdict.name().toLowerCase(Locale.ROOT);
   }
 }

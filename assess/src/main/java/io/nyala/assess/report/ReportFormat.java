@@ -11,10 +11,10 @@ public enum ReportFormat {
   HTML;
 
   /** The columns of a table of totals. */
-  static final List<Verdict> COLUMNS =
-      List.of(Verdict.WORKS, Verdict.DIFFERENT, Verdict.REFUSED, Verdict.NOT_JUDGED);
+  static final List<Judgment> COLUMNS =
+      List.of(Judgment.WORKS, Judgment.DIFFERENT, Judgment.REFUSED, Judgment.NOT_JUDGED);
 
-  public void write(Report report, PrintWriter out) throws IOException {
+  public void write(Assessment report, PrintWriter out) throws IOException {
     switch (this) {
       case TEXT -> new TextReport(report, out).write();
       case JSON -> JsonReport.write(report, out);

@@ -7,14 +7,14 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Writes a report for a terminal. The totals come last, where they stay in sight. */
-record TextReport(Report report, PrintWriter out) {
+record TextReport(Assessment report, PrintWriter out) {
   private static final String TOTALS_ROW = "%-12s %8s %8s %20s %8s %11s";
   private static final String TIMING_ROW = "%10s %10s %10s %10s  %s";
 
   void write() {
-    Verdict section = Verdict.WORKS;
+    Judgment section = Judgment.WORKS;
     int rank = 0;
-    for (Report.Cause cause : report.rankedCauses()) {
+    for (Assessment.Cause cause : report.rankedCauses()) {
       if (cause.verdict != section) {
         section = cause.verdict;
         line(section.label().toUpperCase(Locale.ROOT));
@@ -31,7 +31,7 @@ record TextReport(Report report, PrintWriter out) {
     writeTimings();
     row(
         TOTALS_ROW,
-        Stream.concat(Stream.of("", "all"), ReportFormat.COLUMNS.stream().map(Verdict::label)));
+        Stream.concat(Stream.of("", "all"), ReportFormat.COLUMNS.stream().map(Judgment::label)));
     report
         .totals()
         .forEach(
@@ -46,7 +46,7 @@ record TextReport(Report report, PrintWriter out) {
     line(report.summary());
   }
 
-  private void write(Report.Cause cause, Report.Occurrence place) {
+  private void write(Assessment.Cause cause, Assessment.Occurrence place) {
     line(
         "   "
             + Place.format(place.source(), place.line())

@@ -1,7 +1,7 @@
 package io.nyala.assess.syntax;
 
-import io.nyala.assess.report.Finding;
-import io.nyala.assess.report.Verdict;
+import io.nyala.assess.report.Judgment;
+import io.nyala.assess.report.Problem;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class KnownDifferences {
   private record Rule<T>(
       Class<T> type, Function<T, Optional<Location>> matcher, String cause, String remedy) {
-    Optional<Finding> apply(List<Object> nodes) {
+    Optional<Problem> apply(List<Object> nodes) {
       return nodes.stream()
           .filter(type::isInstance)
           .map(type::cast)
@@ -29,8 +29,8 @@ public final class KnownDifferences {
           .findFirst()
           .map(
               location ->
-                  new Finding(
-                      Verdict.DIFFERENT, cause, remedy, "", Math.max(0, location.line() - 1)));
+                  new Problem(
+                      Judgment.DIFFERENT, cause, remedy, "", Math.max(0, location.line() - 1)));
     }
   }
 
@@ -118,7 +118,7 @@ public final class KnownDifferences {
   }
 
   /** Returns the differences from Hive in a statement, given the settings of its script. */
-  public static List<Finding> in(ParsedText text, Map<String, String> settings) {
+  public static List<Problem> in(ParsedText text, Map<String, String> settings) {
     List<Object> nodes = ParsedText.find(text.statement(), Object.class);
     boolean hasPositions =
         Boolean.parseBoolean(settings.get("hive.groupby.position.alias"))

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.assess.input.Script;
 import io.nyala.assess.input.Step;
 import io.nyala.assess.rehearsal.ScriptAssessor;
+import io.nyala.assess.report.Assessment;
 import io.nyala.assess.report.Place;
-import io.nyala.assess.report.Report;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -89,7 +89,7 @@ class QueryComparerTest {
             keys -> session(old),
             keys -> session(nyala),
             new QueryComparer.Options(timeout, 1_000, 1e-9),
-            new Report(1))) {
+            new Assessment(1))) {
       comparer.compare(judged, Map.of(), "main");
     }
     return judged.findings().stream()

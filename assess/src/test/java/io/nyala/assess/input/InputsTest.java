@@ -2,7 +2,7 @@ package io.nyala.assess.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.assess.report.Report;
+import io.nyala.assess.report.Assessment;
 import io.nyala.spi.session.SqlDialect;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -29,7 +29,7 @@ class InputsTest {
       select 2""";
 
   @TempDir Path directory;
-  private final Report report = new Report(10);
+  private final Assessment report = new Assessment(10);
 
   private List<Script> read(Path path) throws IOException {
     return Inputs.read(
@@ -111,7 +111,12 @@ class InputsTest {
   }
 
   @Test
-  void binaryFileIsReported() throws IOException {
+  void shellScriptGivesItsQuotedStatements() throws IOException {
+    String script = "# it's a job\nAPP=shop\necho \"select a file\" >x\nsql=\"\nselect \\\"a\\\" from $APP.t\"\nhive -e \"$sql\"\nbeeline <<END\ndrop table ${APP}.t;\nEND\n";
+    assertThat(steps(write("job.sh", script))).containsExactly("5 select \"a\" from shop.t", "8 drop table shop.t");
+  }
+
+  @Test void binaryFileIsReported() throws IOException {
     assertThat(steps(write("a.sql", "PK\u0003\u0004\0\0\0\0 some bytes of an archive")))
         .containsExactly("0  [A file cannot be read]");
   }

@@ -10,7 +10,10 @@ public final class RehearsalProtocol {
   /** The value of the key that also lets the server load the classes of users' functions. */
   public static final String LOAD_FUNCTIONS = "load-functions";
 
-  /** The answer of a rehearsal to SET with the key. Any other server repeats the client's value. */
+  /**
+   * The answer of a rehearsal to SET with the key; a second column has the current database. Any
+   * other server repeats the client's value.
+   */
   public static final String CONFIRMATION = KEY + "=active";
 
   /** Begins the message of an error that says nothing about the statement in a real session. */

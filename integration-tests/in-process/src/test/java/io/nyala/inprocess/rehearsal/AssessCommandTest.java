@@ -2,6 +2,11 @@ package io.nyala.inprocess.rehearsal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.ranger.plugin.model.RangerPolicy;
+import io.nyala.security.ranger.policy.PolicyJson;
+import java.util.Set;
+import io.nyala.spi.security.UserIdentity;
+import io.nyala.inprocess.secrecy.PolicyServices;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nyala.assess.command.AssessMain;
@@ -32,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AssessCommandTest {
   @TempDir static Path root;
   private static LocalServer server;
-  private static TestEndpoint endpoint;
+  private static PolicyServices policyAdmin;
+private static TestEndpoint endpoint;
   private static LocalServer.Client admin;
   @TempDir Path scripts;
   private int status;
@@ -41,6 +47,8 @@ class AssessCommandTest {
   static void start() throws Exception {
     server = LocalServer.withSettings(root.resolve("new"), Map.of());
     TestAccessControl policies = new TestAccessControl().allow("bob", "default/t");
+    policyAdmin = new PolicyServices(Files.createDirectory(root.resolve("policies")), List.of(), Map.of("nyala.policy.poll.interval", "100"));
+    server.usePrivilegeStore(policyAdmin.enforcement().privilegeStore());
     endpoint = server.endpoint(policies);
     admin = server.client("admin", policies);
     createTable(admin, "(1, 'one'), (2, 'two')");
@@ -53,8 +61,7 @@ class AssessCommandTest {
 
   @AfterAll
   static void stop() {
-    endpoint.close();
-    server.close();
+    endpoint.close(); server.close(); policyAdmin.close();
   }
 
   private static String url(TestEndpoint port, String user) throws Exception {
@@ -147,10 +154,16 @@ class AssessCommandTest {
         "create table nodb.n (a int);",
         "select a from nodb.n;",
         "set hive.exec.default.partition.name=x;");
-    assertThat(findings("admin", scripts.toString()))
-        .map(text -> text.substring(0, Math.min(45, text.length())).strip())
-        .containsExactlyInAnyOrder("?");
-    assertThat(status).isEqualTo(3);
+    assertThat(findings("admin", scripts.toString())).containsExactlyInAnyOrder("a.hql:2 refused Invalid function no_such",
+    "a.hql:7 refused Not supported: TRANSFORM",
+    "a.hql:3 refused STORED AS NOTHING is not supported",
+    "a.hql:9 refused Syntax error at SELCT",
+    "a.hql:8 different A number in GROUP BY is a position; in Hive it is a constant unless hive.groupby.position.alias is true",
+    "a.hql:12 different The value of hive.exec.default.partition.name has no effect",
+    "a.hql:10 not_judged A database does not exist",
+    "a.hql:5 not_judged A table or view does not exist",
+    "a.hql:4 not_judged An earlier statement was refused or not judged",
+    "a.hql:6 not_judged The variable ${day} has no value"); assertThat(status).isEqualTo(3);
   }
 
   @Test
@@ -216,5 +229,15 @@ class AssessCommandTest {
       assertThat(client.ask("select count(*) from t").text()).isEqualTo("[[2]]");
     }
     assertThat(admin.ask("select count(*) from t").text()).isEqualTo("[[2]]");
+  }
+
+private static void addRowFilter(String table, String condition) {
+    String policy = """
+        {"service": "%s", "name": "%s", "policyType": 2, "resources": {"database": {"values": ["c_1"]}, "table": {"values": ["%2$s"]}},
+         "rowFilterPolicyItems": [{"users": ["bob"], "accesses": [{"type": "select", "isAllowed": true}], "rowFilterInfo": {"filterExpr": "%s"}}]}""";
+    var store = policyAdmin.enforcement().privilegeStore();
+    var api = store.actingAs(new UserIdentity("admin", "admin", Set.of(), "127.0.0.1"));
+    api.createPolicy(PolicyJson.read(policy.formatted(store.inspection().policies().policies().getServiceName(), table, condition), RangerPolicy.class));
+    api.awaitInForce();
   }
 }

@@ -303,7 +303,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                 plannerContexts.createContext(
                     newScope(session, queryId, text, snapshot, listener).context()));
     if (session.rehearsal().isPresent()) {
-      return new StatementRehearsal(session.rehearsal().get(), snapshot, listener)
+      return new StatementRehearsal(session, snapshot, listener)
           .rehearse(
               text,
               quiet -> compiler.apply(newScope(session, queryId, text, snapshot, quiet)),

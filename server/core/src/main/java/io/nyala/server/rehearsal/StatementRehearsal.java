@@ -7,7 +7,7 @@ import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.QueryProgress;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementContext.TableFinder;
-import io.nyala.server.statement.StatementSession.Rehearsal;
+import io.nyala.server.statement.StatementSession;
 import io.nyala.server.workload.StatementWorkload;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
@@ -40,12 +40,15 @@ public final class StatementRehearsal implements ExecutionListener {
           ErrorCode.TABLE_NOT_FOUND);
 
   private final CatalogOverlay overlay;
+  private final String database;
   private final QuerySnapshot snapshot;
   private final ExecutionListener client;
   private final Set<TableName> alteredTables = new HashSet<>();
 
-  public StatementRehearsal(Rehearsal rehearsal, QuerySnapshot snapshot, ExecutionListener client) {
-    this.overlay = rehearsal.overlay();
+  public StatementRehearsal(
+      StatementSession session, QuerySnapshot snapshot, ExecutionListener client) {
+    this.overlay = session.rehearsal().orElseThrow().overlay();
+    this.database = session.currentDatabase();
     this.snapshot = snapshot;
     this.client = client;
   }
@@ -63,7 +66,8 @@ public final class StatementRehearsal implements ExecutionListener {
     if (text.strip().equalsIgnoreCase("set " + RehearsalProtocol.KEY)) {
 
       return CatalogStatementFactory.rows(
-          TextRows.stringSchema("set"), rows -> rows.add(RehearsalProtocol.CONFIRMATION));
+          TextRows.stringSchema("set", "database"),
+          rows -> rows.add(RehearsalProtocol.CONFIRMATION, database));
     }
     try {
       return overlay.runAsCurrentGate(() -> applyEffect(compiler.apply(this), redact));

@@ -7,9 +7,9 @@ package io.nyala.assess.report;
  * @param message the particulars of this finding; may have several lines
  * @param lineOffset how many lines below the statement's first line the fault is
  */
-public record Finding(
-    Verdict verdict, String cause, String remedy, String message, int lineOffset) {
-  public Finding(Verdict verdict, String cause, String remedy, String message) {
+public record Problem(
+    Judgment verdict, String cause, String remedy, String message, int lineOffset) {
+  public Problem(Judgment verdict, String cause, String remedy, String message) {
     this(verdict, cause, remedy, message, 0);
   }
 }

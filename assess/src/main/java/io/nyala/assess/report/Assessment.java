@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * of each cause are kept. Callers tell {@link #secrets} about all input before they add the first
  * finding. Thread-safe.
  */
-public final class Report {
+public final class Assessment {
   public static final String STATEMENTS = "statements";
   public static final String SCRIPTS = "scripts";
 
@@ -31,7 +31,7 @@ public final class Report {
 
   /** The findings that have one cause. */
   static final class Cause {
-    final Verdict verdict;
+    final Judgment verdict;
     final String text;
     final String remedy;
     final List<Occurrence> places = new ArrayList<>();
@@ -39,7 +39,7 @@ public final class Report {
     long findings;
     long executions;
 
-    private Cause(Verdict verdict, String text, String remedy) {
+    private Cause(Judgment verdict, String text, String remedy) {
       this.verdict = verdict;
       this.text = text;
       this.remedy = remedy;
@@ -62,12 +62,12 @@ public final class Report {
   private final Secrets secrets = new Secrets();
   private final Map<String, long[]> totals = new LinkedHashMap<>();
   private final Map<String, Cause> causes = new LinkedHashMap<>();
-  private final Map<String, Verdict> scripts = new TreeMap<>();
+  private final Map<String, Judgment> scripts = new TreeMap<>();
   private final List<QueryTiming> timings = new ArrayList<>();
   private final Map<String, Long> notes = new LinkedHashMap<>();
   private int keptPlaces;
 
-  public Report(int placesPerCause) {
+  public Assessment(int placesPerCause) {
     this.placesPerCause = placesPerCause;
   }
 
@@ -81,9 +81,9 @@ public final class Report {
    * @param kind the plural under which it is counted, such as {@link #STATEMENTS} or "tables"
    * @param findings empty if it works
    */
-  public synchronized void add(String kind, Place place, List<Finding> findings) {
-    count(kind, Verdict.of(findings));
-    for (Finding finding : findings) {
+  public synchronized void add(String kind, Place place, List<Problem> findings) {
+    count(kind, Judgment.of(findings));
+    for (Problem finding : findings) {
       String text = causes.size() < MAX_CAUSES ? secrets.hide(finding.cause()) : "Other causes";
       Cause cause =
           causes.computeIfAbsent(
@@ -102,7 +102,7 @@ public final class Report {
     }
   }
 
-  private Occurrence occurrenceOf(Place place, Finding finding) {
+  private Occurrence occurrenceOf(Place place, Problem finding) {
     List<String> lines = secrets.hide(place.text()).lines().toList();
     int offset = finding.lineOffset() < lines.size() ? finding.lineOffset() : 0;
     String excerpt =
@@ -116,13 +116,13 @@ public final class Report {
         Printable.shortened(excerpt.replace('\t', ' '), MAX_EXCERPT_LENGTH));
   }
 
-  public synchronized void addScript(String file, Verdict verdict) {
+  public synchronized void addScript(String file, Judgment verdict) {
     count(SCRIPTS, verdict);
     scripts.put(file, verdict);
   }
 
-  private void count(String kind, Verdict verdict) {
-    totals.computeIfAbsent(kind, key -> new long[Verdict.values().length])[verdict.ordinal()]++;
+  private void count(String kind, Judgment verdict) {
+    totals.computeIfAbsent(kind, key -> new long[Judgment.values().length])[verdict.ordinal()]++;
   }
 
   public synchronized void addTiming(QueryTiming timing) {
@@ -158,7 +158,7 @@ public final class Report {
         .toList();
   }
 
-  synchronized Map<String, Verdict> scripts() {
+  synchronized Map<String, Judgment> scripts() {
     return scripts;
   }
 
@@ -172,9 +172,9 @@ public final class Report {
 
   /** Returns the result in one sentence. */
   public String summary() {
-    long[] counts = totals().getOrDefault(STATEMENTS, new long[Verdict.values().length]);
-    long accepted = counts[Verdict.WORKS.ordinal()] + counts[Verdict.DIFFERENT.ordinal()];
-    long judged = accepted + counts[Verdict.REFUSED.ordinal()];
+    long[] counts = totals().getOrDefault(STATEMENTS, new long[Judgment.values().length]);
+    long accepted = counts[Judgment.WORKS.ordinal()] + counts[Judgment.DIFFERENT.ordinal()];
+    long judged = accepted + counts[Judgment.REFUSED.ordinal()];
     return allWorks()
         ? "Everything works."
         : Printable.countWithNoun(causes.size(), "cause")

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** The result for a statement, a script or an object of the catalog. The worst comes first. */
-public enum Verdict {
+public enum Judgment {
   REFUSED("refused"),
   DIFFERENT("answers differently"),
   NOT_JUDGED("not judged"),
@@ -12,7 +12,7 @@ public enum Verdict {
 
   private final String label;
 
-  Verdict(String label) {
+  Judgment(String label) {
     this.label = label;
   }
 
@@ -21,7 +21,7 @@ public enum Verdict {
   }
 
   /** Returns the worst verdict of some findings; {@link #WORKS} if there are none. */
-  public static Verdict of(List<Finding> findings) {
-    return findings.stream().map(Finding::verdict).min(Comparator.naturalOrder()).orElse(WORKS);
+  public static Judgment of(List<Problem> findings) {
+    return findings.stream().map(Problem::verdict).min(Comparator.naturalOrder()).orElse(WORKS);
   }
 }

@@ -10,8 +10,8 @@ import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ReportTest {
-  private static String render(Report report, ReportFormat format) throws IOException {
+class AssessmentTest {
+  private static String render(Assessment report, ReportFormat format) throws IOException {
     StringWriter text = new StringWriter();
     format.write(report, new PrintWriter(text));
     return text.toString();
@@ -31,14 +31,14 @@ class ReportTest {
             "set hivevar:db_pass = hunter2",
             "create user u identified by 'hunter2'",
             "select aes_decrypt(unbase64(a), 'hunter2')")) {
-      Report report = new Report(10);
+      Assessment report = new Assessment(10);
       report.secrets().learn(statement);
       String quoted =
           statement.contains("x' ") || statement.contains("a/") ? statement : "near HUNTER2";
       report.add(
-          Report.STATEMENTS,
+          Assessment.STATEMENTS,
           new Place("a.sql", 1, statement, 1, true),
-          List.of(new Finding(Verdict.REFUSED, quoted, quoted, "at " + quoted)));
+          List.of(new Problem(Judgment.REFUSED, quoted, quoted, "at " + quoted)));
       for (ReportFormat format : ReportFormat.values()) {
         assertThat(render(report, format))
             .as(statement)
@@ -51,12 +51,12 @@ class ReportTest {
   @Test
   void textOfUsersStaysText() throws IOException {
     String text = "</pre><script>\u001b[2J";
-    Report report = new Report(10);
+    Assessment report = new Assessment(10);
     report.add(
-        Report.STATEMENTS,
+        Assessment.STATEMENTS,
         new Place(text, 1, text, 1, true),
-        List.of(new Finding(Verdict.REFUSED, text, text, text + ".")));
-    report.addScript(text, Verdict.REFUSED);
+        List.of(new Problem(Judgment.REFUSED, text, text, text + ".")));
+    report.addScript(text, Judgment.REFUSED);
     report.addTiming(new QueryTiming(text, 1, 1, 1, 1, 1, text));
     report.note(text);
     assertThat(render(report, ReportFormat.HTML))
@@ -67,16 +67,16 @@ class ReportTest {
 
   @Test
   void causesAreRankedAndTheirPlacesBounded() throws IOException {
-    Report report = new Report(2);
+    Assessment report = new Assessment(2);
     report.add(
-        Report.STATEMENTS,
+        Assessment.STATEMENTS,
         new Place("a.sql", 1, "x", 1, true),
-        List.of(new Finding(Verdict.REFUSED, "rare", "", "")));
+        List.of(new Problem(Judgment.REFUSED, "rare", "", "")));
     for (int i = 0; i < 100_000; i++) {
       report.add(
-          Report.STATEMENTS,
+          Assessment.STATEMENTS,
           new Place(i % 3 + ".sql", 5, "x\ny", 1, true),
-          i % 1_000 > 0 ? List.of() : List.of(new Finding(Verdict.REFUSED, "common", "", "", 1)));
+          i % 1_000 > 0 ? List.of() : List.of(new Problem(Judgment.REFUSED, "common", "", "", 1)));
     }
     JsonNode json = new ObjectMapper().readTree(render(report, ReportFormat.JSON));
     assertThat(json.at("/totals/statements/refused").asInt()).isEqualTo(101);

@@ -1,7 +1,7 @@
 package io.nyala.assess.compare;
 
-import io.nyala.assess.report.Finding;
-import io.nyala.assess.report.Verdict;
+import io.nyala.assess.report.Judgment;
+import io.nyala.assess.report.Problem;
 import io.nyala.planner.parser.Query;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Compares the two answers to one query. The comparison is strict at first. It then excuses, one
  * after the other, the differences that the query leaves open.
  */
-final class AnswerComparison {
+final class AnswerCheck {
   /** A LIMIT that leaves the choice of rows open is raised to this number. */
   static final long WIDE_LIMIT = 100_000;
 
@@ -32,14 +32,14 @@ final class AnswerComparison {
   }
 
   /** The words for the list of compared queries, and the finding if the rows are not equal. */
-  record Result(String outcome, Optional<Finding> finding) {
+  record Result(String outcome, Optional<Problem> finding) {
     static Result equal(String outcome) {
       return new Result(outcome, Optional.empty());
     }
 
     static Result open(String cause, String remedy, String message) {
       return new Result(
-          "not comparable", Optional.of(new Finding(Verdict.NOT_JUDGED, cause, remedy, message)));
+          "not comparable", Optional.of(new Problem(Judgment.NOT_JUDGED, cause, remedy, message)));
     }
   }
 
@@ -48,7 +48,7 @@ final class AnswerComparison {
   private final Asker oldServer;
   private final Asker nyalaServer;
 
-  AnswerComparison(QueryShape shape, double tolerance, Asker oldServer, Asker nyalaServer) {
+  AnswerCheck(QueryShape shape, double tolerance, Asker oldServer, Asker nyalaServer) {
     this.shape = shape;
     this.tolerance = tolerance;
     this.oldServer = oldServer;
@@ -140,10 +140,7 @@ final class AnswerComparison {
           : Result.equal("equal" + apart);
     }
     Optional<Query.Limit> limit =
-        shape
-            .query()
-            .limit()
-            .filter(found -> found.count() == old.rows().size() || found.offset() > 0);
+        shape.query().limit().filter(found -> QueryShape.mayLeaveRowsOut(found, old.rows().size()));
     if (limit.isEmpty() || order.isPresent() || old.rows().size() != nyala.rows().size()) {
       return different("The rows differ", rows.get());
     }
@@ -164,7 +161,7 @@ final class AnswerComparison {
     try (RowFile.Cursor rows = answer.rows().read()) {
       for (long position = 1; position <= answer.rows().size(); position++) {
         var row = Objects.requireNonNull(rows.next());
-        if (position == answer.rows().size() || (position == 1 && limit.offset() > 0)) {
+        if (position == answer.rows().size() || (position == 1 && limit.offset().isPresent())) {
           edges.add(row);
         }
       }
@@ -199,8 +196,8 @@ final class AnswerComparison {
     return new Result(
         "different",
         Optional.of(
-            new Finding(
-                Verdict.DIFFERENT,
+            new Problem(
+                Judgment.DIFFERENT,
                 cause,
                 "Check that both servers read the same data with the same policies, time zone and dialect. Then look the query's functions up in docs/reference/differences.md",
                 message
