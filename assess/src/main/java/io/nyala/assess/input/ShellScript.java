@@ -6,22 +6,30 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds the SQL in a shell script: the quoted texts and here-documents that begin like a statement, as
- * in {@code hive -e "…"} and {@code sql="…"}. The script is never run.
+ * Finds the SQL in a shell script: the quoted texts and here-documents that begin like a statement,
+ * as in {@code hive -e "…"} and {@code sql="…"}. The script is never run.
  */
 final class ShellScript {
   private static final Pattern TOKEN =
-      Pattern.compile("(?m)(?<!\\S)#.*+|\\\\.|\"((?:[^\"\\\\]++|\\\\[\\s\\S])*+)\"|'([^']*+)'|(?<!<)<<-?+ *+(['\"]?)(\\w++)\\3.*+\\n([\\s\\S]*?)^\\t*+\\4$");
+      Pattern.compile(
+          "(?m)(?<!\\S)#.*+|\\\\.|\"((?:[^\"\\\\]++|\\\\[\\s\\S])*+)\"|'([^']*+)'|(?<!<)<<-?+ *+(['\"]?)(\\w++)\\3.*+\\n([\\s\\S]*?)^\\t*+\\4$");
   private static final Pattern STATEMENT =
-      Pattern.compile("(?is)(select\\s.*\\bfrom\\s|with\\s++\\w++\\s++as\\b|from\\s.*\\binsert\\s|insert\\s++(into|overwrite)\\s|load\\s++data\\s|use\\s++\\S++\\s*+(;|(?<=;))"
-          + "|set\\s++[\\w.:-]++\\s*+=|(create|alter|drop|truncate|analyze)\\s++(\\w++\\s++){0,2}?(table|view|database|function)\\s|add\\s++jar\\s|msck\\s|compute\\s++\\w*+\\s*+stats|invalidate\\s++metadata)");
-  private static final Pattern CLIENT = Pattern.compile("(?i)\\b(hive|beeline|impala-shell)\\s[^\\n]{0,500}?(-e\\b|-q\\b|--query|<<)");
-  private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^(?:export )?(\\w++)=(['\"]?)([\\w./:-]++)\\2 *+$");
-  private static final Pattern ESCAPE_OR_VARIABLE = Pattern.compile("\\\\([\"\\\\$`\\n])|\\$([A-Za-z_]\\w*+|\\d)");
+      Pattern.compile(
+          "(?is)(select\\s.*\\bfrom\\s|with\\s++\\w++\\s++as\\b|from\\s.*\\binsert\\s|insert\\s++(into|overwrite)\\s|load\\s++data\\s|use\\s++\\S++\\s*+(;|(?<=;))"
+              + "|set\\s++[\\w.:-]++\\s*+=|(create|alter|drop|truncate|analyze)\\s++(\\w++\\s++){0,2}?(table|view|database|function)\\s|add\\s++jar\\s|msck\\s|compute\\s++\\w*+\\s*+stats|invalidate\\s++metadata)");
+  private static final Pattern CLIENT =
+      Pattern.compile(
+          "(?i)\\b(hive|beeline|impala-shell)\\s[^\\n]{0,500}?(-e\\b|-q\\b|--query|<<)");
+  private static final Pattern ASSIGNMENT =
+      Pattern.compile("(?m)^(?:export )?(\\w++)=(['\"]?)([\\w./:-]++)\\2 *+$");
+  private static final Pattern ESCAPE_OR_VARIABLE =
+      Pattern.compile("\\\\([\"\\\\$`\\n])|\\$([A-Za-z_]\\w*+|\\d)");
 
   private ShellScript() {}
 
-  /** Returns the statements on their own lines, and nothing else; empty if no SQL client is called. */
+  /**
+   * Returns the statements on their own lines, and nothing else; empty if no SQL client is called.
+   */
   static String sqlOf(String script) {
     if (!CLIENT.matcher(script).find()) {
       return "";
@@ -31,7 +39,11 @@ final class ShellScript {
     for (Matcher token = TOKEN.matcher(script); token.find(); ) {
       int group = token.group(1) != null ? 1 : token.group(2) != null ? 2 : 5;
       String text = token.group(group);
-      if (text != null && STATEMENT.matcher(text).region(SqlText.skipBlanks(text, 0), text.length()).lookingAt()) {
+      if (text != null
+          && STATEMENT
+              .matcher(text)
+              .region(SqlText.skipBlanks(text, 0), text.length())
+              .lookingAt()) {
         boolean isExpanded = group == 1 || (group == 5 && token.group(3).isEmpty());
         sql.append(script.substring(copied, token.start(group)).replaceAll("[^\n]++", ""));
         sql.append(isExpanded ? expand(text) : text).append(';');
@@ -42,11 +54,18 @@ final class ShellScript {
   }
 
   private static String expand(String text) {
-    return ESCAPE_OR_VARIABLE.matcher(text).replaceAll(match -> match.group(1) != null ? "$1" : "\\${$2}");
+    return ESCAPE_OR_VARIABLE
+        .matcher(text)
+        .replaceAll(match -> match.group(1) != null ? "$1" : "\\${$2}");
   }
 
   /** Returns the variables to which a line at the top level of the script gives a constant. */
   static Map<String, String> constantsOf(String script) {
-    return ASSIGNMENT.matcher(script).results().collect(Collectors.toMap(match -> match.group(1), match -> match.group(3), (first, second) -> first));
+    return ASSIGNMENT
+        .matcher(script)
+        .results()
+        .collect(
+            Collectors.toMap(
+                match -> match.group(1), match -> match.group(3), (first, second) -> first));
   }
 }

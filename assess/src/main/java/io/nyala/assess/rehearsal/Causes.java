@@ -143,7 +143,9 @@ public final class Causes {
             : "";
     return new Problem(
         Judgment.REFUSED,
-        "Syntax error" + near + (first.isEmpty() || near.endsWith(" " + first) ? "" : " in " + first),
+        "Syntax error"
+            + near
+            + (first.isEmpty() || near.endsWith(" " + first) ? "" : " in " + first),
         parts.length > 1
             ? sentence(parts[1])
             : "Check that the old server accepts the statement, and that --dialect is right. docs/reference/language.md lists the statements",

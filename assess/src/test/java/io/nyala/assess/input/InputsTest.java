@@ -112,11 +112,14 @@ class InputsTest {
 
   @Test
   void shellScriptGivesItsQuotedStatements() throws IOException {
-    String script = "# it's a job\nAPP=shop\necho \"select a file\" >x\nsql=\"\nselect \\\"a\\\" from $APP.t\"\nhive -e \"$sql\"\nbeeline <<END\ndrop table ${APP}.t;\nEND\n";
-    assertThat(steps(write("job.sh", script))).containsExactly("5 select \"a\" from shop.t", "8 drop table shop.t");
+    String script =
+        "# it's a job\nAPP=shop\necho \"select a file\" >x\nsql=\"\nselect \\\"a\\\" from $APP.t\"\nhive -e \"$sql\"\nbeeline <<END\ndrop table ${APP}.t;\nEND\n";
+    assertThat(steps(write("job.sh", script)))
+        .containsExactly("5 select \"a\" from shop.t", "8 drop table shop.t");
   }
 
-  @Test void binaryFileIsReported() throws IOException {
+  @Test
+  void binaryFileIsReported() throws IOException {
     assertThat(steps(write("a.sql", "PK\u0003\u0004\0\0\0\0 some bytes of an archive")))
         .containsExactly("0  [A file cannot be read]");
   }

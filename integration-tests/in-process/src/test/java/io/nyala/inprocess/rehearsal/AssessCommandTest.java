@@ -2,21 +2,19 @@ package io.nyala.inprocess.rehearsal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.ranger.plugin.model.RangerPolicy;
-import io.nyala.security.ranger.policy.PolicyJson;
-import java.util.Set;
-import io.nyala.spi.security.UserIdentity;
-import io.nyala.inprocess.secrecy.PolicyServices;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nyala.assess.command.AssessMain;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.ProgressBar;
 import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.inprocess.secrecy.PolicyServices;
 import io.nyala.jdbc.NyalaDriver;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.security.ranger.policy.PolicyJson;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.security.UserIdentity;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,7 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.ranger.plugin.model.RangerPolicy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ class AssessCommandTest {
   @TempDir static Path root;
   private static LocalServer server;
   private static PolicyServices policyAdmin;
-private static TestEndpoint endpoint;
+  private static TestEndpoint endpoint;
   private static LocalServer.Client admin;
   @TempDir Path scripts;
   private int status;
@@ -47,7 +47,11 @@ private static TestEndpoint endpoint;
   static void start() throws Exception {
     server = LocalServer.withSettings(root.resolve("new"), Map.of());
     TestAccessControl policies = new TestAccessControl().allow("bob", "default/t");
-    policyAdmin = new PolicyServices(Files.createDirectory(root.resolve("policies")), List.of(), Map.of("nyala.policy.poll.interval", "100"));
+    policyAdmin =
+        new PolicyServices(
+            Files.createDirectory(root.resolve("policies")),
+            List.of(),
+            Map.of("nyala.policy.poll.interval", "100"));
     server.usePrivilegeStore(policyAdmin.enforcement().privilegeStore());
     endpoint = server.endpoint(policies);
     admin = server.client("admin", policies);
@@ -61,7 +65,9 @@ private static TestEndpoint endpoint;
 
   @AfterAll
   static void stop() {
-    endpoint.close(); server.close(); policyAdmin.close();
+    endpoint.close();
+    server.close();
+    policyAdmin.close();
   }
 
   private static String url(TestEndpoint port, String user) throws Exception {
@@ -154,16 +160,19 @@ private static TestEndpoint endpoint;
         "create table nodb.n (a int);",
         "select a from nodb.n;",
         "set hive.exec.default.partition.name=x;");
-    assertThat(findings("admin", scripts.toString())).containsExactlyInAnyOrder("a.hql:2 refused Invalid function no_such",
-    "a.hql:7 refused Not supported: TRANSFORM",
-    "a.hql:3 refused STORED AS NOTHING is not supported",
-    "a.hql:9 refused Syntax error at SELCT",
-    "a.hql:8 different A number in GROUP BY is a position; in Hive it is a constant unless hive.groupby.position.alias is true",
-    "a.hql:12 different The value of hive.exec.default.partition.name has no effect",
-    "a.hql:10 not_judged A database does not exist",
-    "a.hql:5 not_judged A table or view does not exist",
-    "a.hql:4 not_judged An earlier statement was refused or not judged",
-    "a.hql:6 not_judged The variable ${day} has no value"); assertThat(status).isEqualTo(3);
+    assertThat(findings("admin", scripts.toString()))
+        .containsExactlyInAnyOrder(
+            "a.hql:2 refused Invalid function no_such",
+            "a.hql:7 refused Not supported: TRANSFORM",
+            "a.hql:3 refused STORED AS NOTHING is not supported",
+            "a.hql:9 refused Syntax error at SELCT",
+            "a.hql:8 different A number in GROUP BY is a position; in Hive it is a constant unless hive.groupby.position.alias is true",
+            "a.hql:12 different The value of hive.exec.default.partition.name has no effect",
+            "a.hql:10 not_judged A database does not exist",
+            "a.hql:5 not_judged A table or view does not exist",
+            "a.hql:4 not_judged An earlier statement was refused or not judged",
+            "a.hql:6 not_judged The variable ${day} has no value");
+    assertThat(status).isEqualTo(3);
   }
 
   @Test
@@ -207,7 +216,14 @@ private static TestEndpoint endpoint;
             "admin",
             List.of("d=1"),
             storage -> storage.setInputFormat("org.example.OwnFormat"));
-    assertThat(findings("admin", "--catalog", "c_1")).containsExactlyInAnyOrder("?");
+    addRowFilter("fine", "a > 1");
+    addRowFilter("p", "no_such(a)");
+    assertThat(findings("admin", "--catalog", "c_1"))
+        .map(finding -> finding.replaceAll("policy \\d+|: it has.*", ""))
+        .containsExactlyInAnyOrder(
+            "c_1.v:0 refused A view reads a table that does not exist",
+            "c_1.p:0 refused Table … cannot be read",
+            " (row filter on c_1.p):0 refused A row filter or mask does not compile");
     assertThat(assess(url(endpoint, "bob"), "--catalog", "c_1"))
         .contains("does not exist, or you may not see it");
   }
@@ -231,13 +247,18 @@ private static TestEndpoint endpoint;
     assertThat(admin.ask("select count(*) from t").text()).isEqualTo("[[2]]");
   }
 
-private static void addRowFilter(String table, String condition) {
-    String policy = """
+  private static void addRowFilter(String table, String condition) {
+    String policy =
+        """
         {"service": "%s", "name": "%s", "policyType": 2, "resources": {"database": {"values": ["c_1"]}, "table": {"values": ["%2$s"]}},
          "rowFilterPolicyItems": [{"users": ["bob"], "accesses": [{"type": "select", "isAllowed": true}], "rowFilterInfo": {"filterExpr": "%s"}}]}""";
     var store = policyAdmin.enforcement().privilegeStore();
     var api = store.actingAs(new UserIdentity("admin", "admin", Set.of(), "127.0.0.1"));
-    api.createPolicy(PolicyJson.read(policy.formatted(store.inspection().policies().policies().getServiceName(), table, condition), RangerPolicy.class));
+    api.createPolicy(
+        PolicyJson.read(
+            policy.formatted(
+                store.inspection().policies().policies().getServiceName(), table, condition),
+            RangerPolicy.class));
     api.awaitInForce();
   }
 }

@@ -41,7 +41,7 @@ public final class PolicyServices implements AutoCloseable {
     this(directory, stored, Map.of());
   }
 
-  PolicyServices(Path directory, List<String> stored, Map<String, String> extraSettings)
+  public PolicyServices(Path directory, List<String> stored, Map<String, String> extraSettings)
       throws Exception {
     Path key = directory.resolve("decision.key");
     DecisionSigningKey.generate(key);
