@@ -14,6 +14,7 @@ import io.nyala.cli.client.QuotedSql;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.session.SqlDialect;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -134,10 +135,12 @@ public final class ScriptAssessor {
   }
 
   /**
-   * Judges a script. A later pass repeats only the open statements, and those about the session.
+   * Judges a script. A later pass repeats only the open statements, those about the session, and
+   * the definitions that they need.
    */
   private void judge(Judged judged) {
     Script script = judged.script();
+    Set<String> ownObjects = ownObjectsOfOpenStatements(judged);
     Optional<Place> failedUse = Optional.empty();
     for (int i = 0; i < script.steps().size(); i++) {
       Step step = script.steps().get(i);
@@ -159,12 +162,37 @@ public final class ScriptAssessor {
         }
       } else if (!script.isLog() && SqlText.changesSession(step.sql())) {
         session.rehearse(step.sql());
+      } else if (SqlText.definition(step.sql())
+          .filter(each -> ownObjects.contains(each.simpleName()))
+          .isPresent()) {
+        List<Problem> unused = attempt(step.sql());
       }
       Optional<String> used = script.isLog() ? Optional.empty() : SqlText.usedDatabase(step.sql());
       if (used.isPresent()) {
         failedUse = session.useStatement(used).map(unused -> step.place());
       }
     }
+  }
+
+  /**
+   * Returns the objects that a script creates and its open statements use. It may have dropped
+   * them.
+   */
+  private static Set<String> ownObjectsOfOpenStatements(Judged judged) {
+    Set<String> used = new HashSet<>();
+    Set<String> created = new HashSet<>();
+    for (int i = 0; !judged.script().isLog() && i < judged.findings().size(); i++) {
+      String sql = judged.script().steps().get(i).sql();
+      if (lacksObject(judged.findings().get(i))) {
+        used.addAll(SqlText.words(sql));
+      } else {
+        SqlText.definition(sql)
+            .filter(each -> each.verb().equals("create") && !each.kind().equals("database"))
+            .ifPresent(each -> created.add(each.simpleName()));
+      }
+    }
+    created.retainAll(used);
+    return created;
   }
 
   private List<Problem> judge(Step step, Optional<Place> failedUse) {
@@ -273,7 +301,8 @@ public final class ScriptAssessor {
       return List.of(Causes.ofError(outcome.error().get(), sql));
     }
     findings.addAll(Causes.ofWarnings(outcome.warnings(), sql));
-    if (session.dialect() == SqlDialect.HIVE && SqlText.words(sql).contains("select")) {
+    if (session.dialect() == SqlDialect.HIVE
+        && !Collections.disjoint(SqlText.words(sql), Set.of("select", "load"))) {
       ParsedText.parse(sql, SqlDialect.HIVE)
           .ifPresent(text -> findings.addAll(KnownDifferences.in(text, session.settings())));
     }

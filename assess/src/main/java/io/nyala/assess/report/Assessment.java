@@ -3,6 +3,7 @@ package io.nyala.assess.report;
 import io.nyala.cli.client.Printable;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,9 +59,22 @@ public final class Assessment {
     }
   }
 
+  /** The numbers of statements, scripts or objects with each verdict. */
+  static final class Tally {
+    private final Map<Judgment, Long> counts = new EnumMap<>(Judgment.class);
+
+    long of(Judgment verdict) {
+      return counts.getOrDefault(verdict, 0L);
+    }
+
+    long all() {
+      return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+  }
+
   private final int placesPerCause;
   private final Secrets secrets = new Secrets();
-  private final Map<String, long[]> totals = new LinkedHashMap<>();
+  private final Map<String, Tally> totals = new LinkedHashMap<>();
   private final Map<String, Cause> causes = new LinkedHashMap<>();
   private final Map<String, Judgment> scripts = new TreeMap<>();
   private final List<QueryTiming> timings = new ArrayList<>();
@@ -122,7 +136,7 @@ public final class Assessment {
   }
 
   private void count(String kind, Judgment verdict) {
-    totals.computeIfAbsent(kind, key -> new long[Judgment.values().length])[verdict.ordinal()]++;
+    totals.computeIfAbsent(kind, key -> new Tally()).counts.merge(verdict, 1L, Long::sum);
   }
 
   public synchronized void addTiming(QueryTiming timing) {
@@ -142,8 +156,8 @@ public final class Assessment {
     return causes.isEmpty();
   }
 
-  /** Returns the numbers for each kind, by the ordinal of the verdict. */
-  synchronized Map<String, long[]> totals() {
+  /** Returns the numbers for each kind. */
+  synchronized Map<String, Tally> totals() {
     return totals;
   }
 
@@ -172,9 +186,9 @@ public final class Assessment {
 
   /** Returns the result in one sentence. */
   public String summary() {
-    long[] counts = totals().getOrDefault(STATEMENTS, new long[Judgment.values().length]);
-    long accepted = counts[Judgment.WORKS.ordinal()] + counts[Judgment.DIFFERENT.ordinal()];
-    long judged = accepted + counts[Judgment.REFUSED.ordinal()];
+    Tally counts = totals().getOrDefault(STATEMENTS, new Tally());
+    long accepted = counts.of(Judgment.WORKS) + counts.of(Judgment.DIFFERENT);
+    long judged = accepted + counts.of(Judgment.REFUSED);
     return allWorks()
         ? "Everything works."
         : Printable.countWithNoun(causes.size(), "cause")

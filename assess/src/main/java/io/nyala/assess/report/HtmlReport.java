@@ -2,7 +2,6 @@ package io.nyala.assess.report;
 
 import io.nyala.cli.client.Printable;
 import java.io.PrintWriter;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -82,9 +81,8 @@ record HtmlReport(Assessment report, PrintWriter out) {
         .totals()
         .forEach(
             (kind, counts) -> {
-              out.print("<tr>" + textCell(kind) + element("td", Arrays.stream(counts).sum()));
-              ReportFormat.COLUMNS.forEach(
-                  verdict -> out.print(element("td", counts[verdict.ordinal()])));
+              out.print("<tr>" + textCell(kind) + element("td", counts.all()));
+              ReportFormat.COLUMNS.forEach(verdict -> out.print(element("td", counts.of(verdict))));
               out.print("<td class=share><div class=bar>");
               ReportFormat.COLUMNS.forEach(
                   verdict ->
@@ -92,7 +90,7 @@ record HtmlReport(Assessment report, PrintWriter out) {
                           "<i class="
                               + classOf(verdict)
                               + " style=\"flex:"
-                              + counts[verdict.ordinal()]
+                              + counts.of(verdict)
                               + "\"></i>"));
               out.println("</div></td></tr>");
             });

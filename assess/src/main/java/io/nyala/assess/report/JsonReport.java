@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.Arrays;
 import java.util.Locale;
 
 /** Writes a report as one JSON object. */
@@ -23,9 +22,9 @@ final class JsonReport {
         .totals()
         .forEach(
             (kind, counts) -> {
-              ObjectNode total = totals.putObject(kind).put("all", Arrays.stream(counts).sum());
+              ObjectNode total = totals.putObject(kind).put("all", counts.all());
               ReportFormat.COLUMNS.forEach(
-                  verdict -> total.put(nameOf(verdict), counts[verdict.ordinal()]));
+                  verdict -> total.put(nameOf(verdict), counts.of(verdict)));
             });
     ArrayNode causes = root.putArray("causes");
     for (Assessment.Cause cause : report.rankedCauses()) {

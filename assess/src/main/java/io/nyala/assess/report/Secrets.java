@@ -54,7 +54,11 @@ public final class Secrets {
           .matcher(text)
           .results()
           .map(match -> match.group(1).strip().replaceAll("^['\"]|['\"]$", ""))
-          .filter(value -> value.length() >= MIN_KNOWN_LENGTH && !value.contains("${"))
+          .filter(
+              value ->
+                  value.length() >= MIN_KNOWN_LENGTH
+                      && !value.contains("${")
+                      && !value.matches("(?i)true|false|null|none"))
           .limit(MAX_KNOWN - known.size())
           .forEach(known::add);
     }

@@ -2,7 +2,6 @@ package io.nyala.assess.report;
 
 import io.nyala.cli.client.Printable;
 import java.io.PrintWriter;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -39,8 +38,8 @@ record TextReport(Assessment report, PrintWriter out) {
                 row(
                     TOTALS_ROW,
                     Stream.concat(
-                        Stream.of(kind, Arrays.stream(counts).sum()),
-                        ReportFormat.COLUMNS.stream().map(verdict -> counts[verdict.ordinal()]))));
+                        Stream.of(kind, counts.all()),
+                        ReportFormat.COLUMNS.stream().map(verdict -> counts.of(verdict)))));
     line("");
     report.notes().forEach(this::line);
     line(report.summary());

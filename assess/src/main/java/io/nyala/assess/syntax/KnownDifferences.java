@@ -6,6 +6,7 @@ import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.SqlExpression.Call;
+import io.nyala.planner.parser.Statement;
 import io.nyala.spi.plan.WindowFrame.BoundKind;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,11 @@ public final class KnownDifferences {
 
   private static final List<Rule<?>> RULES =
       List.of(
+          new Rule<>(
+              Statement.LoadData.class,
+              load -> Optional.of(load.location()).filter(unused -> load.local()),
+              "LOAD DATA LOCAL reads the files of the client; HiveServer2 reads those of its own host",
+              "Run the script with nyala beeline on the host that has the files"),
           call(
               call ->
                   call.name().equals("substring_index")

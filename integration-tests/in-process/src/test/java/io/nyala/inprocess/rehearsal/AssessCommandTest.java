@@ -121,7 +121,10 @@ class AssessCommandTest {
         "b_report.sql",
         "use shop;",
         "create table report as select total from totals;",
-        "create temporary table tmp (a int);");
+        "create temporary table tmp (a int);",
+        "create table work (a int);",
+        "insert into work select total from totals;",
+        "drop table work;");
     write(
         "c_views.sql",
         "create view shop.totals as select sum(price) total from shop.orders where day = '${day}';");
@@ -184,10 +187,11 @@ class AssessCommandTest {
 
   @Test
   void rehearsalIsNotHandedToAnotherCoordinator() throws Exception {
-    try (Connection unused =
+    try (Connection connection =
         new NyalaDriver()
             .connect(
                 url(endpoint, "bob") + ";set.nyala.session.rehearsal=true", new Properties())) {
+      assertThat(connection.isClosed()).isFalse();
       assertThat(endpoint.sessions.openSessions())
           .singleElement()
           .matches(session -> !session.canBeTakenOver());
