@@ -99,7 +99,10 @@ public final class ImpalaQueriesRun implements Callable<Integer> {
       tables.addTemplate(
           clone.resolve("testdata/datasets/%1$s/%1$s_schema_template.sql".formatted(set)), set);
     }
-    try (Stream<Path> files = Files.list(clone.resolve(TESTS))) {
+    try (WorkerFunctions functions =
+            new WorkerFunctions(Path.of(System.getProperty("nyala.top", ".")));
+        Stream<Path> files = Files.list(clone.resolve(TESTS))) {
+      fixture.functions(functions);
       for (Path file : files.filter(path -> path.toString().endsWith(".test")).sorted().toList()) {
         compileFile(file);
       }
@@ -217,7 +220,9 @@ public final class ImpalaQueriesRun implements Callable<Integer> {
   private static String causeOf(Throwable error) {
     String message = oneLine(String.valueOf(error.getMessage()));
     if (!(error instanceof NyalaException refusal)) {
-      return "internal error: " + error.getClass().getSimpleName();
+      return "internal error: "
+          + error.getClass().getSimpleName()
+          + Stream.of(error.getStackTrace()).findFirst().map(frame -> " at " + frame).orElse("");
     }
     if (refusal.code() == ErrorCode.PARSE_ERROR) {
       return "syntax error";

@@ -3,6 +3,9 @@ package io.nyala.benchmarks.impala;
 import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.analyzer.OutputColumn;
 import io.nyala.planner.testing.TestCatalog;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTraits;
+import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.NyalaException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +33,7 @@ final class ImpalaTables {
       Pattern.compile(
           "alter\\s+(?:table|view)\\s+([\\w.`]+)\\s+(?:add\\s+(?:if\\s+not\\s+exists\\s+)?column|drop\\s+(?!partition|if)|change|replace|rename|as\\s|\\().*",
           FLAGS);
+  private static final Pattern ICEBERG = Pattern.compile("stored\\s+(?:as|by)\\s+iceberg", FLAGS);
   private static final Pattern LIKE = Pattern.compile("like\\s+([\\w.]+)(?![\\w.]|\\s*').*", FLAGS);
   private static final Pattern QUERY =
       Pattern.compile("\\bas\\s+((?:\\(\\s*)*(?:select|with|values)\\b.*)", FLAGS);
@@ -91,6 +95,25 @@ final class ImpalaTables {
 
   /** Adds the table that a statement creates. Returns false if its columns stay unknown. */
   boolean apply(String statement) {
+    boolean isKnown = create(statement);
+    if (isKnown && ICEBERG.matcher(statement).find()) {
+      String created = createdTable(statement);
+      catalog.classify(
+          table -> table.name().table().equals(created) ? withIcebergColumns(table) : table);
+    }
+    return isKnown;
+  }
+
+  /** Gives a table the virtual columns of Iceberg tables. */
+  private static TableSnapshot withIcebergColumns(TableSnapshot table) {
+    TableTraits plain = table.traits();
+    return table.withTraits(
+        new TableTraits(
+            plain.format(), plain.refusal(), plain.capabilities(), List.of(VirtualColumn.values())),
+        table.columns());
+  }
+
+  private boolean create(String statement) {
     Matcher create = CREATE.matcher(statement);
     if (!create.matches()) {
       return false;

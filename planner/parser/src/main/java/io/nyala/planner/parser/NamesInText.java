@@ -63,7 +63,7 @@ public record NamesInText(Set<TableName> tables, Set<String> columns) {
 
   private static final Package SYNTAX_TREE_PACKAGE = NamesInText.class.getPackage();
 
-  private static Object componentValue(Object part, RecordComponent component) {
+  static Object componentValue(Object part, RecordComponent component) {
     try {
       return component.getAccessor().invoke(part);
     } catch (ReflectiveOperationException e) {

@@ -255,6 +255,45 @@ public record Query(
       }
     }
 
+    /** A table after PIVOT or UNPIVOT. */
+    sealed interface Reshaped extends Relation {
+      TableReference table();
+
+      Identifier alias();
+    }
+
+    /** {@code table PIVOT (aggregates FOR column IN (values)) alias}. */
+    record Pivot(
+        Location location,
+        TableReference table,
+        List<SelectItem.Expression> aggregates,
+        Identifier column,
+        List<SelectItem.Expression> values,
+        Identifier alias)
+        implements Reshaped {
+      public Pivot {
+        aggregates = List.copyOf(aggregates);
+        values = List.copyOf(values);
+      }
+    }
+
+    /** {@code table UNPIVOT (valueColumn FOR labelColumn IN (columns)) alias}. */
+    record Unpivot(
+        Location location,
+        TableReference table,
+        Identifier valueColumn,
+        Identifier labelColumn,
+        List<Column> columns,
+        Identifier alias)
+        implements Reshaped {
+      public Unpivot {
+        columns = List.copyOf(columns);
+      }
+
+      /** A column that becomes a row, and the value of the label column in that row. */
+      public record Column(Identifier name, SqlExpression label) {}
+    }
+
     record Join(
         Location location, JoinType type, Relation left, Relation right, JoinCondition condition)
         implements Relation {}

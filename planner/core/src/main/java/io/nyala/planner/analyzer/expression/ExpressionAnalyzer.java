@@ -396,7 +396,7 @@ public final class ExpressionAnalyzer {
           name.location(),
           TextReplacements.quoteIdentifier(relation)
               + "."
-              + TextReplacements.quoteIdentifier(resolved.field().name()));
+              + TextReplacements.quoteIdentifier(name.lastPart()));
     }
     if (resolved.scope() != scope) {
       return resolved.scope().correlatedReference(resolved.field());

@@ -62,6 +62,9 @@ final class HintResolver {
   }
 
   private static String aliasOf(Relation relation) {
+    if (relation instanceof Relation.Reshaped reshaped) {
+      return reshaped.alias().name();
+    }
     return relation instanceof Relation.TableReference table
         ? table.alias().map(Identifier::name).orElse(table.name().table())
         : ((Relation.DerivedTable) relation).alias().name();

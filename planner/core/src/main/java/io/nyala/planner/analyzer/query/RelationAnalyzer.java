@@ -15,6 +15,7 @@ import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.logical.IndexedList;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.RelTypes;
+import io.nyala.planner.parser.ColumnsInBlock;
 import io.nyala.planner.parser.Hint;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.Query;
@@ -30,6 +31,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.logical.LogicalJoin;
@@ -48,6 +51,9 @@ public final class RelationAnalyzer {
   /** The scope of the enclosing query block, for correlated references; null if there is none. */
   private final @Nullable Scope enclosingQueryScope;
 
+  /** Tells, for the alias of a PIVOT, which columns the query block uses. */
+  private Function<String, Predicate<String>> usedColumns = alias -> column -> true;
+
   public RelationAnalyzer(AnalysisContext analysisContext, @Nullable Scope enclosingQueryScope) {
     this.analysisContext = analysisContext;
     this.enclosingQueryScope = enclosingQueryScope;
@@ -58,7 +64,23 @@ public final class RelationAnalyzer {
     return analyze(from, new HintResolver(analysisContext, from, hints));
   }
 
+  /** Analyses the FROM clause of a SELECT that has one. */
+  AnalyzedQuery analyzeFrom(Query.Select select, ResultOrder order) {
+    usedColumns =
+        alias -> new ColumnsInBlock(select, order.sortAndDistributionKeys(), alias)::contains;
+    return analyze(select.from().orElseThrow(), select.hints());
+  }
+
   private AnalyzedQuery analyze(Relation relation, HintResolver hints) {
+    if (relation instanceof Relation.Reshaped reshaped) {
+      PivotAnalyzer pivots = new PivotAnalyzer(analysisContext, enclosingQueryScope);
+      AnalyzedQuery table = analyzeTable(reshaped.table());
+      return hints.addHints(
+          reshaped,
+          reshaped instanceof Relation.Pivot pivot
+              ? pivots.pivot(pivot, table, usedColumns.apply(pivot.alias().name()))
+              : pivots.unpivot((Relation.Unpivot) reshaped, table));
+    }
     if (relation instanceof Relation.TableReference table) {
       return hints.addHints(table, analyzeTable(table));
     }

@@ -18,7 +18,6 @@ import io.nyala.planner.logical.IndexedList;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.ReferencedFields;
 import io.nyala.planner.parser.Location;
-import io.nyala.planner.parser.QualifiedName;
 import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.semantics.regex.RegularExpression;
@@ -86,11 +85,16 @@ final class SelectAnalyzer {
   }
 
   AnalyzedQuery analyze(Query.Select select, ResultOrder resultOrder) {
-    Scope scope = analyzeWhere(select, analyzeFrom(select));
+    Scope scope = analyzeWhere(select, analyzeFrom(select, resultOrder));
     if (new TableFunctionAnalyzer(analysisContext, enclosingQueryScope)
         .selectsTableFunction(select)) {
       return analyzeTableFunction(select, resultOrder, scope);
     }
+    return analyzeAfterWhere(select, resultOrder, scope);
+  }
+
+  /** Analyses the clauses after WHERE, for rows that are already analysed. */
+  AnalyzedQuery analyzeAfterWhere(Query.Select select, ResultOrder resultOrder, Scope scope) {
     AggregateCollector aggregates =
         new AggregateCollector(
             scope.rel(), !select.groupBy().isEmpty(), !select.groupingSets().isEmpty());
@@ -173,12 +177,12 @@ final class SelectAnalyzer {
     return new AnalyzedQuery(rel, rows.fields());
   }
 
-  private AnalyzedQuery analyzeFrom(Query.Select select) {
+  private AnalyzedQuery analyzeFrom(Query.Select select, ResultOrder resultOrder) {
     if (select.from().isEmpty()) {
       return new AnalyzedQuery(LogicalValues.createOneRow(analysisContext.cluster()), List.of());
     }
     return new RelationAnalyzer(analysisContext, enclosingQueryScope)
-        .analyze(select.from().get(), select.hints());
+        .analyzeFrom(select, resultOrder);
   }
 
   private Scope analyzeWhere(Query.Select select, AnalyzedQuery from) {
@@ -207,26 +211,14 @@ final class SelectAnalyzer {
     List<AnalyzedSelectItem> items = new ArrayList<>();
     ResultColumnNamer selectedNames = new ResultColumnNamer();
     int position = 0;
-    for (Query.SelectItem item : select.items()) {
+    StarExpansion stars = new StarExpansion(analysisContext, scope);
+    for (Query.SelectItem item : stars.expandStructs(select.items())) {
       int itemCountBefore = items.size();
       if (item instanceof Query.SelectItem.AllColumns all) {
         expandStarOrPattern(
-            all.location(),
-            field -> matchesStar(field, all.qualifier()),
-            scope,
-            items,
-            columnNames);
+            all.location(), field -> stars.selects(all, field), scope, items, columnNames);
         if (items.size() == itemCountBefore) {
-          throw SemanticErrors.at(
-              ErrorCode.INVALID_COLUMN,
-              all.location(),
-              all.qualifier()
-                  .map(
-                      name ->
-                          "Invalid table alias '"
-                              + name
-                              + "'. No table in the FROM clause has this name or alias")
-                  .orElse("Cannot expand '*' without a FROM clause"));
+          throw stars.noColumnsError(all);
         }
       } else if (item instanceof Query.SelectItem.TableFunctionWithAliases columns) {
         throw TableFunctionAnalyzer.misplacedOrMissingCallError(columns.expression());
@@ -361,16 +353,6 @@ final class SelectAnalyzer {
               : TextReplacements.quoteIdentifier(field.qualifier()) + "." + name);
     }
     analysisContext.replaceInViewText(location, String.join(", ", quotedNames));
-  }
-
-  private static boolean matchesStar(Field field, Optional<QualifiedName> qualifier) {
-    if (qualifier.isEmpty()) {
-      return field.isIncludedInStar();
-    }
-    QualifiedName name = qualifier.get();
-    return field.visibility() != Field.Visibility.BY_NAME_ONLY
-        && field.qualifier().equals(name.table())
-        && (name.database().isEmpty() || name.database().equals(field.database()));
   }
 
   private static SelectListAliases buildAliasesOfItems(

@@ -5,15 +5,25 @@ import io.nyala.planner.authorization.ColumnUse;
 import io.nyala.planner.authorization.TableUse;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.SqlExpression.ColumnName;
+import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves column names to fields, searching the innermost query block first. */
 public final class NameResolver {
+  /** Impala's names of the virtual columns of Iceberg tables. */
+  private static final Map<String, String> VIRTUAL_COLUMNS_OF_IMPALA =
+      Map.of(
+          "file__position", VirtualColumn.ROW__POSITION.column().name(),
+          "_row_id", VirtualColumn.ROW__LINEAGE__ID.column().name(),
+          "_last_updated_sequence_number",
+              VirtualColumn.LAST__UPDATED__SEQUENCE__NUMBER.column().name());
+
   private final AccessTracker accessTracker;
 
   public NameResolver(AccessTracker accessTracker) {
@@ -88,7 +98,7 @@ public final class NameResolver {
   private static List<Field> matchingFields(ColumnName name, Scope scope) {
     List<String> parts = name.parts();
     List<Field> matches = new ArrayList<>();
-    for (Field field : scope.fields(parts.get(Math.min(parts.size(), 3) - 1))) {
+    for (Field field : fieldsNamed(parts.get(Math.min(parts.size(), 3) - 1), scope)) {
       boolean isMatch =
           switch (parts.size()) {
             case 1 -> field.visibility() != Field.Visibility.QUALIFIED_ONLY;
@@ -103,6 +113,16 @@ public final class NameResolver {
       }
     }
     return matches;
+  }
+
+  private static List<Field> fieldsNamed(String name, Scope scope) {
+    List<Field> fields = scope.fields(name);
+    String virtualColumn = fields.isEmpty() ? VIRTUAL_COLUMNS_OF_IMPALA.get(name) : null;
+    return virtualColumn == null
+        ? fields
+        : scope.fields(virtualColumn).stream()
+            .filter(field -> field.visibility() == Field.Visibility.BY_NAME_ONLY)
+            .toList();
   }
 
   private NyalaException columnNotFoundError(ColumnName name, Scope scope) {

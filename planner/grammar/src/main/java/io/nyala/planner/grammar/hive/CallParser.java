@@ -78,7 +78,8 @@ final class CallParser {
     if (cursor.at(KW_EXTRACT, LPAREN) && cursor.is(3, KW_FROM)) {
       return extract(start);
     }
-    if (cursor.isWord(0, "trim") && cursor.is(1, LPAREN) && cursor.encloses(1, KW_FROM)) {
+    boolean isTrim = cursor.isWord(0, "trim") || cursor.isWord(0, "utf8_trim");
+    if (isTrim && cursor.is(1, LPAREN) && cursor.encloses(1, KW_FROM)) {
       return trim(start);
     }
     if (cursor.at(KW_FLOOR, LPAREN) && cursor.is(cursor.after(1) - 3, KW_TO)) {
@@ -166,6 +167,7 @@ final class CallParser {
   }
 
   private ASTNode trim(int start) {
+    String prefix = cursor.isWord(0, "trim") ? "" : "utf8_";
     cursor.skip(2);
     String function = "trim";
     if (cursor.accept(KW_LEADING) || cursor.accept(KW_TRAILING) || cursor.accept(KW_BOTH)) {
@@ -178,7 +180,7 @@ final class CallParser {
     cursor.expect(KW_FROM);
     arguments.add(0, operators.expression());
     cursor.expect(RPAREN);
-    return operators.call(function, start, arguments);
+    return operators.call(prefix + function, start, arguments);
   }
 
   /** Reads the name of a window, or its definition in parentheses. */

@@ -480,6 +480,8 @@ final class QueryReader {
           ExtraNodeTypes.RIGHT_ANTI_JOIN ->
           readJoinTree(node);
       case HiveParser.TOK_LATERAL_VIEW, HiveParser.TOK_LATERAL_VIEW_OUTER -> readLateralView(node);
+      case ExtraNodeTypes.PIVOT -> readPivot(node);
+      case ExtraNodeTypes.UNPIVOT -> readUnpivot(node);
       case HiveParser.TOK_PTBLFUNCTION ->
           throw treeReader.notSupported(node, "partitioned table functions");
       case HiveParser.TOK_UNIQUEJOIN -> throw treeReader.notSupported(node, "UNIQUEJOIN");
@@ -515,7 +517,40 @@ final class QueryReader {
         columns);
   }
 
-  private Relation readTableReference(ASTNode node) {
+  private Relation readPivot(ASTNode node) {
+    return new Relation.Pivot(
+        treeReader.location(node),
+        readTableReference(node.child(0)),
+        readPivotItems(node.child(1)),
+        treeReader.identifier(node.child(2)),
+        readPivotItems(node.child(3)),
+        readAlias(node.child(4)));
+  }
+
+  private List<SelectItem.Expression> readPivotItems(ASTNode list) {
+    return readSelectItems(list).stream().map(SelectItem.Expression.class::cast).toList();
+  }
+
+  private Relation readUnpivot(ASTNode node) {
+    List<Relation.Unpivot.Column> columns = new ArrayList<>();
+    for (ASTNode item : children(node.child(3))) {
+      Identifier name = treeReader.identifier(item.child(0));
+      SqlExpression label =
+          item.getChildCount() > 1
+              ? expressionReader.readExpression(item.child(1))
+              : new SqlExpression.StringLiteral(name.location(), name.name());
+      columns.add(new Relation.Unpivot.Column(name, label));
+    }
+    return new Relation.Unpivot(
+        treeReader.location(node),
+        readTableReference(node.child(0)),
+        treeReader.identifier(node.child(1)),
+        treeReader.identifier(node.child(2)),
+        columns,
+        readAlias(node.child(4)));
+  }
+
+  private Relation.TableReference readTableReference(ASTNode node) {
     ASTNode tableNameNode = node.child(0);
     QualifiedName name = treeReader.tableNameWithoutThirdPart(tableNameNode);
     Optional<Query.Sample> sample = Optional.empty();
