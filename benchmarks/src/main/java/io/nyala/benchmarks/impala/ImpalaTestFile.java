@@ -25,7 +25,7 @@ final class ImpalaTestFile {
   static List<Map<String, String>> read(Path file) throws IOException {
     String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     List<Map<String, String>> cases = new ArrayList<>();
-    for (String part : text.replaceAll("(?m)^#.*\\R", "").split("(?m)^====.*$")) {
+    for (String part : text.replaceAll("(?m)^[ \\t]*#.*\\R", "").split("(?m)^====.*$")) {
       Map<String, String> sections = new HashMap<>();
       String[] bodies = SECTION.split(part, -1);
       Matcher name = SECTION.matcher(part);

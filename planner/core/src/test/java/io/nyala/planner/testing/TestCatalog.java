@@ -70,6 +70,7 @@ public final class TestCatalog implements CatalogSnapshot {
   public TestCatalog table(String createTable) {
     CreateTable statement = (CreateTable) parser.parse(createTable);
     TableName name = statement.name().resolve("default");
+    partitions.remove(name);
     put(
         new TableSnapshot(
             name,

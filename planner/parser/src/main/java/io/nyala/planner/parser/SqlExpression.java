@@ -108,6 +108,9 @@ public sealed interface SqlExpression {
     return new Call(location, ".", false, false, List.of(value, new StringLiteral(location, name)));
   }
 
+  /** {@code *} or {@code table.*} as one of the arguments of a call. */
+  record Star(Location location, Optional<String> table) implements SqlExpression {}
+
   /** {@code function OVER window}. */
   record OverCall(Location location, Call call, Window window) implements SqlExpression {}
 

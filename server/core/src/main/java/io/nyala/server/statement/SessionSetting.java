@@ -262,6 +262,11 @@ public enum SessionSetting {
       "hive",
       "Whose answer a text gets that means something else in Hive than in Impala: hive or impala. A tenant can change the default. Views remember the value.",
       ValueKind.DIALECT),
+  EXPAND_COMPLEX_TYPES(
+      "expand_complex_types",
+      "false",
+      "Impala's query option: whether a star includes arrays, maps and structs in the dialect impala.",
+      ValueKind.FLAG),
   UTF8_MODE(
       "utf8_mode",
       "false",

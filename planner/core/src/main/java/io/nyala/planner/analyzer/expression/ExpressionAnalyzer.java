@@ -3,7 +3,6 @@ package io.nyala.planner.analyzer.expression;
 import io.nyala.planner.analyzer.dialect.AddedCalls;
 import io.nyala.planner.analyzer.dialect.ImpalaLiterals;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
-import io.nyala.planner.analyzer.scope.Field;
 import io.nyala.planner.analyzer.scope.NameResolver;
 import io.nyala.planner.analyzer.scope.Scope;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
@@ -177,7 +176,7 @@ public final class ExpressionAnalyzer {
 
   public List<RexNode> analyze(List<SqlExpression> expressions) {
     List<RexNode> nodes = new ArrayList<>(expressions.size());
-    for (SqlExpression expression : expressions) {
+    for (SqlExpression expression : StarArguments.expand(expressions, scope, analysisContext)) {
       nodes.add(analyze(expression));
     }
     return nodes;
@@ -237,6 +236,10 @@ public final class ExpressionAnalyzer {
           value.location(),
           "Invalid table alias or column reference 'default': the keyword DEFAULT is"
               + " allowed only as a value in INSERT … VALUES or in UPDATE … SET");
+    }
+    if (expression instanceof SqlExpression.Star star) {
+      throw SemanticErrors.notSupported(
+          star.location(), "'*' as an argument of this function. List the columns");
     }
     if (expression instanceof SqlExpression.Row row) {
       return callBuilder.call("struct", analyze(row.fields()), row.location());
@@ -376,7 +379,7 @@ public final class ExpressionAnalyzer {
     if (hasGroupingSets() && name.parts().equals(List.of("grouping__id"))) {
       return aggregateCollector.addGroupingCall(List.of());
     }
-    RexNode alias = aliases.findBeforeColumns(name, readTableColumns);
+    RexNode alias = aliases.findBeforeColumns(name, aggregateCollector != null, readTableColumns);
     if (alias != null) {
       return alias;
     }
@@ -553,23 +556,10 @@ public final class ExpressionAnalyzer {
 
   /** Expands the {@code *} in a call such as {@code hash(*)} to the columns of the input. */
   private List<RexNode> expandStarArgument(SqlExpression.Call call) {
-    List<SqlExpression> columns = new ArrayList<>();
-    List<String> quotedNames = new ArrayList<>();
-    for (Field field : scope.fields()) {
-      if (field.isIncludedInStar()) {
-        field.markReferenced();
-        List<String> name =
-            field.qualifier().isEmpty()
-                ? List.of(field.name())
-                : List.of(field.qualifier(), field.name());
-        columns.add(new SqlExpression.ColumnName(Location.NONE, name));
-        quotedNames.add(
-            String.join(".", name.stream().map(TextReplacements::quoteIdentifier).toList()));
-      }
-    }
+    List<SqlExpression.ColumnName> columns = StarArguments.columns(scope, Optional.empty());
     analysisContext.replaceInViewText(
-        call.location(), call.name() + "(" + String.join(", ", quotedNames) + ")");
-    return analyze(columns);
+        call.location(), call.name() + "(" + StarArguments.quote(columns) + ")");
+    return analyze(List.<SqlExpression>copyOf(columns));
   }
 
   private RexNode buildGroupsOfCurrentUser(SqlExpression.Call call) {

@@ -35,14 +35,30 @@ public final class SelectListAliases {
   private final Map<String, AliasedExpression> expressionsByAlias;
   private final Precedence precedence;
 
+  /** The aliases that win outside of aggregates, because grouping removes the columns. */
+  private final Set<String> ungroupedNames;
+
   public SelectListAliases(
       Map<String, AliasedExpression> expressionsByAlias, Precedence precedence) {
+    this(expressionsByAlias, precedence, Set.of());
+  }
+
+  private SelectListAliases(
+      Map<String, AliasedExpression> expressionsByAlias,
+      Precedence precedence,
+      Set<String> ungroupedNames) {
+    this.ungroupedNames = Set.copyOf(ungroupedNames);
     this.expressionsByAlias = Map.copyOf(expressionsByAlias);
     this.precedence = precedence;
   }
 
   public SelectListAliases withPrecedence(Precedence newPrecedence) {
-    return new SelectListAliases(expressionsByAlias, newPrecedence);
+    return new SelectListAliases(expressionsByAlias, newPrecedence, ungroupedNames);
+  }
+
+  /** Lets aliases win over the columns with these names, except inside of aggregates. */
+  public SelectListAliases withUngroupedColumns(Set<String> names) {
+    return new SelectListAliases(expressionsByAlias, precedence, names);
   }
 
   /** Returns whether an alias is used only if FROM has no column with that name. */
@@ -53,10 +69,14 @@ public final class SelectListAliases {
   /**
    * Looks up an alias before the caller looks for a column of that name. Returns the alias's
    * expression, and adds the table columns that the expression reads to {@code uses}. Returns null
-   * if the alias does not exist or the precedence is not {@code ALIASES_FIRST}.
+   * if the alias does not exist or a column would win over it.
    */
-  @Nullable RexNode findBeforeColumns(ColumnName name, Set<ColumnUse> uses) {
-    return precedence == Precedence.ALIASES_FIRST ? find(name, uses) : null;
+  @Nullable RexNode findBeforeColumns(
+      ColumnName name, boolean isAfterGrouping, Set<ColumnUse> uses) {
+    return precedence == Precedence.ALIASES_FIRST
+            || (isAfterGrouping && ungroupedNames.contains(name.lastPart()))
+        ? find(name, uses)
+        : null;
   }
 
   /**

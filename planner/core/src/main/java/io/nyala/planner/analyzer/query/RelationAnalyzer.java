@@ -114,7 +114,10 @@ public final class RelationAnalyzer {
       Query.CommonTable definition = commonTable.get().table();
       AnalyzedQuery query = commonTable.get().analyze();
       String alias = table.alias().map(Identifier::name).orElse(table.name().table());
-      if (!definition.columns().isEmpty() && definition.columns().size() != query.fields().size()) {
+      int missingNames = query.fields().size() - definition.columns().size();
+      boolean mayLackNames =
+          definition.columns().isEmpty() || analysisContext.dialect() == SqlDialect.IMPALA;
+      if (missingNames < 0 || (missingNames > 0 && !mayLackNames)) {
         throw SemanticErrors.at(
             ErrorCode.SEMANTIC_ERROR,
             definition.name().location(),
@@ -132,14 +135,15 @@ public final class RelationAnalyzer {
   }
 
   /**
-   * Qualifies the columns of a query with an alias. Also renames the columns if {@code columns} is
-   * not empty.
+   * Qualifies the columns of a query with an alias. Also renames the first columns to {@code
+   * columns}.
    */
   private static AnalyzedQuery withAlias(
       AnalyzedQuery query, String alias, List<Identifier> columns) {
     List<Field> fields = new ArrayList<>();
     for (Field field : query.fields()) {
-      String name = columns.isEmpty() ? field.name() : columns.get(fields.size()).name();
+      String name =
+          fields.size() >= columns.size() ? field.name() : columns.get(fields.size()).name();
       fields.add(
           new Field(
               alias,

@@ -36,6 +36,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.PatternSyntaxException;
+import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.logical.LogicalFilter;
@@ -102,12 +103,11 @@ final class SelectAnalyzer {
     Map<Integer, SqlExpression.ColumnName> columnNames = new HashMap<>();
     List<AnalyzedSelectItem> items = analyzeSelectItems(select, scope, aggregates, columnNames);
     List<RexNode> groupBy = analyzeGroupBy(select, scope, items, aggregates, columnNames);
-    RexNode having = analyzeHaving(select, scope, items, aggregates, columnNames);
+    RexNode having = analyzeHaving(select, scope, items, groupBy, aggregates, columnNames);
     List<RexNode> keys =
         analyzeOrderKeys(select, resultOrder, scope, items, aggregates, columnNames);
     RexNode qualify = analyzeQualify(select, scope, items, aggregates, columnNames);
-    boolean grouped =
-        !select.groupBy().isEmpty() || having != null || !aggregates.calls().isEmpty();
+    boolean grouped = !select.groupBy().isEmpty() || !aggregates.calls().isEmpty();
     Scope currentScope = scope;
     if (grouped) {
       GroupedScope groupedScope =
@@ -134,6 +134,8 @@ final class SelectAnalyzer {
         // must keep the same variable.
         currentScope = currentScope.withCorrelationOf(groupedScope.scopeAfterGrouping());
       }
+    } else if (having != null) {
+      currentScope = applyFilter(scope, having, scope.fields()).withCorrelationOf(scope);
     }
     if (qualify != null) {
       QualifyScope qualifyScope =
@@ -468,21 +470,25 @@ final class SelectAnalyzer {
       Query.Select select,
       Scope scope,
       List<AnalyzedSelectItem> items,
+      List<RexNode> groupBy,
       AggregateCollector aggregates,
       Map<Integer, SqlExpression.ColumnName> columnNames) {
     if (select.having().isEmpty()) {
       return null;
     }
     boolean isAggregated = !select.groupBy().isEmpty() || !aggregates.calls().isEmpty();
+    SelectListAliases aliases =
+        buildAliasesOfItems(items, SelectListAliases.Precedence.COLUMNS_FIRST)
+            .withUngroupedColumns(
+                isAggregated ? ungroupedAliases(select, scope, groupBy) : Set.of());
     ExpressionAnalyzer analyzer =
         new ExpressionAnalyzer(analysisContext, scope)
-            .withAliases(
-                aliasesFor(
-                    select.having().get(),
-                    buildAliasesOfItems(items, SelectListAliases.Precedence.COLUMNS_FIRST)))
+            .withAliases(aliasesFor(select.having().get(), aliases))
             .withAggregateCollector(aggregates);
     RexNode condition = analyzer.analyzeCondition(select.having().get());
-    if (!isAggregated && aggregates.calls().isEmpty()) {
+    boolean filtersRows =
+        analysisContext.dialect() == SqlDialect.IMPALA && !RexOver.containsOver(condition);
+    if (!isAggregated && aggregates.calls().isEmpty() && !filtersRows) {
       throw SemanticErrors.at(
           ErrorCode.SEMANTIC_ERROR,
           select.having().get().location(),
@@ -491,6 +497,24 @@ final class SelectAnalyzer {
     analyzer.markColumnsAffectResult();
     columnNames.putAll(analyzer.columnReferencesByField());
     return condition;
+  }
+
+  /** Returns the aliases of the SELECT list, except the names of columns that GROUP BY reads. */
+  private static Set<String> ungroupedAliases(
+      Query.Select select, Scope scope, List<RexNode> groupBy) {
+    Set<String> names = new HashSet<>();
+    for (Query.SelectItem item : select.items()) {
+      if (item instanceof Query.SelectItem.Expression expression) {
+        expression.alias().ifPresent(alias -> names.add(alias.name()));
+      }
+    }
+    ImmutableBitSet grouped = RelOptUtil.InputFinder.bits(groupBy, null);
+    for (Field field : scope.fields()) {
+      if (field.position() >= 0 && grouped.get(field.position())) {
+        names.remove(field.name());
+      }
+    }
+    return names;
   }
 
   private @Nullable RexNode analyzeQualify(

@@ -86,7 +86,7 @@ class ExtendedSyntaxTest {
           a not between 1 and 2, a is distinct from b, a not like any ('x' 'y'), a > all (select 1),
           (a, b) in ((1, 2)), x[1].y, 1 day, (1) hours, interval '1-1' year to month, interval (a) day,
           extract(week from a), floor(a to day), trim(leading 'x' from a), cast(a as char(3) format 'y'),
-          cast(null as array<int>), lag(a) ignore nulls over w, db.f(*), current_date, date '2020-01-01',
+          cast(null as array<int>), lag(a) ignore nulls over w, db.f(*), f(*, t.*), _utf8 0x41, current_date, date '2020-01-01',
           percentile_cont(0.5) within group (order by a desc), not exists (select 1), d.t.*
         from (t tablesample (bucket 1 out of 2 on a) left semi join u tablesample (1 rows) on true),
           v for system_version as of 1 x lateral view outer explode(a) e as b, c
@@ -107,9 +107,9 @@ class ExtendedSyntaxTest {
       textBlock =
           """
           select a as 'X y', b "c" from t 'u' → select a as `x y`, b c from t u
-          select a not ilike b, a iregexp b, 1 + 3!, .5 → select not `ilike`(a, b), `iregexp`(a, b), factorial(1 + 3), 0.5
+          select a not ilike b, a iregexp b, 1 + 3!, .5 → select not `_impala_builtins`.ilike(a, b), `_impala_builtins`.iregexp(a, b), `_impala_builtins`.factorial(1 + 3), 0.5
           select a && b, a ! = b, a < = b, left(a, 1), _c0 → select a and b, a <> b, a <= b, `left`(a, 1), `_c0`
-          select extract(epoch from a), extract(a, 'x') → select date_part('epoch', a), `extract`(a, 'x')
+          select extract(epoch from a), extract(a, 'x') → select `_impala_builtins`.date_part('epoch', a), `extract`(a, 'x')
           select a + interval b * -2 days, interval -1 day → select a + interval (b * -2) day, interval (-1) day
           select cast(a as varchar) → select cast(a as string)
           select straight_join a from t → select /*+ straight_join */ a from t
@@ -141,6 +141,7 @@ class ExtendedSyntaxTest {
           select a = b < c, a = b like c → select (a = b) < c, (a = b) like c
           select 'a' 'b', 1 day → select 'a' b, 1 as day
           select cast(a as real), cast(a as decimal) → select cast(a as double), cast(a as decimal(9, 0))
+          create table t (a real, b array<decimal>) → create table t (a double, b array<decimal(9)>)
           values ((1), (2)) → values (1), (2)
           select a from t union all select a from u limit 2 → select a from t union all (select a from u limit 2)
           """)

@@ -460,7 +460,7 @@ class StatementParserTest {
         "select a from t group by ()",
         "select transform(a) using 'cat' from t",
         "select cast('1' as int format 'yyyy')",
-        "select count(distinct *) from t",
+        "select _unknown 0x41",
         "from t select a select b",
         "from t insert into x select a select b",
         "create table t (a int) stored by 'org.example.Handler'",

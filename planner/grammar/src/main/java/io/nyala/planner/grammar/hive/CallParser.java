@@ -1,5 +1,6 @@
 package io.nyala.planner.grammar.hive;
 
+import static io.nyala.planner.grammar.hive.HiveParser.COMMA;
 import static io.nyala.planner.grammar.hive.HiveParser.DOT;
 import static io.nyala.planner.grammar.hive.HiveParser.Identifier;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_AND;
@@ -89,10 +90,12 @@ final class CallParser {
     cursor.expect(LPAREN);
     int type = cursor.accept(KW_DISTINCT) ? TOK_FUNCTIONDI : TOK_FUNCTION;
     queries.skipAllQuantifier();
-    if (type == TOK_FUNCTION && cursor.accept(STAR)) {
+    if (type == TOK_FUNCTION && cursor.is(1, RPAREN) && cursor.accept(STAR)) {
       type = TOK_FUNCTIONSTAR;
     } else if (!cursor.at(RPAREN)) {
-      children.addAll(operators.expressions());
+      do {
+        children.add(queries.selects().starOrExpression());
+      } while (cursor.accept(COMMA));
     }
     boolean ignoresNulls = ignoresNulls();
     cursor.expect(RPAREN);
@@ -142,7 +145,11 @@ final class CallParser {
       return operators.call(part.equals("week") ? "weekofyear" : part, start, value);
     }
     cursor.markExtension();
-    return operators.call("date_part", start, synthetic(StringLiteral, "'" + part + "'"), value);
+    return operators.call(
+        OperatorParser.BUILT_IN + "date_part",
+        start,
+        synthetic(StringLiteral, "'" + part + "'"),
+        value);
   }
 
   /** Reads a part of a date. Hive's parts are returned in the singular. */

@@ -188,6 +188,8 @@ final class DefinitionNames {
           && (cursor.is(-1, DOT) || cursor.is(1, DOT, COLON) || (isInList && startsListEntry()))) {
         token.setType(Identifier);
         cursor.markExtension();
+      } else if (cursor.isImpala() && cursor.at(KW_REAL)) {
+        token.setType(KW_DOUBLE);
       }
     }
   }

@@ -28,6 +28,7 @@ import static io.nyala.planner.grammar.hive.HiveParser.KW_WITH;
 import static io.nyala.planner.grammar.hive.HiveParser.LPAREN;
 import static io.nyala.planner.grammar.hive.HiveParser.Number;
 import static io.nyala.planner.grammar.hive.HiveParser.RPAREN;
+import static io.nyala.planner.grammar.hive.HiveParser.TOK_DECIMAL;
 import static io.nyala.planner.grammar.hive.HiveParser.TOK_QUERY;
 
 import io.nyala.planner.grammar.hive.antlr.CommonToken;
@@ -215,6 +216,9 @@ final class ExtendedGrammar {
   private void insertParts(ASTNode parent) {
     for (int i = 0; i < parent.getChildCount(); i++) {
       ASTNode child = parent.child(i);
+      if (cursor.isImpala() && child.getType() == TOK_DECIMAL && child.getChildCount() == 0) {
+        child.addChild(TokenCursor.synthetic(Number, OperandParser.DEFAULT_PRECISION_OF_IMPALA));
+      }
       ASTNode leaf = child;
       while (child.getType() == TOK_QUERY && leaf.getChildCount() > 0) {
         leaf = leaf.child(leaf.getChildCount() - 1);

@@ -134,7 +134,9 @@ final class FromParser {
     ASTNode relation;
     if (cursor.opensQuery(0)) {
       ASTNode query = queries.queryInParentheses();
-      relation = cursor.node(TOK_SUBQUERY, start, query, requiredAlias());
+      ASTNode alias = queries.acceptAliasStart() ? cursor.alias() : cursor.generateAlias();
+      lastAlias = alias.getText();
+      relation = cursor.node(TOK_SUBQUERY, start, query, alias);
     } else if (cursor.accept(LPAREN)) {
       relation = joins();
       cursor.expect(RPAREN);

@@ -1,6 +1,8 @@
 package io.nyala.planner.grammar.hive;
 
 import static io.nyala.planner.grammar.hive.HiveParser.COMMA;
+import static io.nyala.planner.grammar.hive.HiveParser.CharSetLiteral;
+import static io.nyala.planner.grammar.hive.HiveParser.CharSetName;
 import static io.nyala.planner.grammar.hive.HiveParser.DOT;
 import static io.nyala.planner.grammar.hive.HiveParser.EOF;
 import static io.nyala.planner.grammar.hive.HiveParser.IntegralLiteral;
@@ -43,6 +45,7 @@ import static io.nyala.planner.grammar.hive.HiveParser.QUESTION;
 import static io.nyala.planner.grammar.hive.HiveParser.RPAREN;
 import static io.nyala.planner.grammar.hive.HiveParser.RSQUARE;
 import static io.nyala.planner.grammar.hive.HiveParser.StringLiteral;
+import static io.nyala.planner.grammar.hive.HiveParser.TOK_CHARSETLITERAL;
 import static io.nyala.planner.grammar.hive.HiveParser.TOK_DATELITERAL;
 import static io.nyala.planner.grammar.hive.HiveParser.TOK_DECIMAL;
 import static io.nyala.planner.grammar.hive.HiveParser.TOK_DOUBLE;
@@ -72,6 +75,8 @@ import java.util.Map;
 
 /** Reads the operands of an expression: literals, names, intervals, CASE, CAST and subqueries. */
 final class OperandParser {
+  static final String DEFAULT_PRECISION_OF_IMPALA = "9";
+
   private static final Map<String, Integer> INTERVAL_UNITS =
       Map.of(
           "year", TOK_INTERVAL_YEAR_LITERAL,
@@ -127,6 +132,9 @@ final class OperandParser {
     int start = cursor.position();
     if (isBareInterval()) {
       return interval(start);
+    }
+    if (cursor.at(CharSetName, CharSetLiteral)) {
+      return cursor.node(TOK_CHARSETLITERAL, start, cursor.take(), cursor.take());
     }
     if (cursor.accept(DOT, Number)) {
       cursor.markExtension();
@@ -304,7 +312,7 @@ final class OperandParser {
         return cursor.node(TOK_DOUBLE, start);
       }
       if (cursor.isImpala() && cursor.accept(KW_DECIMAL)) {
-        return cursor.node(TOK_DECIMAL, start, synthetic(Number, "9"));
+        return cursor.node(TOK_DECIMAL, start, synthetic(Number, DEFAULT_PRECISION_OF_IMPALA));
       }
     }
     return cursor.readWithHive(HiveParser::type, "a type");

@@ -56,6 +56,9 @@ import java.util.List;
 
 /** Reads the operators of an expression, with the precedence of Hive or of Impala. */
 final class OperatorParser {
+  /** Starts the name of a function of Impala that no function of a site may replace. */
+  static final String BUILT_IN = "_impala_builtins.";
+
   // An operator of a higher level binds more tightly.
   private static final int NO_OPERATOR = -1;
   private static final int LOWEST = 0;
@@ -183,7 +186,7 @@ final class OperatorParser {
     if (level == FACTORIAL) {
       cursor.skip(1);
       cursor.markExtension();
-      return call("factorial", start, left);
+      return call(BUILT_IN + "factorial", start, left);
     }
     if (predicateLevel(0) != NO_OPERATOR) {
       return predicate(left, start, level);
@@ -250,7 +253,7 @@ final class OperatorParser {
     }
     if (type == Identifier) {
       cursor.markExtension();
-      return call(word, start, left, expression(level + 1));
+      return call(BUILT_IN + word, start, left, expression(level + 1));
     }
     return cursor.node(type, start, left, expression(level + 1));
   }

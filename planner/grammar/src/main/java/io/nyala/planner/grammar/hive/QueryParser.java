@@ -90,6 +90,10 @@ final class QueryParser {
     return operators;
   }
 
+  SelectParser selects() {
+    return selects;
+  }
+
   ValuesParser values() {
     return values;
   }

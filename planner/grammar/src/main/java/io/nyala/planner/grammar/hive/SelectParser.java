@@ -70,14 +70,11 @@ final class SelectParser {
 
   private ASTNode item(boolean hasLabel) {
     int start = cursor.position();
-    int ahead = 0;
-    while (cursor.isName(ahead) && cursor.is(ahead + 1, DOT)) {
-      ahead += 2;
+    ASTNode value = starOrExpression();
+    if (value.getType() == TOK_ALLCOLREF) {
+      return cursor.node(TOK_SELEXPR, start, value);
     }
-    if (cursor.is(ahead, STAR)) {
-      return cursor.node(TOK_SELEXPR, start, allColumns(ahead / 2));
-    }
-    ASTNode value = operators.expression();
+
     if (cursor.at(KW_AS, LPAREN)) {
       cursor.skip(1);
       ASTNode names = cursor.nameList();
@@ -94,6 +91,14 @@ final class SelectParser {
           .ifPresent(label -> item.addChild(cursor.leaf(ExtraNodeTypes.LABEL, label, start)));
     }
     return item;
+  }
+
+  ASTNode starOrExpression() {
+    int ahead = 0;
+    while (cursor.isName(ahead) && cursor.is(ahead + 1, DOT)) {
+      ahead += 2;
+    }
+    return cursor.is(ahead, STAR) ? allColumns(ahead / 2) : operators.expression();
   }
 
   private ASTNode allColumns(int qualifierCount) {

@@ -71,6 +71,7 @@ final class TokenCursor {
 
   private final List<Respelling> respellings = new ArrayList<>();
   private int position;
+  private int generatedAliasCount;
   private boolean usesExtension;
 
   /** Hive's spelling of the characters from {@code start} to before {@code end}. */
@@ -309,6 +310,13 @@ final class TokenCursor {
     return at(StringLiteral) && literal.length() > 2
         ? quotedName(literal.substring(1, literal.length() - 1))
         : name();
+  }
+
+  /** Returns an alias for the subquery that was just read and has none. */
+  ASTNode generateAlias() {
+    String alias = "__subquery" + ++generatedAliasCount;
+    respell(position - 1, ") `" + alias + "`");
+    return synthetic(Identifier, alias);
   }
 
   private ASTNode quotedName(String name) {

@@ -12,9 +12,11 @@ import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.SqlExpression.Branch;
 import io.nyala.planner.parser.SqlExpression.IntervalUnit;
 import io.nyala.spi.type.DataType;
+import java.nio.charset.Charset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -56,6 +58,7 @@ final class ExpressionReader {
       case HiveParser.KW_FALSE -> new SqlExpression.BooleanLiteral(location, false);
       case HiveParser.StringLiteral ->
           new SqlExpression.StringLiteral(location, treeReader.stringValue(node));
+      case HiveParser.TOK_CHARSETLITERAL -> readCharsetLiteral(node, location);
       case HiveParser.TOK_STRINGLITERALSEQUENCE -> joinStringLiterals(node, location);
       case HiveParser.Number, HiveParser.IntegralLiteral, HiveParser.NumberLiteral ->
           new SqlExpression.NumberLiteral(location, node.getText());
@@ -80,6 +83,18 @@ final class ExpressionReader {
           new SqlExpression.Call(location, "index", false, false, readExpressions(children(node)));
       default -> readOperator(node, location);
     };
+  }
+
+  /** Reads a string that is given as bytes, such as {@code _utf8 0x41}. */
+  private SqlExpression readCharsetLiteral(ASTNode node, Location location) {
+    try {
+      Charset charset = Charset.forName(node.child(0).getText().substring(1));
+      byte[] bytes = HexFormat.of().parseHex(node.child(1).getText().substring(2));
+      return new SqlExpression.StringLiteral(location, new String(bytes, charset));
+    } catch (IllegalArgumentException e) {
+      throw treeReader.notSupported(
+          node, "this character set or these bytes. Write a string such as _utf8 0x41, or 'A'");
+    }
   }
 
   private SqlExpression joinStringLiterals(ASTNode node, Location location) {
@@ -415,7 +430,12 @@ final class ExpressionReader {
         case HiveParser.TOK_WINDOWSPEC -> {}
         case HiveParser.TOK_WITHIN_GROUP -> {}
         case HiveParser.TOK_ALLCOLREF ->
-            throw treeReader.notSupported(child, "'*' as an argument of " + functionName(node));
+            arguments.add(
+                new SqlExpression.Star(
+                    treeReader.location(child),
+                    child.getChildCount() == 0
+                        ? Optional.empty()
+                        : Optional.of(treeReader.tableName(child.child(0)).table())));
         default -> arguments.add(readExpression(child));
       }
     }

@@ -115,7 +115,15 @@ final class TreeReader {
   QualifiedName tableName(ASTNode node) {
     Location location = location(node);
     return switch (node.getChildCount()) {
-      case 1 -> new QualifiedName(location, Optional.empty(), identifier(node.child(0)).name());
+      case 1 -> {
+        // Hive 2 reads `database.table`, and its SHOW CREATE TABLE prints names in this way.
+        String name = identifier(node.child(0)).name();
+        int dot = name.indexOf('.');
+        yield dot > 0 && dot < name.length() - 1 && dot == name.lastIndexOf('.')
+            ? new QualifiedName(
+                location, Optional.of(name.substring(0, dot)), name.substring(dot + 1))
+            : new QualifiedName(location, Optional.empty(), name);
+      }
       case 2 ->
           new QualifiedName(
               location,
