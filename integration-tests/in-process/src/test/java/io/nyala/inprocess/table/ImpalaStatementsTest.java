@@ -292,6 +292,24 @@ final class ImpalaStatementsTest {
   }
 
   @Test
+  void formsOfOldScriptsWork() {
+    admin.run(
+        "create table old (s struct<x:array<int>>)",
+        "alter table old set fileformat inputformat 'org.apache.hadoop.mapred.SequenceFileInputFormat' outputformat 'org.apache.hadoop.hive.ql.io.HiveSequenceFileOutputFormat'",
+        "explain drop table old");
+    assertThat(cells(admin, "show table stats old", 5)).isEqualTo("SEQUENCE_FILE");
+    assertThat(cells(admin, "describe old.s", 1)).isEqualTo("struct<x:array<int>>");
+    assertThat(cells(admin, "describe old s.x.$elem$", 1)).isEqualTo("int");
+    LocalServer.Client stranger = server.client("ann", new TestAccessControl());
+    assertThat(stranger.ask("explain drop table old").error()).startsWith("ACCESS_DENIED");
+    assertThat(stranger.ask("describe old.s").error()).contains("ACCESS_DENIED", "old/s");
+    assertThat(stranger.ask("insert overwrite directory 'out' select 1").error())
+        .contains("ACCESS_DENIED", "/user/ann/out");
+    assertThat(stranger.ask("insert overwrite directory '.' select 1").error())
+        .contains("relative path");
+  }
+
+  @Test
   void statementsWithoutEffectWarn() {
     for (String sql :
         List.of(
@@ -299,7 +317,9 @@ final class ImpalaStatementsTest {
             "alter index i on sales partition (y = 1) rebuild",
             "drop index if exists i on missing",
             "alter table sales partition (y < 1) set cached in 'pool' with replication = 2",
-            "refresh authorization")) {
+            "refresh authorization",
+            "create table sk (a int) skewed by (a) on (1) stored as directories",
+            "alter table sales drop partition (y = 1), partition (y = 2) ignore protection")) {
       assertThat(warnings(sql)).as(sql).contains("no effect");
     }
     assertThat(admin.error("create index i on table sales (nope) as 'COMPACT'"))

@@ -155,6 +155,7 @@ public sealed interface InspectionStatement extends Statement {
    *
    * @param table the table. As in Hive, {@code DESCRIBE a.b} is parsed as table {@code b} in
    *     database {@code a}, not as column {@code b} of table {@code a}
+   * @param column a column, or a path with dots to a part of a column
    */
   record DescribeTable(
       QualifiedName table, Detail detail, List<PartitionKey> partition, Optional<Identifier> column)

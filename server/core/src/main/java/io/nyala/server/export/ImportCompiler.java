@@ -85,7 +85,7 @@ final class ImportCompiler {
   }
 
   CompiledStatement compile() {
-    String location = context.locations().normalize(statement.path());
+    String location = context.locations().normalizeForUser(statement.path(), context.user());
     statement.table().ifPresent(this::requireCreateOrUpdate);
     ImportSource source = new ImportSource(catalog, hdfs, sourceFiles, scope, statement, location);
     QualifiedName name = statement.table().orElseGet(() -> authorizeExportedTableName(source));

@@ -107,7 +107,7 @@ final class TableExport implements CompiledStatement {
     this.context = scope.context();
     this.table = table;
     this.nameInStatement = context.qualify(statement.table());
-    this.location = context.locations().normalize(statement.path());
+    this.location = context.locations().normalizeForUser(statement.path(), context.user());
     context.requireLocationAccess(AccessAction.WRITE, location);
     requireExportable();
     this.hdfs = serviceHdfs.asUser(context.hdfsUser(table.name()));

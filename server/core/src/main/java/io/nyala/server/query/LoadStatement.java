@@ -148,7 +148,7 @@ final class LoadStatement {
       this.tagsToAdd = Map.of();
       return;
     }
-    String sourcePath = context.locations().normalize(statement.path());
+    String sourcePath = context.locations().normalizeForUser(statement.path(), context.user());
     StatementContext pathChecks = context.forManyLocations();
     pathChecks.requireLocationAccess(AccessAction.READ, sourcePath);
     this.table = context.authorizedLoadTarget(context.resolve(statement.table()));

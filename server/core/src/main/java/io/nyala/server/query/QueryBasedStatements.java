@@ -156,7 +156,7 @@ final class QueryBasedStatements {
   }
 
   void registerStatements(StatementRegistry table) {
-    registerExplain(table.section(EXPLAIN));
+    registerExplain(table);
     registerInsertsAndLoad(table.section(ROWS));
     registerRowChanges(table.section(ROWS));
     new TableExportStatements(
@@ -174,7 +174,8 @@ final class QueryBasedStatements {
     materializedViews.registerStatements(table);
   }
 
-  private void registerExplain(Section section) {
+  private void registerExplain(StatementRegistry table) {
+    Section section = table.section(EXPLAIN);
     section
         .explain("EXPLAIN [EXTENDED, FORMATTED, LOGICAL, CBO, ANALYZE]", "explain select a from t")
         .form("EXPLAIN DEPENDENCY", "explain dependency select a from t")
@@ -184,7 +185,7 @@ final class QueryBasedStatements {
         .form("EXPLAIN VECTORIZATION", "explain vectorization select a from t")
         // The privileges of the explained statement are also required.
         .handlerRequires(SELECT, ColumnObject.class)
-        .handleInScope(this::compileExplain);
+        .handleInScope((scope, explain) -> compileExplain(table, scope, explain));
     section
         .on(Statement.ExplainAst.class, "EXPLAIN AST", "explain ast select a from t")
         .allowUnderImpersonation()
@@ -446,7 +447,7 @@ final class QueryBasedStatements {
         localTargets.put(authorized.size(), target);
         authorized.add(directory.withPath(target.url()));
       } else {
-        String location = context.locations().normalize(directory.path());
+        String location = context.locations().normalizeForUser(directory.path(), context.user());
         context.requireLocationAccess(AccessAction.WRITE, location);
         authorized.add(directory.withPath(location));
       }
@@ -633,10 +634,24 @@ final class QueryBasedStatements {
         cancellation -> statement.apply(plans.measure(draft, planning, scope, cancellation)));
   }
 
-  private CompiledStatement compileExplain(StatementScope scope, Statement.Explain explain) {
+  private CompiledStatement compileExplain(
+      StatementRegistry table, StatementScope scope, Statement.Explain explain) {
+    Statement explained = explain.statement();
+    boolean hasPlan =
+        !explained.writes().isEmpty()
+            || explained instanceof Statement.QueryStatement
+            || explained instanceof Statement.LoadData
+            || explained instanceof CreateTableAsSelect;
     return switch (explain.kind()) {
       case ANALYZE, ANALYZE_FORMATTED -> explainAnalyze(explain, scope);
-      default -> explainPlan(explain, scope);
+      default -> {
+        if (hasPlan) {
+          yield explainPlan(explain, scope);
+        }
+        CompiledStatement unused = table.compile(scope, explained); // checks rights and names
+        yield ExplainStatement.of(
+            List.of("The statement is permitted. It has no query plan to show."));
+      }
     };
   }
 

@@ -226,7 +226,7 @@ public record StatementContext(
    * @return the normalized location; callers must use it instead of {@code text}
    */
   public String authorizeLocation(String text) {
-    String location = locations.normalize(text);
+    String location = locations.normalizeForUser(text, user());
     List<AccessAction> actions = List.of(AccessAction.READ, AccessAction.WRITE);
     accessControl.require(access, locationRequests(actions, location));
     requireOnOverlappingTables(AccessAction.WRITE, location);

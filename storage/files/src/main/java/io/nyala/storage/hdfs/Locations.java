@@ -36,6 +36,7 @@ public final class Locations {
 
   private final KnownFileSystems fileSystems;
   private final NameNodeAddresses nameNodes;
+  private final String homeDirectories;
 
   /** The ViewFs mount points in normal form. */
   private final MountTable mounts;
@@ -65,6 +66,7 @@ public final class Locations {
   public Locations(Configuration site, FileSystemConfig config, List<String> reserved) {
     this.fileSystems = new KnownFileSystems(site, config);
     this.nameNodes = NameNodeAddresses.of(site);
+    this.homeDirectories = site.get("dfs.user.home.dir.prefix", "/user");
     this.mounts =
         fileSystems
             .mountTable()
@@ -106,6 +108,22 @@ public final class Locations {
    */
   public String normalize(String location) {
     return normalize(location, fileSystems::isPermittedInStatements);
+  }
+
+  /**
+   * Like {@link #normalize}, but a relative path starts at a user's home directory. Such a path is
+   * refused if it has a variable, or names the home directory itself or one above, because these
+   * are usually the mistakes of a script.
+   */
+  public String normalizeForUser(String location, String user) {
+    boolean isRelative =
+        !location.isBlank()
+            && !location.startsWith("/")
+            && !location.contains(":")
+            && !location.contains("${")
+            && !location.contains("..")
+            && !location.matches("[./]*");
+    return normalize(isRelative ? homeDirectories + "/" + user + "/" + location : location);
   }
 
   /**

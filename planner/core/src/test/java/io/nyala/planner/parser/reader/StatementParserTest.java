@@ -472,7 +472,7 @@ class StatementParserTest {
         "grant show_database on database d to user u",
         "start transaction",
         "dfs -ls /",
-        "explain show tables",
+        "explain grant role r to user u",
         "explain physical use d",
       })
   void refusesWhatIsNotSupported(String text) {

@@ -4,6 +4,7 @@ import io.nyala.planner.parser.AlterStatement.AddColumns;
 import io.nyala.planner.parser.AlterStatement.AlterTable;
 import io.nyala.planner.parser.AlterStatement.AlterViewAs;
 import io.nyala.planner.parser.AlterStatement.SetColumnStats;
+import io.nyala.planner.parser.AlterStatement.SetFileFormat;
 import io.nyala.planner.parser.AlterStatement.SetProperties;
 import io.nyala.planner.parser.AlterStatement.SetSerdeProperties;
 import io.nyala.planner.parser.AlterStatement.SetStatistics;
@@ -15,6 +16,7 @@ import io.nyala.planner.parser.DefinitionStatement.DropPartitions;
 import io.nyala.planner.parser.DefinitionStatement.PartitionComparison;
 import io.nyala.planner.parser.DefinitionStatement.PartitionDefinition;
 import io.nyala.planner.parser.DefinitionStatement.RepairTable;
+import io.nyala.planner.parser.DefinitionStatement.StorageClause;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.ImpalaStatement.AddMissingColumns;
 import io.nyala.planner.parser.ImpalaStatement.DropColumn;
@@ -141,6 +143,9 @@ record ImpalaAlterReader(StatementCursor cursor, HiveReader hive) {
           new PartitionDefinition(
               keys, cursor.skip("location") ? Optional.of(cursor.string()) : Optional.empty()));
       hasCaching |= skipCaching(cursor);
+      if (cursor.skip(",") && !cursor.peek().equals("partition")) {
+        return null;
+      }
     }
     if (cursor.skip("set fileformat")) {
       throw ImpalaRefusals.notSupported(
@@ -169,12 +174,20 @@ record ImpalaAlterReader(StatementCursor cursor, HiveReader hive) {
     }
     if (cursor.peek().equals("partition")) {
       cursor.useSyntax("ALTER TABLE t DROP [IF EXISTS] PARTITION (conditions) [PURGE]");
-      List<PartitionComparison> conditions =
-          PartitionSets.read(cursor, hive).stream().map(PartitionSets::toComparison).toList();
-      boolean purge = cursor.skip("purge");
-      return cursor.isAtEnd()
-          ? new DropPartitions(table, ifExists, purge, List.of(conditions), false)
-          : null;
+      List<List<PartitionComparison>> clauses = new ArrayList<>();
+      do {
+        clauses.add(
+            PartitionSets.read(cursor, hive).stream().map(PartitionSets::toComparison).toList());
+      } while (cursor.skip(","));
+      boolean ignoresProtection = cursor.skip("ignore protection");
+      Statement drop = new DropPartitions(table, ifExists, cursor.skip("purge"), clauses, false);
+      return !cursor.isAtEnd()
+          ? null
+          : ignoresProtection
+              ? new WithWarning(
+                  drop,
+                  "IGNORE PROTECTION has no effect. A protected partition needs DISABLE NO_DROP")
+              : drop;
     }
     cursor.useSyntax("ALTER TABLE t DROP [COLUMN] c");
     boolean hasKeyword = cursor.skip("column");
@@ -214,6 +227,20 @@ record ImpalaAlterReader(StatementCursor cursor, HiveReader hive) {
       return cursor.atEnd(
           new AlterTable(
               table, false, partition, new SetColumnStats(cursor.name(), cursor.properties())));
+    }
+    int change = cursor.position();
+    cursor.useSyntax(
+        "ALTER TABLE t SET FILEFORMAT INPUTFORMAT 'class' OUTPUTFORMAT 'class' [SERDE 'class']");
+    if (cursor.skip("set fileformat inputformat")) {
+      Optional<String> input = Optional.of(cursor.string());
+      cursor.expect("outputformat");
+      StorageClause storage =
+          new StorageClause(
+              Optional.empty(), input, Optional.of(cursor.string()), Optional.empty(), Map.of());
+      if (cursor.isAtEnd()) {
+        return new AlterTable(table, false, partition, new SetFileFormat(storage));
+      }
+      cursor.moveTo(change);
     }
     if (cursor.skip("set row format")) {
       return new AlterTable(table, false, partition, readRowFormat());

@@ -102,6 +102,8 @@ public final class ImpalaReader {
       case "comment" -> readComment();
       case "truncate" ->
           cursor.skip("table if exists") || cursor.skip("if exists") ? readTruncate() : null;
+      case "reload" -> cursor.isAtEnd() ? new ReloadFunctions() : null;
+      case "analyze" -> readPartialScan();
       case "unset" -> readUnset();
       case "optimize" -> readOptimize();
       case "explain" -> readExplain();
@@ -221,6 +223,18 @@ public final class ImpalaReader {
     return cursor.atEnd(new TruncateIfExists(new TruncateTable(cursor.table(), List.of(), true)));
   }
 
+  /** Old versions of Hive read only the metadata of files for PARTIALSCAN. */
+  private @Nullable Statement readPartialScan() {
+    while (!cursor.isAtEnd()) {
+      String head = cursor.peek().equals("partialscan") ? cursor.textFrom(0) : "";
+      cursor.next();
+      if (!head.isEmpty() && cursor.isAtEnd()) {
+        return hive.statement(head + " noscan");
+      }
+    }
+    return null;
+  }
+
   private Statement readUnset() {
     cursor.useSyntax("UNSET ALL, or UNSET option");
     return cursor.atEnd(
@@ -251,10 +265,7 @@ public final class ImpalaReader {
       return null;
     }
     Statement explained = new ImpalaReader(cursor.textWithBlanksFrom(0), hive).readStatement();
-    return explained == null
-        ? null
-        : hive.explainer()
-            .apply(explained instanceof WithWarning warned ? warned.statement() : explained);
+    return explained == null ? null : hive.explainer().apply(explained);
   }
 
   private @Nullable Statement readCreate() {

@@ -10,6 +10,7 @@ import io.nyala.planner.parser.InspectionStatement.ShowCreateTable;
 import io.nyala.planner.parser.InspectionStatement.ShowDatabases;
 import io.nyala.planner.parser.InspectionStatement.ShowFunctions;
 import io.nyala.planner.parser.Statement;
+import io.nyala.spi.session.SqlDialect;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -64,11 +65,26 @@ record ImpalaShowReader(StatementCursor cursor, HiveReader hive) {
         cursor.skip("like") || cursor.isAtString()
             ? Optional.of(cursor.string())
             : Optional.empty();
+    if (pattern.isEmpty() && database.isEmpty() && cursor.isAtName()) {
+      pattern = Optional.of(cursor.name().name());
+    }
     // Old versions of Hive also have SHOW FUNCTIONS 'pattern', which includes built-in functions.
     return cursor.atEnd(
-        category == FunctionCategory.SCALAR && database.isEmpty()
-            ? new ShowFunctions(pattern)
+        category == FunctionCategory.SCALAR
+                && database.isEmpty()
+                && hive.dialect() == SqlDialect.HIVE
+            ? new ShowFunctions(pattern.map(ImpalaShowReader::toLikePattern))
             : new ShowFunctionsIn(category, database, pattern));
+  }
+
+  /** Converts the regular expression of old versions of Hive, as far as LIKE can express it. */
+  private static String toLikePattern(String regex) {
+    String pattern = regex.replaceAll("^\\^|\\$$", "").replaceAll("\\.?\\*", "%").replace('.', '_');
+    if (pattern.length() > 1 && !pattern.matches("[\\w%]*")) {
+      throw ImpalaRefusals.notSupported(
+          "this regular expression in SHOW FUNCTIONS. Use SHOW FUNCTIONS LIKE with % and _");
+    }
+    return pattern;
   }
 
   private void refuseByName() {

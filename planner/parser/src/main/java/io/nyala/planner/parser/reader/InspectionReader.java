@@ -347,16 +347,31 @@ final class InspectionReader {
     for (ASTNode child : children(target).subList(1, target.getChildCount())) {
       switch (child.getType()) {
         case HiveParser.TOK_PARTSPEC -> partition = definitionReader.readPartitionKeys(child);
-        case HiveParser.DOT ->
-            throw treeReader.tableName(target.child(0)).toString().equals("history")
-                ? ImpalaRefusals.historyError()
-                : treeReader.notSupported(
-                    child, "DESCRIBE of nested fields. Describe the whole column instead");
+        case HiveParser.DOT -> {
+          if (treeReader.tableNameWithoutThirdPart(target.child(0)).toString().equals("history")) {
+            throw ImpalaRefusals.historyError();
+          }
+          column = Optional.of(new Identifier(treeReader.location(child), fieldPath(child)));
+        }
         default -> column = Optional.of(treeReader.identifier(child));
       }
     }
-    return new InspectionStatement.DescribeTable(
-        treeReader.tableName(target.child(0)), detail, partition, column);
+    boolean namesColumn = target.child(0).getChildCount() == 3 && column.isEmpty();
+    return namesColumn
+        ? new InspectionStatement.DescribeTable(
+            treeReader.tableNameWithoutThirdPart(target.child(0)),
+            detail,
+            partition,
+            Optional.of(treeReader.identifier(target.child(0).child(2))))
+        : new InspectionStatement.DescribeTable(
+            treeReader.tableName(target.child(0)), detail, partition, column);
+  }
+
+  /** Returns a name such as {@code address.city}. */
+  private static String fieldPath(ASTNode node) {
+    return node.getType() == HiveParser.DOT
+        ? fieldPath(node.child(0)) + "." + fieldPath(node.child(1))
+        : node.getText();
   }
 
   /** Reads SHOW REPLAY BUNDLE, which Hive's grammar lacks. Returns empty for other statements. */

@@ -147,6 +147,7 @@ public final class StatementParser {
       }
       HiveReader hive =
           new HiveReader(
+              settings.dialect(),
               part -> parseWithHiveGrammar(part, settings),
               this::parseExpression,
               explained -> StatementReader.explain(ExplainKind.ALL, explained));

@@ -5,9 +5,11 @@ import static io.nyala.planner.parser.reader.TreeReader.children;
 import io.nyala.planner.grammar.hive.ASTNode;
 import io.nyala.planner.grammar.hive.HiveParser;
 import io.nyala.planner.parser.AccessStatement;
+import io.nyala.planner.parser.AlterStatement;
 import io.nyala.planner.parser.ConnectorStatement;
 import io.nyala.planner.parser.DefinitionStatement;
 import io.nyala.planner.parser.Identifier;
+import io.nyala.planner.parser.ImpalaStatement.WithWarning;
 import io.nyala.planner.parser.InspectionStatement;
 import io.nyala.planner.parser.Location;
 import io.nyala.planner.parser.QualifiedName;
@@ -70,7 +72,7 @@ final class StatementReader {
       case HiveParser.TOK_CREATEDATABASE -> definitionReader.readCreateDatabase(node);
       case HiveParser.TOK_DROPDATABASE -> definitionReader.readDropDatabase(node);
       case HiveParser.TOK_CREATETABLE ->
-          new TableDefinitionReader(treeReader, queryReader).read(node);
+          withSkewWarning(new TableDefinitionReader(treeReader, queryReader).read(node));
       case HiveParser.TOK_DROPTABLE -> definitionReader.readDropTable(node);
       case HiveParser.TOK_CREATEVIEW -> definitionReader.readCreateView(node);
       case HiveParser.TOK_DROPVIEW -> definitionReader.readDropView(node);
@@ -82,7 +84,7 @@ final class StatementReader {
       case HiveParser.TOK_DROP_MATERIALIZED_VIEW ->
           new MaterializedViewReader(treeReader, queryReader).readDrop(node);
       case HiveParser.TOK_SHOWMATERIALIZEDVIEWS -> inspectionReader.readShowMaterializedViews(node);
-      case HiveParser.TOK_ALTERTABLE -> alterReader.readAlterTable(node);
+      case HiveParser.TOK_ALTERTABLE -> withSkewWarning(alterReader.readAlterTable(node));
       case HiveParser.TOK_ALTERVIEW -> alterReader.readAlterView(node);
       case HiveParser.TOK_ALTERDATABASE_PROPERTIES,
           HiveParser.TOK_ALTERDATABASE_OWNER,
@@ -117,8 +119,30 @@ final class StatementReader {
       case HiveParser.TOK_DELETE_FROM ->
           new RowChangeReader(treeReader, queryReader).readDelete(node);
       case HiveParser.TOK_MERGE -> new RowChangeReader(treeReader, queryReader).readMerge(node);
+      case HiveParser.TOK_LOCKTABLE,
+          HiveParser.TOK_UNLOCKTABLE,
+          HiveParser.TOK_LOCKDB,
+          HiveParser.TOK_UNLOCKDB ->
+          throw treeReader.notSupported(
+              node, "LOCK and UNLOCK. Remove them: each statement takes the locks that it needs");
       default -> throw treeReader.notSupported(node, "the statement " + leadingWords(node));
     };
+  }
+
+  private static Statement withSkewWarning(Statement statement) {
+    Object subject =
+        statement instanceof DefinitionStatement.CreateTableAsSelect create
+            ? create.table()
+            : statement instanceof AlterStatement.AlterTable alter ? alter.change() : statement;
+    Object skew =
+        subject instanceof DefinitionStatement.CreateTable table
+            ? table.skew().orElse(null)
+            : subject;
+    return skew instanceof AlterStatement.SetSkew set && set.asDirectories()
+        ? new WithWarning(
+            statement,
+            "STORED AS DIRECTORIES has no effect: frequent values get no directories of their own")
+        : statement;
   }
 
   private Statement readAbortTransactions(ASTNode node) {
@@ -312,17 +336,22 @@ final class StatementReader {
   }
 
   static Statement explain(ExplainKind kind, Statement explained) {
+    if (explained instanceof WithWarning warned) {
+      return explain(kind, warned.statement());
+    }
     if (explained instanceof Statement.QueryStatement
         || explained instanceof Statement.Write
         || explained instanceof Statement.MultiInsert
         || explained instanceof Statement.LoadData
-        || explained instanceof DefinitionStatement.CreateTableAsSelect) {
+        || explained instanceof DefinitionStatement
+        || explained instanceof AlterStatement
+        || explained instanceof InspectionStatement) {
       return new Statement.Explain(kind, explained);
     }
     throw TreeReader.notSupported(
         Location.NONE,
         "EXPLAIN of this statement. EXPLAIN supports queries, INSERT, UPDATE, DELETE, MERGE, LOAD"
             + " DATA"
-            + " and CREATE TABLE AS");
+            + ", DDL, SHOW and DESCRIBE");
   }
 }

@@ -41,7 +41,12 @@ final class ImpalaReaderTest {
       show grant user u on server                          | show grant user u
       show grant user u on server server1                  | show grant user u
       show grant role r on column d.t.c                    | show grant role r on table d.t (c)
-      show functions 'a%'                                  | show functions like 'a%'
+      show functions 'a.*'                                 | show functions like 'a%'
+      show functions abs                                   | show functions like 'abs'
+      reload                                               | reload functions
+      analyze table t compute statistics partialscan       | analyze table t compute statistics noscan
+      alter table t add partition (p=1), partition (p=2)   | alter table t add partition (p=1) partition (p=2)
+      describe d.t.c                                       | describe d.t c
       """)
   void meansTheSameAsInHive(String impala, String hive) {
     assertThat(withoutLocations(impala)).isEqualTo(withoutLocations(hive));

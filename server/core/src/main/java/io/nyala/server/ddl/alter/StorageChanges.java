@@ -120,7 +120,18 @@ record StorageChanges(Catalog catalog, TableEditor editor, TableChangeCompiler c
 
   static Consumer<StorageDescriptorEditor> setFileFormat(
       StatementContext context, TableSnapshot table, StorageFormat current, SetFileFormat set) {
-    StorageFormat requestedFormat = requestedFormat(set.storage());
+    StorageClause clause = set.storage();
+    boolean keepsSerde = clause.inputFormat().isPresent() && clause.serde().isEmpty();
+    StorageFormat requestedFormat =
+        requestedFormat(
+            keepsSerde
+                ? new StorageClause(
+                    Optional.empty(),
+                    clause.inputFormat(),
+                    clause.outputFormat(),
+                    Optional.of(current.serdeLibrary()),
+                    Map.of())
+                : clause);
     StorageFormat format =
         requestedFormat.withTableParameters(
             AvroSchemaColumns.authorizeAndCheckSchemaUrl(

@@ -304,7 +304,7 @@ public final class ImpalaStatements {
     if (!table.temporary()) {
       context.require(CREATE, context.qualify(table.name()));
     }
-    String location = context.locations().normalize(create.path());
+    String location = context.locations().normalizeForUser(create.path(), context.user());
     context.requireLocationAccess(READ, location);
     boolean isImpala = create.syntax() == SqlDialect.IMPALA;
     List<ColumnDefinition> columns =

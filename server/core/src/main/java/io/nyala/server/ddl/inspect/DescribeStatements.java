@@ -6,7 +6,6 @@ import io.nyala.planner.parser.InspectionStatement.DescribeTable;
 import io.nyala.planner.parser.InspectionStatement.Detail;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.table.ConstraintStatements;
-import io.nyala.server.ddl.table.TableClauses;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
@@ -83,7 +82,8 @@ final class DescribeStatements {
     this.managedWarehouseDirectory = managedWarehouseDirectory;
   }
 
-  CompiledStatement compileDescribeTable(StatementContext context, DescribeTable statement) {
+  CompiledStatement compileDescribeTable(StatementContext context, DescribeTable written) {
+    DescribeTable statement = DescribedColumns.withColumnAfterDot(context, written);
     boolean isBasicDescribe = statement.detail() == Detail.PLAIN && statement.partition().isEmpty();
     TableSnapshot table =
         context.authorizedTable(
@@ -157,12 +157,12 @@ final class DescribeStatements {
       StatementContext context, TableSnapshot table, DescribeTable statement) {
     String name = statement.column().orElseThrow().name();
     Column column =
-        TableClauses.findColumn(visibleColumns(context, table, table.allColumns()), name)
+        DescribedColumns.find(visibleColumns(context, table, table.allColumns()), name)
             .orElseThrow(
                 () ->
                     HiveErrors.semanticError(
                         ErrorCode.INVALID_COLUMN, "Invalid column reference " + name));
-    if (statement.detail() != Detail.FORMATTED) {
+    if (statement.detail() != Detail.FORMATTED || !column.name().equals(name)) {
       return CatalogStatementFactory.rows(
           TextRows.stringSchema("col_name", "data_type", "comment"),
           rows -> rows.add(column.name(), column.type().hiveName(), "from deserializer"));

@@ -140,10 +140,6 @@ public final class TableClauses {
    */
   public static NewTable.Skew toSkew(SetSkew skewClause, List<Column> tableColumns) {
     List<String> columns = skewClause.columns().stream().map(column -> column.name()).toList();
-    if (skewClause.asDirectories()) {
-      throw new NyalaException(
-          ErrorCode.NOT_SUPPORTED, "SKEWED BY … STORED AS DIRECTORIES is not supported");
-    }
     for (String column : columns) {
       if (tableColumns.stream().noneMatch(other -> other.name().equals(column))) {
         throw HiveErrors.semanticError(
