@@ -154,6 +154,12 @@ final class ImpalaFunctionsTest {
     assertThat(
             run(
                 client,
+                "create view kinds as select count(distinct *) n from guarded",
+                "select n from kinds"))
+        .isEqualTo("[[2]]");
+    assertThat(
+            run(
+                client,
                 "set nyala.sql.dialect=impala",
                 "select round(variance(k), 2), avg(p), typeof(sum(p)), sum(k > 1) from guarded"))
         .isEqualTo("[[0.67, 1.666667, DECIMAL(38,2), 3]]");

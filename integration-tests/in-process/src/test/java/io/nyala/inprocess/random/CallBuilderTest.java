@@ -52,12 +52,14 @@ class CallBuilderTest {
               random,
               argument -> lab.plan("select " + argument + " from t").columns().get(0).type());
       for (int i = 0; i < STATEMENTS && failures.size() < MOST_FAILURES; i++) {
+        String dialect = i % 2 == 0 ? "hive" : "impala";
+        lab.setting("nyala.sql.dialect", dialect);
         String sql = calls.next(functions.get(random.nextInt(functions.size())));
         try {
           QueryLab.Answer unused = lab.run(sql);
           answered++;
         } catch (Exception | StackOverflowError | AssertionError e) {
-          mistake(e).ifPresent(what -> failures.add(sql + "\n  " + what));
+          mistake(e).ifPresent(what -> failures.add(dialect + ": " + sql + "\n  " + what));
         }
       }
     }

@@ -44,6 +44,21 @@ class UserFunctionPlanTest {
         .hasMessageContaining("Invalid function t");
   }
 
+  @Test
+  void aTemporaryFunctionReplacesABuiltInOneButNotInViewsOrPolicies() {
+    functions.addTemporary("length");
+    catalog.view("lengths", "select length(dt) n from logs", new Column("n", DataType.INT, ""));
+    access
+        .allow("bob", "default/lengths")
+        .allow("bob", "default/logs")
+        .rowFilter("bob", "default.logs", "length(dt) = 2")
+        .mask("bob", "default.logs", "x", "length(dt)");
+    assertThat(plan("bob", "select length(dt) from logs")).contains("UserFunction");
+    assertThat(plan("bob", "select x from logs")).doesNotContain("UserFunction");
+    assertThat(partitionsOfQuery("bob", "select x from logs")).containsExactly("dt=bb");
+    assertThat(plan("select n from lengths")).contains("length(").doesNotContain("UserFunction");
+  }
+
   private String plan(String user, String text) {
     Analysis analysis = fixture.analyze(user, text);
     PlannedQuery planned =

@@ -27,6 +27,7 @@ import java.util.Optional;
  */
 public final class TestFunctions implements UserFunctionCatalog {
   private final Map<String, Macro> macros = new HashMap<>();
+  private final List<String> temporaryNames = new ArrayList<>(List.of("t"));
   private final List<String> evaluatedArguments = new ArrayList<>();
 
   /** Adds a macro. */
@@ -34,9 +35,13 @@ public final class TestFunctions implements UserFunctionCatalog {
     macros.put(macro.name(), macro);
   }
 
+  public void addTemporary(String name) {
+    temporaryNames.add(name);
+  }
+
   @Override
   public Optional<UserFunction> findTemporary(String name) {
-    return name.equals("t") ? Optional.of(function("t")) : Optional.empty();
+    return temporaryNames.contains(name) ? Optional.of(function(name)) : Optional.empty();
   }
 
   @Override

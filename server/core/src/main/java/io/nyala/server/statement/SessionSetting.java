@@ -279,8 +279,13 @@ public enum SessionSetting {
       ValueKind.IMPALA_FLAG),
   STRICT_TIMESTAMP_CONVERSION(
       "hive.strict.timestamp.conversion",
-      "true",
-      "Whether casts between numbers and dates or timestamps are refused. Views remember the value.",
+      "false",
+      "Whether casts between numbers and timestamps are refused. They answer as in Hive 3, or as in Hive 4 if this is set to false. Views remember the value.",
+      ValueKind.FLAG),
+  INTEGER_TIMESTAMPS_IN_SECONDS(
+      "hive.int.timestamp.conversion.in.seconds",
+      "false",
+      "Whether an integer that is cast to a timestamp counts seconds instead of milliseconds. Views remember the value.",
       ValueKind.FLAG),
   DIALECT_WARNINGS(
       "nyala.sql.dialect.warnings",

@@ -13,6 +13,7 @@ import static io.nyala.spi.type.DataType.TIMESTAMP;
 import static io.nyala.spi.type.DataType.TINYINT;
 
 import io.nyala.semantics.type.DecimalTypes;
+import io.nyala.semantics.type.TypeCoercion;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.util.ArrayList;
@@ -262,6 +263,15 @@ public final class AddedCalls {
     add("right strright", 2, 2, ImpalaStrings::right);
     add("utf8_substr utf8_substring", 2, 3, ImpalaStrings::substrInCharacters);
     rename("bytes", 1, 1, "octet_length");
+    // Hive 1 measured the text of any value.
+    add(
+        "length",
+        c ->
+            c.count() == 1
+                && !c.isText(0)
+                && c.kind(0) != TypeKind.VOID
+                && TypeCoercion.isImplicitlyConvertible(c.type(0), STRING),
+        c -> c.call("length", c.cast(0, STRING)));
     renameToImpala("btrim utf8_btrim utf8_trim", 2, "trim");
     renameToImpala("utf8_ltrim", 2, "ltrim");
     renameToImpala("utf8_rtrim", 2, "rtrim");

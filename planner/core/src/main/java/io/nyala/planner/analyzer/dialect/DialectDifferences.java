@@ -244,14 +244,14 @@ public final class DialectDifferences {
     add(
         cast,
         second(TypeKind.TIMESTAMP).and(c -> c.is(0, ImpalaCasts::isNumberOrBoolean)),
-        "an integer as a timestamp is refused, or counts milliseconds",
+        "an integer as a timestamp counts milliseconds",
         "it counts seconds",
         ImpalaCasts::numberToTimestamp);
     add(
         cast,
         first(TypeKind.TIMESTAMP).and(c -> c.is(1, ImpalaCasts::isNumberOrBoolean)),
-        "a timestamp as a number is refused, or is in the session's time zone",
-        "it is in UTC",
+        "a timestamp that does not fit an integer type gives NULL",
+        "it wraps around",
         ImpalaCasts::timestampToNumber);
     add(
         cast,

@@ -13,9 +13,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between times and numbers as Hive does: an integer counts milliseconds, and any other
- * number seconds. Casts and comparisons need {@code hive.strict.timestamp.conversion=false}.
+ * number seconds. The setting {@value #STRICT} decides about casts:
+ *
+ * <ul>
+ *   <li>not set: they answer as in Hive 3, in UTC
+ *   <li>false: they answer as in Hive 4, and times can also be compared with numbers
+ *   <li>true: they are refused
+ * </ul>
  */
 public final class TimesAsNumbers {
+  private static final String STRICT = "hive.strict.timestamp.conversion";
+
   private TimesAsNumbers() {}
 
   /** Returns empty if the call does not use a time as a number, or must be refused. */
@@ -37,7 +45,11 @@ public final class TimesAsNumbers {
   }
 
   private static boolean isLenient(Invocation call) {
-    return !call.factory().isOn("hive.strict.timestamp.conversion", true);
+    return !call.factory().isOn(STRICT, true);
+  }
+
+  private static boolean allowsCasts(Invocation call) {
+    return !call.factory().isOn(STRICT, false);
   }
 
   private static RexNode toTimestamp(Invocation call) {
@@ -49,21 +61,28 @@ public final class TimesAsNumbers {
   private static @Nullable RexNode cast(Invocation cast) {
     if (cast.kind(1) == TypeKind.TIMESTAMP
         && cast.is(0, ImpalaCasts::isNumberOrBoolean)
-        && isLenient(cast)) {
-      return toTimestamp(cast);
+        && allowsCasts(cast)) {
+      return cast.type(0).isInteger()
+              && cast.factory().isOn("hive.int.timestamp.conversion.in.seconds", false)
+          ? cast.call("impala_timestamp", cast.cast(0, BIGINT))
+          : toTimestamp(cast);
     }
     boolean isTime = cast.kind(0) == TypeKind.TIMESTAMP || cast.kind(0) == TypeKind.DATE;
-    if (!isTime || !cast.is(1, ImpalaCasts::isNumberOrBoolean) || !isLenient(cast)) {
+    if (!isTime || !cast.is(1, ImpalaCasts::isNumberOrBoolean) || !allowsCasts(cast)) {
       return null;
     }
     DataType type = cast.type(1);
     if (cast.kind(0) == TypeKind.DATE) {
-      return cast.nullOf(type);
+      return isLenient(cast) ? cast.nullOf(type) : null;
     }
-    if (type.kind() == TypeKind.DECIMAL) {
+    boolean isHive4 = isLenient(cast);
+    if (type.kind() == TypeKind.DECIMAL || (cast.isFloating(1) && !isHive4)) {
       return cast.cast(cast.call("utc_to_unix_seconds", cast.at(0)), type);
     }
-    RexNode seconds = cast.call("unix_timestamp", cast.at(0));
+    RexNode seconds =
+        isHive4
+            ? cast.call("unix_timestamp", cast.at(0))
+            : cast.call("date_part", "epoch", cast.at(0));
     return type.isInteger()
         ? ImpalaCasts.narrowOrNull(cast, seconds, type)
         : cast.cast(seconds, type);
