@@ -19,6 +19,7 @@ import io.nyala.semantics.function.Signature;
 import io.nyala.semantics.kernel.impala.BitKernels;
 import io.nyala.semantics.kernel.impala.ByteTextKernels;
 import io.nyala.semantics.kernel.impala.ImpalaCastKernels;
+import io.nyala.semantics.kernel.impala.ImpalaCipher;
 import io.nyala.semantics.kernel.impala.ImpalaHashKernels;
 import io.nyala.semantics.kernel.impala.ImpalaNumberKernels;
 import io.nyala.semantics.kernel.impala.Re2Translation;
@@ -200,6 +201,18 @@ final class ImpalaFunctions {
   }
 
   private static void addStrings(FunctionTable table) {
+    for (String method : List.of("encrypt", "decrypt")) {
+      declare(
+              table,
+              "impala_aes_"
+                  + method
+                  + "(text, key, mode, vector) - aes_"
+                  + method
+                  + " in a mode such as AES_256_GCM",
+              ImpalaCipher.class,
+              method)
+          .overload(STRING, STRING, STRING, STRING, STRING);
+    }
     declareText(
             table,
             "split_part(text, separator, n) - the n-th field of the text; a negative n counts from the end",

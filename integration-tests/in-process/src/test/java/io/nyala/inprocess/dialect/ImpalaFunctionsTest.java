@@ -151,6 +151,8 @@ final class ImpalaFunctionsTest {
                 client,
                 "select group_concat(s), appx_median(s), appx_median(k) from guarded where k > 9"))
         .isEqualTo("[[null, null, null]]");
+    assertThat(run(client, "select grouping_id(), regr_count(ts, ts) from one group by z"))
+        .isEqualTo("[[0, 1]]");
     assertThat(
             run(
                 client,

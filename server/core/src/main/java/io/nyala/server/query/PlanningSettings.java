@@ -24,6 +24,11 @@ public final class PlanningSettings {
     for (SessionSetting setting : SessionSetting.values()) {
       values.put(setting.key(), settings.stringValue(setting));
     }
+    // The analyzer tells an unset key from an explicit "false".
+    String strictCasts = SessionSetting.STRICT_TIMESTAMP_CONVERSION.key();
+    if (!settings.explicitSettings().containsKey(strictCasts)) {
+      values.remove(strictCasts, "false");
+    }
     return values;
   }
 

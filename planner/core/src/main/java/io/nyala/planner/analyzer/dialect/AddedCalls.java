@@ -296,6 +296,17 @@ public final class AddedCalls {
         4,
         c -> c.call("-", 1.0, c.as("jaro_winkler_similarity")));
     add("base64encode", 1, 1, c -> c.call("base64", c.cast(0, BINARY)));
+    add(
+        "aes_encrypt aes_decrypt",
+        4,
+        4,
+        c ->
+            c.call(
+                "impala_" + c.name(),
+                c.cast(0, STRING),
+                c.call("coalesce", c.cast(1, STRING), ""),
+                c.call("coalesce", c.at(2), "AES_256_GCM"),
+                c.call("coalesce", c.cast(3, STRING), "")));
     add("base64decode", 1, 1, ImpalaStrings::base64Decode);
     add("ilike", 2, 2, c -> c.call("like", c.call("lower", c.at(0)), c.call("lower", c.at(1))));
     add("iregexp", 2, 2, c -> c.call("rlike", c.at(0), ImpalaStrings.pattern(c, "i")));
@@ -312,6 +323,14 @@ public final class AddedCalls {
     add("group_concat", 1, 2, ImpalaAggregates::groupConcat);
     add("appx_median", 1, 1, ImpalaAggregates::median);
     rename("variance_pop", 1, 1, "var_pop");
+    add(
+        "corr covar_pop covar_samp regr_count regr_intercept regr_r2 regr_slope",
+        c -> c.count() == 2 && c.kind(0) == TypeKind.TIMESTAMP && c.kind(1) == TypeKind.TIMESTAMP,
+        c ->
+            c.call(
+                c.name(),
+                c.call("utc_to_unix_seconds", c.at(0)),
+                c.call("utc_to_unix_seconds", c.at(1))));
     rename("variance_samp", 1, 1, "var_samp");
     rename("distinctpc distinctpcsa", 1, 1, "ndv");
 

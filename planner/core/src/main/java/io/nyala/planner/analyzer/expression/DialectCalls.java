@@ -19,8 +19,10 @@ import io.nyala.spi.type.TimestampValue;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,38 @@ final class DialectCalls {
     return build(
         new Invocation(
             call.name(), arguments, false, isImpala, new Factory(call.location(), null, false)));
+  }
+
+  /**
+   * Converts the arguments of a function that a Java class of Hive computes. Such a class expects
+   * INT where Impala has narrower literals, and a sketch as BINARY where Impala stores a STRING.
+   */
+  List<RexNode> forJavaClass(SqlExpression.Call call, List<RexNode> arguments) {
+    if (!isImpala || arguments.size() != call.arguments().size()) {
+      return arguments;
+    }
+    String name = call.name();
+    List<RexNode> converted = new ArrayList<>();
+    for (RexNode argument : arguments) {
+      DataType type = CallBuilder.typeOf(argument);
+      boolean isFirst = converted.isEmpty();
+      if (name.startsWith("ds_")
+          && !name.endsWith("_sketch")
+          && type.isCharacter()
+          && (isFirst || name.endsWith("_f"))) {
+        type = DataType.BINARY;
+      } else if (name.startsWith("ds_kll_")
+          && type.isNumeric()
+          && (isFirst != name.matches(".*_(rank|cdf|pmf)"))) {
+        type = DataType.FLOAT;
+      } else if ((type.equals(DataType.TINYINT) || type.equals(DataType.SMALLINT))
+          && argument instanceof RexLiteral
+          && !(call.arguments().get(converted.size()) instanceof SqlExpression.Cast)) {
+        type = DataType.INT;
+      }
+      converted.add(callBuilder.convert(argument, type));
+    }
+    return converted;
   }
 
   /** Returns empty if the cast is Hive's ordinary one. */

@@ -441,7 +441,10 @@ public final class ExpressionAnalyzer {
         return analyzeUserFunctionCall(function.get(), call);
       }
     }
-    if (call.name().equals("grouping_id") && call.arguments().isEmpty() && hasGroupingSets()) {
+    if (call.name().equals("grouping_id")
+        && call.arguments().isEmpty()
+        && aggregateCollector != null
+        && aggregateCollector.hasGroupingKeys()) {
       return aggregateCollector.addGroupingCall(List.of());
     }
     SqlExpression.Call builtIn = dialectCalls.withCanonicalName(call);
@@ -573,11 +576,15 @@ public final class ExpressionAnalyzer {
   private RexNode analyzeUserFunctionCall(UserFunction function, SqlExpression.Call call) {
     return switch (userFunctionAnalyzer.functionKindOf(function, call)) {
       case SCALAR ->
-          userFunctionAnalyzer.buildScalarCall(function, call, analyze(call.arguments()));
+          userFunctionAnalyzer.buildScalarCall(
+              function, call, dialectCalls.forJavaClass(call, analyze(call.arguments())));
       case AGGREGATE, DISTINCT_AGGREGATE, EMPTY_AGGREGATE, FRAME_AGGREGATE -> {
         AggregateCollector collector = requireAggregateCollector(call);
         yield userFunctionAnalyzer.buildAggregateCall(
-            function, call, analyzeAggregateArguments(call, collector), collector);
+            function,
+            call,
+            dialectCalls.forJavaClass(call, analyzeAggregateArguments(call, collector)),
+            collector);
       }
       case TABLE -> throw TableFunctionAnalyzer.callInExpressionError(call);
     };
