@@ -27,7 +27,10 @@ public final class TextSettings {
 
   /** The settings of texts that a site's {@code hive-site.xml} can change. */
   public static final List<String> SITE_KEYS =
-      List.of("hive.datetime.formatter", "hive.datetime.formatter.resolver.style");
+      List.of(
+          "hive.datetime.formatter",
+          "hive.datetime.formatter.resolver.style",
+          "hive.int.timestamp.conversion.in.seconds");
 
   /** The prefix of the site's defaults in {@link PlannerContext#settings}. SET refuses it. */
   public static final String SITE_PREFIX = "nyala.site.";

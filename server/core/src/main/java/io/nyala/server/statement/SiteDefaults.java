@@ -32,13 +32,15 @@ public final class SiteDefaults {
       ConfigKey.bool(
           "nyala.hive.site.answers",
           false,
-          "Whether hive-site.xml sets the defaults that change the answers of queries: time zone, date formatter and strict mode. The date formatter also applies to row filters, masks, and views that do not remember one. nyala init and new sandboxes set the key to true.");
+          "Whether hive-site.xml sets the defaults that change the answers of queries: time zone, date formatter, casts of timestamps and strict mode. The date formatter also applies to row filters, masks, and views that do not remember one. nyala init and new sandboxes set the key to true.");
 
   private static final List<SessionSetting> ANSWER_SETTINGS =
       List.of(
           SessionSetting.TIME_ZONE,
           SessionSetting.DATE_FORMATTER,
           SessionSetting.DATE_RESOLVER,
+          SessionSetting.STRICT_TIMESTAMP_CONVERSION,
+          SessionSetting.INTEGER_TIMESTAMPS_IN_SECONDS,
           SessionSetting.STRICT_MODE,
           SessionSetting.STRICT_ORDER_BY,
           SessionSetting.STRICT_OFFSET,

@@ -147,8 +147,8 @@ public final class DialectDifferences {
     add(
         "+ - * / % mod",
         ImpalaArithmetic::hasDecimalOperand,
-        "decimal overflow and division by zero give NULL, and a decimal with a DOUBLE gives a DOUBLE",
-        "they fail, integers and literals count with all digits of their type, and only a product with a DOUBLE is a DOUBLE",
+        "decimal overflow and x/0 give NULL",
+        "they fail, and decimal types are wider",
         ImpalaArithmetic::decimal);
     add(
         "+ - *",
@@ -196,8 +196,8 @@ public final class DialectDifferences {
     add(
         "= <> < <= > >=",
         call -> ImpalaArithmetic.sideThatCanBeNan(call) >= 0,
-        "NaN equals itself and is greater than every number",
-        "it is unequal to all values and has no order",
+        "NaN equals itself and is the greatest number",
+        "it is unequal and unordered",
         ImpalaArithmetic::compare);
     add(
         "|| concat",
@@ -368,8 +368,8 @@ public final class DialectDifferences {
     add(
         "shiftleft shiftright",
         arity(2),
-        "the result is at least an INT, and a right shift keeps the sign",
-        "the type stays, and zeros are shifted in",
+        "the result is at least an INT, with the sign",
+        "the type stays, and zeros move in",
         DialectDifferences::prefixed);
   }
 
@@ -385,7 +385,7 @@ public final class DialectDifferences {
         "add_months",
         arity(2),
         "the result is a STRING without the time of day",
-        "a TIMESTAMP with the time of day, or a DATE for a DATE",
+        "a TIMESTAMP with it, or a DATE for a DATE",
         c -> c.as("months_add"));
     add(
         "to_date",
@@ -403,13 +403,13 @@ public final class DialectDifferences {
         "next_day",
         arity(2),
         "the result is a STRING without the time of day",
-        "a TIMESTAMP with the time of day, or a DATE for a DATE",
+        "a TIMESTAMP with it, or a DATE for a DATE",
         ImpalaDates::nextDay);
     add(
         "trunc",
         arity(2).and(c -> c.isText(1)),
-        "the result is a STRING, and NULL for units below a month",
-        "a TIMESTAMP or DATE, also for weeks, days, hours and minutes",
+        "the result is a STRING, and NULL below a month",
+        "a TIMESTAMP or DATE, down to minutes",
         DialectDifferences::prefixed);
     add(
         "months_between",
@@ -452,8 +452,8 @@ public final class DialectDifferences {
     add(
         "substr substring",
         c -> c.isText(0) && (c.count() == 2 || c.count() == 3),
-        characters + ", and position 0 is the first",
-        bytes + ", and position 0 gives ''",
+        characters + ", and 0 is like 1",
+        bytes + ", and 0 gives ''",
         c -> isUtf8.test(c) ? ImpalaStrings.substrInCharacters(c) : c.as("impala_substr"));
     add(
         "instr locate",

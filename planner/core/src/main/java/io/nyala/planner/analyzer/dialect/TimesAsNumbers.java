@@ -49,7 +49,8 @@ public final class TimesAsNumbers {
   }
 
   private static boolean allowsCasts(Invocation call) {
-    return !call.factory().isOn(STRICT, false);
+    // A view remembers an explicit "false" only if it is read against the default "true".
+    return isLenient(call) || !call.factory().isOn(STRICT, false);
   }
 
   private static RexNode toTimestamp(Invocation call) {
