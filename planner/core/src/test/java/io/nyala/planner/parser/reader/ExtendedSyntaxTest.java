@@ -165,6 +165,7 @@ class ExtendedSyntaxTest {
           select date from t outer join u → line 1:19
           select date from t anti join u → line 1:19
           select date from t order → line 1:19
+          select 1 from t, unnest(t.a) → Use LATERAL VIEW
           select a + interval 1 fortnight → a unit of INTERVAL
           select 1 from t join [shuffle u → expecting ]
           """)

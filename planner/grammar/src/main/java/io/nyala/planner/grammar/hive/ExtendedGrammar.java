@@ -104,7 +104,8 @@ final class ExtendedGrammar {
     for (int i = errorOfHive.tokenIndex(); i < error.tokenIndex(); i++) {
       distance += tokens.get(i).getChannel() == Token.DEFAULT_CHANNEL ? 1 : 0;
     }
-    return distance > (cursor.usesExtension() ? 0 : DefinitionNames.LOOKAHEAD);
+    return cursor.hasRefused()
+        || distance > (cursor.usesExtension() ? 0 : DefinitionNames.LOOKAHEAD);
   }
 
   private boolean startsQueryOrInsert() {

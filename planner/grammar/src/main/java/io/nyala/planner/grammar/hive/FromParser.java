@@ -194,8 +194,7 @@ final class FromParser {
     int start = cursor.position();
     ASTNode name = tableName();
     if (cursor.at(DOT) || (cursor.isWord(-1, "unnest") && cursor.at(LPAREN))) {
-      cursor.markExtension();
-      throw cursor.failure("a collection cannot be read as a table. Use LATERAL VIEW explode(…)");
+      throw cursor.refusal("a collection cannot be read as a table. Use LATERAL VIEW explode(…)");
     }
     if (cursor.is(1, LPAREN) && (cursor.isWord(0, "pivot") || cursor.isWord(0, "unpivot"))) {
       return pivot(start, cursor.node(TOK_TABREF, start, name));

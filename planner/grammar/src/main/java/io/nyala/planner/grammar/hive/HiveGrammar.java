@@ -115,11 +115,11 @@ public final class HiveGrammar {
     }
     limits.checkNesting(tokens);
     try {
+      ASTNode tree = parseWithBothGrammars(text, tokens, settings, rule, extendedRule);
       if (!lexer.getErrors().isEmpty()) {
-        parseTokens(tokens, settings, rule);
         throw new GrammarException(GrammarException.Reason.SYNTAX, joinMessages(lexer.getErrors()));
       }
-      return new Parsed(parseWithBothGrammars(text, tokens, settings, rule, extendedRule), tokens);
+      return new Parsed(tree, tokens);
     } catch (GrammarException e) {
       String slip = SyntaxHints.find(text, tokens).map(hint -> ". " + hint).orElse("");
       String advice = e.advice().isEmpty() ? "" : ". " + e.advice();

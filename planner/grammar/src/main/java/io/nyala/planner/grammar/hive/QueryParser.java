@@ -139,7 +139,7 @@ final class QueryParser {
     }
     for (ASTNode target : destination) {
       if (!returnsRows(query)) {
-        throw cursor.failure("an INSERT cannot read the rows of another INSERT");
+        throw cursor.refusal("an INSERT cannot read the rows of another INSERT");
       }
       clausesOf(query).setChild(0, target);
     }

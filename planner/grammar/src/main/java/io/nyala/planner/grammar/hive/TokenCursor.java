@@ -73,6 +73,7 @@ final class TokenCursor {
   private int position;
   private int generatedAliasCount;
   private boolean usesExtension;
+  private boolean hasRefused;
 
   /** Hive's spelling of the characters from {@code start} to before {@code end}. */
   private record Respelling(int start, int end, String text) {}
@@ -417,7 +418,17 @@ final class TokenCursor {
             .formatted(token(0).getText(), token(1).getText(), token(2).getText(), expected));
   }
 
-  Mismatch failure(String problem) {
+  /** Returns the error for a known construct that is not supported. */
+  Mismatch refusal(String problem) {
+    hasRefused = true;
+    return failure(problem);
+  }
+
+  boolean hasRefused() {
+    return hasRefused;
+  }
+
+  private Mismatch failure(String problem) {
     return new Mismatch(
         "line " + token(0).getLine() + ":" + token(0).getCharPositionInLine() + " " + problem);
   }
