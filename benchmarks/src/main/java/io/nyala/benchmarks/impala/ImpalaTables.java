@@ -73,7 +73,7 @@ final class ImpalaTables {
   private static String columnList(String lines) {
     return lines
         .lines()
-        .filter(line -> !line.isBlank())
+        .filter(line -> !line.matches("(?i)\\s*((primary|foreign) key.*)?"))
         .collect(Collectors.joining(", ", "(", ")"));
   }
 
