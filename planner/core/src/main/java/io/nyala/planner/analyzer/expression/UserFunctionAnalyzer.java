@@ -60,7 +60,7 @@ final class UserFunctionAnalyzer {
    * @throws NyalaException ACCESS_DENIED if the user lacks the SELECT privilege on the function
    */
   Optional<UserFunction> findFunction(SqlExpression.Call call) {
-    if (AddedCalls.isQualifiedBuiltIn(call.name())) {
+    if (call.name().equals(".") || AddedCalls.isQualifiedBuiltIn(call.name())) {
       return Optional.empty();
     }
     int dot = call.name().lastIndexOf('.');
