@@ -209,6 +209,11 @@ record DeltaSchema(
     }
   }
 
+  /** Returns the keys under which the log has the partition values of a file. */
+  List<String> physicalPartitionNames() {
+    return partitionColumns.stream().map(position -> fields.get(position).physicalName()).toList();
+  }
+
   /** Returns whether each column and nested field exists under the same name in a later schema. */
   boolean keepsNamesIn(DeltaSchema later) {
     return keepNames(fields, later.fields, matchesById || later.matchesById);

@@ -94,20 +94,27 @@ final class DeltaTables {
               && cached.stillExists()) {
             return cached;
           }
-          Engine engine = new LogFiles(directory).newEngine();
-          return remember(
-              key, directory, Table.forPath(engine, directory.root()).getLatestSnapshot(engine));
+          LogFiles log = new LogFiles(directory);
+          Engine engine = log.newEngine();
+          DeltaVersion loaded =
+              toVersion(
+                  directory, Table.forPath(engine, directory.root()).getLatestSnapshot(engine));
+          if (cached != null) {
+            loaded.continueFrom(cached, log);
+          }
+          return remember(key, loaded);
         });
+  }
+
+  private DeltaVersion toVersion(DeltaDirectory directory, Snapshot snapshot) throws IOException {
+    return new DeltaVersion(directory, (SnapshotImpl) snapshot, serialNumbers.incrementAndGet());
   }
 
   /**
    * Caches a version. If a concurrent query has cached the same version, both queries share its
    * index.
    */
-  private DeltaVersion remember(Key key, DeltaDirectory directory, Snapshot snapshot)
-      throws IOException {
-    DeltaVersion loaded =
-        new DeltaVersion(directory, (SnapshotImpl) snapshot, serialNumbers.incrementAndGet());
+  private DeltaVersion remember(Key key, DeltaVersion loaded) {
     DeltaVersion cached = versions.putIfAbsent(key, loaded);
     if (cached.identity().equals(loaded.identity())) {
       return cached;
@@ -139,8 +146,9 @@ final class DeltaTables {
           }
           return remember(
               key,
-              directory,
-              Table.forPath(engine, directory.root()).getSnapshotAsOfVersion(engine, number));
+              toVersion(
+                  directory,
+                  Table.forPath(engine, directory.root()).getSnapshotAsOfVersion(engine, number)));
         });
   }
 

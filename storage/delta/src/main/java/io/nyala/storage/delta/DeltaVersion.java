@@ -1,5 +1,6 @@
 package io.nyala.storage.delta;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.delta.kernel.data.Row;
@@ -66,6 +67,9 @@ final class DeltaVersion {
   private final ReentrantLock loadLock = new ReentrantLock();
   private volatile @Nullable FileIndex index;
 
+  /** Null if the index is loaded, or needs a replay. */
+  private volatile @Nullable IndexUpdate update;
+
   /**
    * Checks that a snapshot of the kernel can be read.
    *
@@ -129,10 +133,7 @@ final class DeltaVersion {
   boolean stillExists() throws IOException {
     Path path = directory.commitFile(number());
     var status = directory.hdfs().statusOrNull(path);
-    FileStatus commit = segment.getDeltaFileAtEndVersion();
-    if (status == null
-        || status.getLen() != commit.getSize()
-        || FileIdentity.modificationTime(status) != commit.getModificationTime()) {
+    if (status == null || !hasCommit(status.getLen(), FileIdentity.modificationTime(status))) {
       return false;
     }
     if (!directory.hdfs().user().isEmpty()) {
@@ -141,9 +142,49 @@ final class DeltaVersion {
     return true;
   }
 
+  private boolean hasCommit(long length, long modificationTime) {
+    FileStatus commit = segment.getDeltaFileAtEndVersion();
+    return length == commit.getSize() && modificationTime == commit.getModificationTime();
+  }
+
+  /**
+   * Lets this version start from the index of an earlier version, if the log has all commits from
+   * that version on. Must be called before the version is shared.
+   *
+   * @param log has the listing in which this version was found
+   */
+  void continueFrom(DeltaVersion earlier, LogFiles log) {
+    FileStatus start = log.listedCommit(earlier.number());
+    // The order matters: a concurrent query sets the index before it clears the update.
+    IndexUpdate pending = earlier.update;
+    FileIndex loaded = earlier.index;
+    if (loaded != null) {
+      pending = loaded.files() == null ? null : new IndexUpdate(loaded, List.of());
+    }
+    if (pending == null
+        || start == null
+        || number() <= earlier.number()
+        || !earlier.hasCommit(start.getSize(), start.getModificationTime())
+        || !tableId.equals(earlier.tableId)
+        || !schema.physicalPartitionNames().equals(earlier.schema.physicalPartitionNames())) {
+      return;
+    }
+    List<FileStatus> commits = new ArrayList<>();
+    for (long number = number(); number > earlier.number(); number--) {
+      FileStatus commit = log.listedCommit(number);
+      if (commit == null) {
+        return;
+      }
+      commits.add(commit);
+    }
+    update = pending.plus(commits);
+  }
+
   long estimatedBytes() {
     FileIndex loaded = index;
-    return definitionBytes + (loaded == null ? 0 : loaded.bytes());
+    IndexUpdate pending = update;
+    return definitionBytes
+        + (loaded != null ? loaded.bytes() : pending != null ? pending.estimatedBytes() : 0);
   }
 
   boolean hasIndex() {
@@ -161,19 +202,31 @@ final class DeltaVersion {
     try {
       FileIndex loaded = index;
       if (loaded == null) {
-        FileIndex.Builder builder = new FileIndex.Builder(maxBytes - definitionBytes);
-        replay(
-            files -> {
-              files.forEach(builder::add);
-              return true;
-            });
-        loaded = builder.build();
+        loaded = loadIndex(maxBytes - definitionBytes);
         index = loaded;
+        update = null;
       }
       return loaded;
     } finally {
       loadLock.unlock();
     }
+  }
+
+  private FileIndex loadIndex(long maxBytes) throws IOException {
+    IndexUpdate pending = update;
+    if (pending != null) {
+      Map<List<String>, List<String>> partitions = new HashMap<>();
+      requireNonNull(pending.earlier().files())
+          .forEach(file -> partitions.putIfAbsent(file.partition(), file.partition()));
+      return pending.apply(directory, row -> toFile(row, partitions), maxBytes);
+    }
+    FileIndex.Builder builder = new FileIndex.Builder(maxBytes, true);
+    replay(
+        files -> {
+          files.forEach(builder::add);
+          return true;
+        });
+    return builder.build();
   }
 
   /**
@@ -225,13 +278,15 @@ final class DeltaVersion {
       // Refuses a shallow clone whichever of its files a query needs.
       String unused = directory.resolve(path);
     }
-    int statistics = InternalScanFileUtils.ADD_FILE_STATS_ORDINAL;
+    int ordinal = InternalScanFileUtils.ADD_FILE_STATS_ORDINAL;
+    String statistics = add.isNullAt(ordinal) ? null : add.getString(ordinal);
     return new LoggedFile(
         path,
         add.getLong(add.getSchema().indexOf("size")),
+        FileBounds.rowCountOf(statistics),
         partitions.computeIfAbsent(partitionOf(row), values -> values),
         InternalScanFileUtils.getDeletionVectorDescriptorFromRow(row),
-        add.isNullAt(statistics) ? null : add.getString(statistics));
+        statistics);
   }
 
   private List<String> partitionOf(Row row) {
@@ -241,11 +296,8 @@ final class DeltaVersion {
     Map<String, String> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     byName.putAll(InternalScanFileUtils.getPartitionValues(row));
     return List.copyOf(
-        schema.partitionColumns().stream()
-            .map(
-                position ->
-                    requireNonNullElse(
-                        byName.get(schema.fields().get(position).physicalName()), ""))
+        schema.physicalPartitionNames().stream()
+            .map(name -> requireNonNullElse(byName.get(name), ""))
             .toList());
   }
 }

@@ -26,19 +26,20 @@ record FileIndex(
     private final long maxBytes;
     private final Set<List<String>> partitions = new HashSet<>();
     private @Nullable List<LoggedFile> files = new ArrayList<>();
-    private boolean hasStatistics = true;
+    private boolean hasStatistics;
     private long bytes;
     private long fileBytes;
     private long countedBytes;
     private long countedRows;
 
-    Builder(long maxBytes) {
+    Builder(long maxBytes, boolean hasStatistics) {
+      this.hasStatistics = hasStatistics;
       this.maxBytes = maxBytes;
     }
 
     void add(LoggedFile file) {
       fileBytes += file.length();
-      long rows = FileBounds.rowCountOf(file.statistics());
+      long rows = file.rows();
       if (rows >= 0) {
         countedBytes += file.length();
         countedRows +=

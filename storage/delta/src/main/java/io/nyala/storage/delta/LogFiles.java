@@ -65,6 +65,11 @@ final class LogFiles implements FileIO {
         filesByName.tailMap(new Path(path).getName(), true).values().iterator());
   }
 
+  /** Returns the commit with a number if the listing has shown it, or else null. */
+  @Nullable FileStatus listedCommit(long number) {
+    return filesByName == null ? null : filesByName.get(directory.commitFile(number).getName());
+  }
+
   private NavigableMap<String, FileStatus> list() throws IOException {
     Path log = new Path(directory.logDirectory());
     NavigableMap<String, FileStatus> files = new TreeMap<>();
