@@ -187,8 +187,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
    */
   public Map<TableName, Long> tableSnapshotIds() {
     Map<TableName, Long> snapshotIds = new HashMap<>();
-    pinnedTables.forEach(
-        (name, table) -> snapshotIds.put(name, snapshotIdOrZero(table.map(CachedTable::snapshot))));
+    List.copyOf(pinnedTables.keySet())
+        .forEach(name -> snapshotIds.put(name, snapshotIdOrZero(table(name))));
     return snapshotIds;
   }
 
