@@ -76,8 +76,7 @@ public final class ForeignDirectories {
     Set<String> roots = new HashSet<>();
     String belowTable = table.location() + "/";
     for (String location : locations) {
-      String root =
-          withoutPartitionNames(location.startsWith(belowTable) ? table.location() : location);
+      String root = rootOf(location.startsWith(belowTable) ? table.location() : location);
       if (root.length() < location.length()) {
         roots.add(root);
       }
@@ -141,7 +140,7 @@ public final class ForeignDirectories {
         || ForeignObjects.describe(table).isPresent()) {
       return;
     }
-    String root = withoutPartitionNames(table.location());
+    String root = rootOf(table.location());
     for (String log : TABLE_LOGS) {
       if (isKnownToExist(user, root + "/" + log)) {
         throw ForeignObjects.refusal(
@@ -171,14 +170,14 @@ public final class ForeignDirectories {
   public void requireUntracked(String user, String subject, Stream<String> directories) {
     directories
         .filter(directory -> !directory.isEmpty())
-        .map(ForeignDirectories::withoutPartitionNames)
+        .map(ForeignDirectories::rootOf)
         .distinct()
         .forEach(root -> TABLE_LOGS.forEach(log -> requireAbsent(user, subject, root, log)));
   }
 
   /** Forgets what is known about the logs of a table's directory. */
   void invalidate(String location) {
-    String root = withoutPartitionNames(location);
+    String root = rootOf(location);
     OWNERS_BY_ENTRY.keySet().forEach(log -> absentLogs.remove(root + "/" + log));
   }
 
@@ -222,9 +221,13 @@ public final class ForeignDirectories {
     return false;
   }
 
-  /** Removes the trailing path elements of the form {@code key=value}. */
-  private static String withoutPartitionNames(String location) {
+  /** Removes the path elements from a log on, and trailing ones of the form {@code key=value}. */
+  private static String rootOf(String location) {
     String root = location;
+    for (String log : TABLE_LOGS) {
+      int start = (root + "/").indexOf("/" + log + "/");
+      root = start < 0 ? root : root.substring(0, start);
+    }
     while (root.lastIndexOf('/') >= 0 && root.lastIndexOf('=') > root.lastIndexOf('/')) {
       root = root.substring(0, root.lastIndexOf('/'));
     }
