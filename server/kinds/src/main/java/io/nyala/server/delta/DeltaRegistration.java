@@ -107,7 +107,7 @@ record DeltaRegistration(TableFormats formats, TableStatements tables) implement
   private NewTable define(
       StatementContext context, CreateTable statement, TableName name, String location) {
     Map<String, String> parameters = new HashMap<>(statement.properties());
-    parameters.putAll(SPARK_PARAMETERS);
+
     statement.comment().ifPresent(comment -> parameters.put("comment", comment));
     StorageFormat storage =
         new StorageFormat(
@@ -118,7 +118,7 @@ record DeltaRegistration(TableFormats formats, TableStatements tables) implement
             Map.of("path", location, "serialization.format", "1"));
     TableSnapshot entry =
         formats.classify(
-            TableSnapshot.ofFiles(name, location, storage, PLACEHOLDER_COLUMNS, parameters));
+            TableSnapshot.ofFiles(name, location, storage, PLACEHOLDER_COLUMNS, SPARK_PARAMETERS));
     List<Column> columns =
         context.snapshot().tableAtVersion(entry, TableVersion.CURRENT).table().columns();
     requireSameColumns(TableClauses.toColumns(statement.columns()), columns);
@@ -136,11 +136,12 @@ record DeltaRegistration(TableFormats formats, TableStatements tables) implement
                 Optional.empty(),
                 properties);
     // The real columns inherit the tags of other tables in the same directory.
-    return toTable.apply(
-        PLACEHOLDER_COLUMNS,
+    parameters.putAll(
         tables
             .checkLocationAndInheritTags(context, toTable.apply(columns, parameters))
             .parameters());
+    parameters.putAll(SPARK_PARAMETERS);
+    return toTable.apply(PLACEHOLDER_COLUMNS, parameters);
   }
 
   /**

@@ -7,6 +7,8 @@ import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
 import java.util.ArrayList;
@@ -56,6 +58,22 @@ final class SparkTableDeclarations {
         table.buckets(),
         table.skew(),
         table.parameters());
+  }
+
+  /**
+   * Refuses the entry of a Delta Lake table. Queries would see the columns of its log, which would
+   * not have inherited the tags of other tables in that directory.
+   */
+  static void requireNotDelta(NewTable table) {
+    if (SparkProperties.provider(table.parameters())
+        .filter(name -> name.contains("delta"))
+        .isPresent()) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "Table "
+              + table.name()
+              + " cannot be made a Delta Lake table by a property. Use CREATE TABLE … USING DELTA LOCATION");
+    }
   }
 
   /** Returns the columns that queries will see in any new table, with the partition columns. */

@@ -568,6 +568,7 @@ public final class TableStatements {
    * tags (security classifications) of those tables to the new table.
    */
   public NewTable checkLocationAndInheritTags(StatementContext context, NewTable table) {
+    SparkTableDeclarations.requireNotDelta(table);
     if (TransactionalType.of(table.parameters()) != TransactionalType.NONE) {
       requireEmptyDirectory(context, table);
       return table;
