@@ -15,7 +15,9 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.storage.snapshot.QuerySnapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -238,6 +240,81 @@ final class DeltaTablesTest {
     assertThat(lab.admin.ask(query, commits).text()).isEqualTo("[[one]]");
     assertThat(lab.rows(query + " order by id")).isEqualTo("[[null], [new]]");
     assertThat(lab.rows(query)).contains("new").doesNotContain("one");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sales, 3, 1", "vectors, 3, 1", "by_id, 5, 2", "mapped, 8, 1", "stamped, 3, 2"})
+  void aNewVersionCostsOnlyItsCommits(String source, int last, int step) throws Exception {
+    String name = "growing_" + source;
+    Path table = lab.copy(source, name);
+    Path log = table.resolve("_delta_log");
+    Path waiting = Files.move(log, table.resolve("_waiting"));
+    Files.createDirectory(log);
+    for (int version = 1; version <= last; version += step) {
+      for (Path file : filesBelow(waiting)) {
+        if (file.getFileName().toString().compareTo("%020d".formatted(version + 1)) < 0) {
+          Files.move(file, log.resolve(file.getFileName()));
+        }
+      }
+      lab.run("create table if not exists " + name + " using delta location '" + table + "'");
+      assertThat(lab.lines("select * from " + name))
+          .containsExactlyInAnyOrderElementsOf(
+              lab.lines("select * from " + source + " version as of " + version));
+      // A replay would fail from now on.
+      Files.writeString(commit(table, version - 1), "damaged");
+    }
+  }
+
+  @Test
+  void aTableThatIsWrittenAnewKeepsNothingOfItsPredecessor() throws Exception {
+    Path table = lab.register("ranges", "renewed");
+    assertThat(lab.rows("select count(*) from renewed")).isEqualTo("[[30]]");
+    Files.move(table, directory.resolve("former"));
+    lab.copy("classic", "renewed");
+    assertThat(lab.rows("select sum(id) from renewed")).isEqualTo("[[9]]");
+  }
+
+  @Test
+  void plansStayValidUntilTheNextCommit() throws Exception {
+    Path table = lab.register("ranges", "planned");
+    QuerySnapshot planning = lab.server.storage().catalog().openSnapshot();
+    assertThat(planning.table(new TableName("default", "planned"))).isPresent();
+    Map<TableName, Long> ids = planning.tableSnapshotIds();
+    assertThat(lab.server.storage().catalog().openSnapshot().areTablesUnchangedSince(ids)).isTrue();
+    Files.writeString(commit(table, 4), "{\"commitInfo\":{}}");
+    assertThat(lab.server.storage().catalog().openSnapshot().areTablesUnchangedSince(ids))
+        .isFalse();
+  }
+
+  @Test
+  void aSecondNameInheritsTheTagsOfColumns() throws Exception {
+    String location = " location '" + lab.register("sales", "tagged") + "'";
+    lab.run(
+        "alter table tagged set tblproperties ('"
+            + TableTags.parameterNameForColumn("card")
+            + "' = 'pii')",
+        "create table second_name using delta" + location,
+        "create table only_id (id int)");
+    LocalServer.Client ann = annOn("second_name", policies -> policies.denyTag("ann", "pii"));
+    assertThat(ann.ask("select id from second_name").error()).isEmpty();
+    assertThat(ann.ask("select card from second_name").error()).startsWith("ACCESS_DENIED");
+    // The declared columns would inherit tags, and the columns of the log would not.
+    for (String columns : List.of("(id int)", "like only_id")) {
+      for (String property :
+          List.of(
+              "'spark.sql.sources.provider' = 'delta'",
+              "'table_type' = 'delta'",
+              "'storage_handler' = 'io.delta.hive.DeltaStorageHandler'")) {
+        String statement =
+            "create external table third "
+                + columns
+                + location
+                + " tblproperties ("
+                + property
+                + ")";
+        assertThat(lab.error(statement)).as(statement).startsWith("NOT_SUPPORTED");
+      }
+    }
   }
 
   @Test
@@ -501,7 +578,10 @@ final class DeltaTablesTest {
     List<Path> files = filesBelow(table);
     lab.run(
         "create table plain (id bigint) stored as parquet",
-        "create external table over_log (id bigint) stored as parquet location '" + table + "'");
+        "create external table over_log (id bigint) stored as parquet location '" + table + "'",
+        "create external table in_log (a string) location '"
+            + table
+            + "/_delta_log' tblproperties ('external.table.purge' = 'true')");
     for (String statement :
         List.of(
             "insert into kept select * from kept",
@@ -520,6 +600,10 @@ final class DeltaTablesTest {
             "load data inpath '" + table + "' into table plain",
             "insert overwrite directory '" + table + "/below' select 1",
             "select * from over_log",
+            "insert overwrite table in_log values (1)",
+            "insert into in_log values (1)",
+            "truncate table in_log force",
+            "drop table in_log",
             "insert overwrite table over_log values (1)",
             "create table n stored by delta location '" + directory + "/n' as select 1 a",
             "create table n like kept",

@@ -136,6 +136,9 @@ final class ImpalaCreateTableReader {
                   .getOrDefault(HiveClause.ROW_FORMAT, "")
                   .matches("(?is)row format serde.*");
       serdeProperties.putAll(cursor.properties());
+    } else if (cursor.skip("using delta")) {
+      differsFromHive = true;
+      add(HiveClause.STORED_BY, "stored by delta");
     } else if (cursor.skip("like")) {
       readLike(start);
     } else if (cursor.skip("row format")) {
