@@ -17,6 +17,8 @@ final class Variables {
       Pattern.compile(
           "(?i)(\\b(table|view|from|join|into|exists|database|schema|like|as)\\s++|[\\w.`])\\z");
   private static final Pattern BEFORE_DATABASE = Pattern.compile("(?i)\\Ause\\s++`?\\z");
+  private static final Pattern BEFORE_FORMAT =
+      Pattern.compile("(?i)\\b(stored\\s++as|fileformat)[\\s=]++\\z");
   private static final int CONTEXT_LENGTH = 40;
   private static final int MAX_ROUNDS = 40;
   private static final int MAX_LENGTH = 16 << 20;
@@ -120,6 +122,9 @@ final class Variables {
                       .toLowerCase(Locale.ROOT);
               if (BEFORE_PATH.matcher(before).find()) {
                 return "/tmp/" + name;
+              }
+              if (BEFORE_FORMAT.matcher(before).find()) {
+                return "textfile";
               }
               boolean isWhole =
                   before.isEmpty()

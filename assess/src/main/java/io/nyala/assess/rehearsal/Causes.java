@@ -27,20 +27,23 @@ public final class Causes {
   static final String DENIED = "You lack a privilege";
   static final String EXISTS = "The object exists already";
 
+  private static final String JAR_REMEDY = "Put the jar where the statement names it";
+
   private static final Pattern PREFIX =
       Pattern.compile(
           "^(Error while \\w++ statement: |FAILED: |\\w*Exception:? (\\[Error \\d++]: )?|Execution Error, return code \\d++ from [\\w.]++ |org\\.apache\\.[\\w.]++: )++");
   private static final Pattern POSITION = Pattern.compile("(?i)^(?:line )?(\\d{1,7}):\\d++:? ?");
   private static final Pattern SENTENCE_END =
       Pattern.compile(
-          "(?<!\\.)\\. ++(?=[A-Z`])|; (?=(?:use|run|choose|write|add|set|remove|did you|cast|drop|ask|try|give|leave|name|put)\\b)");
+          "(?<!\\.)\\. ++(?=[A-Z`])|; (?=(?:use|run|choose|write|add|set|remove|did you|cast|drop|ask|try|give|leave|name|put|an administrator)\\b)");
+  private static final Pattern STRAY_CHARACTER = Pattern.compile("character '(\\P{ASCII})'");
   private static final Pattern QUOTED = Pattern.compile("(?<!\\w)'([^']*+)'");
   private static final Pattern PARTICULAR =
       Pattern.compile(
           "\\w++:/[^\\s,;)]*+|(?<![\\w./])[a-z_]\\w*+\\.[a-z_]\\w*+(?![.\\w(]\\w)|(?<![\\w.(,])\\d++(?![\\w.])");
   private static final Pattern TABLE_IN_STATEMENT =
       Pattern.compile(
-          "(?i)\\b(?:table|view|from|join|into|exists)\\s++`?(?:\\w++`?\\.`?)?(?!table\\b|if\\b)(\\w++)");
+          "(?i)\\b(?:table|view|function|from|join|into|exists)\\s++`?(?:\\w++`?\\.`?)?(?!table\\b|if\\b)(\\w++)");
 
   /** Warnings about the moment, and not about the statement. */
   private static final Pattern PASSING_WARNING =
@@ -74,7 +77,7 @@ public final class Causes {
           new Obstacle(
               "\\.jar\\b.*(does not exist|not found|No such file)|Unable to load UDF class|[Cc]lass \\S++ (was )?not found",
               MISSING_JAR,
-              "Put the jar where the statement names it"),
+              JAR_REMEDY),
           new Obstacle(
               "No files matching|Invalid path|^(Cannot \\w++ \\S++ )?File \\S++ does not exist",
               "A file that the statement reads is missing",
@@ -134,6 +137,12 @@ public final class Causes {
   }
 
   private static Problem syntaxError(String message, String sql, int lineOffset) {
+    Matcher character = STRAY_CHARACTER.matcher(message);
+    if (character.lookingAt()) {
+      int codePoint = character.group(1).codePointAt(0);
+      return new Problem(Judgment.REFUSED, "Syntax error at the character U+%04X (%s)".formatted(codePoint, Character.getName(codePoint)),
+          "Replace the character by its ASCII form, or put it into quotes", "", lineOffset);
+    }
     String[] parts = SENTENCE_END.split(message, 2);
     Matcher token = QUOTED.matcher(parts[0]);
     String first = SqlText.withoutComments(sql).split("[^A-Za-z]", 2)[0].toUpperCase(Locale.ROOT);
@@ -172,6 +181,9 @@ public final class Causes {
           message,
           lineOffset);
     }
+    if (parts[0].endsWith("supported: TRANSFORM") && parts.length == 1) {
+      return new Problem(Judgment.REFUSED, parts[0], "The server runs no commands. Write the program as SQL or as a user-defined function", "", lineOffset);
+    }
     boolean hasGeneralRemedy = parts.length > 1 && !parts[1].startsWith("did you");
     return new Problem(
         Judgment.REFUSED,
@@ -190,6 +202,9 @@ public final class Causes {
         .map(
             warning -> {
               String[] parts = SENTENCE_END.split(warning, 2);
+              if (parts[0].matches("File \\S++ does not exist")) {
+                return new Problem(Judgment.NOT_JUDGED, MISSING_JAR, JAR_REMEDY, warning);
+              }
               return new Problem(
                   Judgment.DIFFERENT,
                   warning.startsWith("Answers differently") ? parts[0] : generalize(parts[0], sql),
@@ -229,7 +244,9 @@ public final class Causes {
             .toList()) {
       general =
           general.replaceAll(
-              "(?i)(?<=\\b(table|view|of|into) )" + table + "(?=[,:]| \\(|$| (has|is|cannot)\\b)",
+              "(?i)(?<=\\b(table|view|function|of|into) )"
+                  + table
+                  + "(?=[,:]| \\(|$| (has|is|cannot)\\b)",
               "…");
     }
     return Printable.shortened(general.replaceFirst("\\.$", "").replaceAll("\\s++", " "), 300);
@@ -247,7 +264,9 @@ public final class Causes {
 
   /** Returns whether a refusal holds whatever the names and values in its statement are. */
   static boolean isCertain(Problem finding) {
+    // A message about a guessed value, which begins with var_, says nothing.
     return finding.verdict() == Judgment.REFUSED
+        && !finding.message().toLowerCase(Locale.ROOT).contains("var_")
         && (finding.cause().startsWith("Invalid function")
             || finding.cause().toLowerCase(Locale.ROOT).contains("not supported"));
   }

@@ -36,7 +36,7 @@ record HtmlReport(Assessment report, PrintWriter out) {
       summary { cursor: pointer; } ul { padding-left: 1.1rem; } li { margin: .5rem 0; }
       pre { margin: .15rem 0; white-space: pre-wrap; font-size: 13px; }
       .message { font-family: inherit; font-size: 14px; opacity: .8; }
-      @media (max-width: 40rem) { .share { display: none; } th, td { padding: .3rem; } }
+      @media (max-width: 40rem) { .share { display: none; } th, td { padding: .25rem; font-size: 11px; } }
       </style></head><body>
       <h1>Nyala assessment</h1>""";
 

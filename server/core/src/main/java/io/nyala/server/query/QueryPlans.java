@@ -55,6 +55,7 @@ import io.nyala.storage.plain.PinnedPlainTables;
 import io.nyala.storage.snapshot.PrunableScan;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.ScanRequest;
+import io.nyala.storage.source.HdfsBatchSourceFactory;
 import io.nyala.storage.split.SplitPlanner;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -496,7 +497,12 @@ final class QueryPlans {
                     table.has(TableCapability.METASTORE_TRANSACTIONS)
                         ? StorageFormats.withRealFileKind(storage)
                         : storage)
-            .forEach(storage -> PinnedPlainTables.requireReadable(table, storage));
+            .forEach(
+                storage -> {
+                  PinnedPlainTables.requireReadable(table, storage);
+                  HdfsBatchSourceFactory.requireTypesSupported(
+                      findScanSpec(planned, scan.nodeId()), storage);
+                });
       }
     }
   }

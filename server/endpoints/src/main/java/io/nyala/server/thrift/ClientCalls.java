@@ -416,7 +416,9 @@ final class ClientCalls extends MetadataCalls {
           SessionSetting.NULLS_LAST.key(),
           Boolean.toString(session.settings().booleanValue(SessionSetting.NULLS_LAST)));
       answer.put(ALL_ZERO_HANDLE_FEATURE_KEY, "true");
-      answer.put(UploadChunk.ANNOUNCEMENT_KEY, "true");
+      if (session.rehearsal().isEmpty()) {
+answer.put(UploadChunk.ANNOUNCEMENT_KEY, "true");
+}
       if (session.canBeTakenOver()) {
         answer.put(SessionConfiguration.TAKEOVER_KEY, "true");
       }

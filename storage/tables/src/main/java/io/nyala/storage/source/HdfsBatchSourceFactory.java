@@ -177,7 +177,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     if (!split.details().equals(KindDetails.PLAIN)) {
       throw new IllegalArgumentException(split.path() + " is not a plain file");
     }
-    requireTypesSupported(scan, split, split.storage().kind()::supports);
+    requireTypesSupported(scan, split.storage());
     requireOffsetsSupported(scan, split);
     if (scan.outputColumns().stream().anyMatch(ScanColumn::dependsOnRowPosition)) {
       throw new NyalaException(
@@ -242,7 +242,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
 
   /** Opens a source for a file that a kind of table reads with a reader of its own. */
   public BatchSource open(ScanSpec scan, Split split, SourceContext context, FileOpener opener) {
-    requireTypesSupported(scan, split, type -> true);
+    requireTypesSupported(scan, split.storage(), type -> true);
     requireOffsetsSupported(scan, split);
     return start(scan, split, context, opener);
   }
@@ -271,8 +271,13 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     return new ReadAheadSource(reader, scan, split, context, executor, cachedBytes, false).start();
   }
 
+  /** Throws NOT_SUPPORTED if a scan reads a column that files of a format cannot hold. */
+  public static void requireTypesSupported(ScanSpec scan, StorageFormat storage) {
+    requireTypesSupported(scan, storage, storage.kind()::supports);
+  }
+
   private static void requireTypesSupported(
-      ScanSpec scan, Split split, Predicate<DataType> isSupported) {
+      ScanSpec scan, StorageFormat storage, Predicate<DataType> isSupported) {
     for (ScanColumn column : scan.outputColumns()) {
       if (column.type().kind() == TypeKind.UNSUPPORTED || !isSupported.test(column.type())) {
         throw new NyalaException(
@@ -282,7 +287,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
                 + " has the type "
                 + column.type().hiveName()
                 + ", which Nyala cannot read from files with the SerDe "
-                + split.storage().serdeLibrary());
+                + storage.serdeLibrary());
       }
     }
   }
