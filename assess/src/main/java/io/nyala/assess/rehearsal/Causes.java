@@ -29,9 +29,7 @@ public final class Causes {
 
   private static final String JAR_REMEDY = "Put the jar where the statement names it";
 
-  private static final Pattern PREFIX =
-      Pattern.compile(
-          "^(Error while \\w++ statement: |FAILED: |\\w*Exception:? (\\[Error \\d++]: )?|Execution Error, return code \\d++ from [\\w.]++ |org\\.apache\\.[\\w.]++: )++");
+  private static final Pattern IN_VIEW = Pattern.compile(" in definition of VIEW (\\S++) \\[");
   private static final Pattern POSITION = Pattern.compile("(?i)^(?:line )?(\\d{1,7}):\\d++:? ?");
   private static final Pattern SENTENCE_END =
       Pattern.compile(
@@ -100,6 +98,20 @@ public final class Causes {
   /** Returns the finding for the error of a statement. */
   public static Problem ofError(SQLException error, String sql) {
     String full = String.valueOf(error.getMessage());
+    Matcher view = IN_VIEW.matcher(full);
+    if (!view.find()) {
+      return ofMessage(full, error, sql);
+    }
+    // The position of such an error refers to the text of the view.
+    Problem inner = ofMessage(full.substring(0, view.start()), error, sql);
+    return new Problem(
+        inner.verdict(),
+        inner.cause(),
+        inner.remedy(),
+        (inner.message() + " (in the view " + view.group(1) + ")").strip());
+  }
+
+  private static Problem ofMessage(String full, SQLException error, String sql) {
     int unjudged = full.indexOf(RehearsalProtocol.NOT_JUDGED);
     if (unjudged >= 0) {
       String reason = full.substring(unjudged + RehearsalProtocol.NOT_JUDGED.length());
@@ -110,7 +122,7 @@ public final class Causes {
           parts.length > 1 ? parts[1] : "Run the statement on test data",
           parts.length > 2 ? parts[2] : "");
     }
-    String message = PREFIX.matcher(full).replaceFirst("");
+    String message = HiveErrors.withoutPrefixes(full);
     Matcher position = POSITION.matcher(message);
     int lineOffset = position.find() ? Math.max(0, Integer.parseInt(position.group(1)) - 1) : 0;
     message = position.replaceFirst("").strip();
@@ -140,8 +152,13 @@ public final class Causes {
     Matcher character = STRAY_CHARACTER.matcher(message);
     if (character.lookingAt()) {
       int codePoint = character.group(1).codePointAt(0);
-      return new Problem(Judgment.REFUSED, "Syntax error at the character U+%04X (%s)".formatted(codePoint, Character.getName(codePoint)),
-          "Replace the character by its ASCII form, or put it into quotes", "", lineOffset);
+      return new Problem(
+          Judgment.REFUSED,
+          "Syntax error at the character U+%04X (%s)"
+              .formatted(codePoint, Character.getName(codePoint)),
+          "Replace the character by its ASCII form, or put it into quotes",
+          "",
+          lineOffset);
     }
     String[] parts = SENTENCE_END.split(message, 2);
     Matcher token = QUOTED.matcher(parts[0]);
@@ -182,7 +199,12 @@ public final class Causes {
           lineOffset);
     }
     if (parts[0].endsWith("supported: TRANSFORM") && parts.length == 1) {
-      return new Problem(Judgment.REFUSED, parts[0], "The server runs no commands. Write the program as SQL or as a user-defined function", "", lineOffset);
+      return new Problem(
+          Judgment.REFUSED,
+          parts[0],
+          "The server runs no commands. Write the program as SQL or as a user-defined function",
+          "",
+          lineOffset);
     }
     boolean hasGeneralRemedy = parts.length > 1 && !parts[1].startsWith("did you");
     return new Problem(

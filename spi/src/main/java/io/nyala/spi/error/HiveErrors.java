@@ -31,6 +31,10 @@ public final class HiveErrors {
   private static final Pattern COMPILER_PREFIX =
       Pattern.compile("^(SemanticException |ParseException )(\\[Error \\d+]: )?");
 
+  private static final Pattern ALL_PREFIXES =
+      Pattern.compile(
+          "^(Error while \\w++ statement: |FAILED: |\\w*Exception:? (\\[Error \\d++]: )?|Execution Error, return code \\d++ from [\\w.]++ |org\\.apache\\.[\\w.]++: )++");
+
   private HiveErrors() {}
 
   /** Creates a syntax error. */
@@ -209,5 +213,10 @@ public final class HiveErrors {
         "Cardinality Violation in Merge statement: several source rows match the same row of "
             + table
             + ". Remove the duplicates from the source, or make the ON condition stricter");
+  }
+
+  /** Returns a message that a client has received without the phrases that precede its cause. */
+  public static String withoutPrefixes(String message) {
+    return ALL_PREFIXES.matcher(message).replaceFirst("");
   }
 }

@@ -162,7 +162,8 @@ class AssessCommandTest {
         "selct 1;",
         "create table nodb.n (a int);",
         "select a from nodb.n;",
-        "set hive.exec.default.partition.name=x;", "load data local inpath 'rows.txt' into table t;");
+        "set hive.exec.default.partition.name=x;",
+        "load data local inpath 'rows.txt' into table t;");
     assertThat(findings("admin", scripts.toString()))
         .containsExactlyInAnyOrder(
             "a.hql:2 refused Invalid function no_such",
@@ -171,7 +172,8 @@ class AssessCommandTest {
             "a.hql:9 refused Syntax error at SELCT",
             "a.hql:8 different A number in GROUP BY is a position; in Hive it is a constant unless hive.groupby.position.alias is true",
             "a.hql:12 different The value of hive.exec.default.partition.name has no effect",
-            "a.hql:13 different LOAD DATA LOCAL reads the files of the client; HiveServer2 reads those of its own host", "a.hql:10 not_judged A database does not exist",
+            "a.hql:13 different LOAD DATA LOCAL reads the files of the client; HiveServer2 reads those of its own host",
+            "a.hql:10 not_judged A database does not exist",
             "a.hql:5 not_judged A table or view does not exist",
             "a.hql:4 not_judged An earlier statement was refused or not judged",
             "a.hql:6 not_judged The variable ${day} has no value");

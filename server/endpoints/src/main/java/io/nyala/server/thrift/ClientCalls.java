@@ -417,8 +417,8 @@ final class ClientCalls extends MetadataCalls {
           Boolean.toString(session.settings().booleanValue(SessionSetting.NULLS_LAST)));
       answer.put(ALL_ZERO_HANDLE_FEATURE_KEY, "true");
       if (session.rehearsal().isEmpty()) {
-answer.put(UploadChunk.ANNOUNCEMENT_KEY, "true");
-}
+        answer.put(UploadChunk.ANNOUNCEMENT_KEY, "true");
+      }
       if (session.canBeTakenOver()) {
         answer.put(SessionConfiguration.TAKEOVER_KEY, "true");
       }
