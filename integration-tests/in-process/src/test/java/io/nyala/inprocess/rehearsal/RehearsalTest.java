@@ -61,7 +61,7 @@ class RehearsalTest {
   @BeforeEach
   void beginRehearsal() throws IOException {
     rehearsal = server.client("admin", new TestAccessControl()).rehearsing();
-    filesBefore = files();
+    filesBefore = files(directory);
     server.metastore().takeCallCounts();
   }
 
@@ -73,14 +73,14 @@ class RehearsalTest {
             call ->
                 call.matches(
                     "(get|show).*|open_txns|commit_txn|heartbeat|add_write_ids_to_min_history"));
-    assertThat(files()).isEqualTo(filesBefore);
+    assertThat(files(directory)).isEqualTo(filesBefore);
     assertThat(real.ask("show tables").text())
         .isEqualTo("[[acid], [bucketed], [ice], [t], [t2], [u], [v], [w]]");
     assertThat(real.ask("select * from t").text()).isEqualTo("[[1, one, x]]");
   }
 
-  private static List<String> files() throws IOException {
-    try (Stream<Path> all = Files.walk(directory)) {
+  private static List<String> files(Path root) throws IOException {
+    try (Stream<Path> all = Files.walk(root)) {
       return all.map(path -> path + " " + path.toFile().lastModified()).sorted().toList();
     }
   }
@@ -164,6 +164,30 @@ class RehearsalTest {
     refuse("insert into r values ('x')", "can only read");
     accept(rehearsal, "alter table ice add columns (c int)");
     refuse("select c from ice", RehearsalProtocol.NOT_JUDGED);
+  }
+
+  @Test
+  void impersonationCreatesAndRemovesNoDirectory(@TempDir Path own) throws Exception {
+    Files.createDirectory(own.resolve("tmp"));
+    try (LocalServer impersonating = LocalServer.ofUsers(own)) {
+      accept(
+          impersonating.client("admin", new TestAccessControl()),
+          "create table k (a int) partitioned by (p int)",
+          "insert into k partition (p = 1) values (1)");
+      List<String> before = files(own);
+      accept(
+          impersonating.client("admin", new TestAccessControl()).rehearsing(),
+          "create database d",
+          "create table d.n (a int)",
+          "create temporary table m as select 1 a",
+          "alter table k add partition (p = 2)",
+          "insert into k partition (p = 3) values (1)",
+          "alter table k drop partition (p = 1)",
+          "alter table k rename to j",
+          "drop table j",
+          "drop database d cascade");
+      assertThat(files(own)).isEqualTo(before);
+    }
   }
 
   @Test
