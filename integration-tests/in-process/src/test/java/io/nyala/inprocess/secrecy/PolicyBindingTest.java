@@ -79,14 +79,17 @@ final class PolicyBindingTest {
             "policyItems",
             "{'users':['ann'],'accesses':[{'type':'all','isAllowed':true}]}",
             "{'users':['bob']," + SELECT + "}"),
+        "{'service':'nyala_hive','name':'schemas','resources':{'url':{'values':['file:*.avsc']}},'policyItems':[{'users':['ann'],'accesses':[{'type':'read','isAllowed':true}]}]}"
+            .replace('\'', '"'),
         mask(
             "default/owned/ssn", maskItem("{OWNER}", "MASK_NONE"), maskItem("{USER}", "MASK_NULL")),
         filter("default/owned", filterItem("{OWNER}", ""), filterItem("{USER}", "id = 1")),
         denial("default/blind/ssn", "{OWNER}"),
         mask(
-            "default/masked,masked_view,masked_ice,masked_parts,masked_json/ssn",
+            "default/masked,masked_view,masked_ice,masked_parts,masked_json,masked_json_parts/ssn",
             maskItem("bob", "MASK_NULL")),
         filter("default/filtered,filtered_ice,filtered_view", filterItem("bob", "id = 1")),
+        filter("default/filtered_avro", filterItem("bob", "length(name) < 2")),
         filter("default/filtered_parts", filterItem("bob", "p = 1")),
         denial("default/denied/ssn", "bob"),
         mask("default/moving,moved/ssn,tax_id", maskItem("bob", "MASK_NULL")),
@@ -112,6 +115,9 @@ final class PolicyBindingTest {
         "masked_json",
         "row format serde 'org.openx.data.jsonserde.JsonSerDe' with serdeproperties ('mapping.ssn' = 'number')");
     create("filtered_ice", "stored by iceberg");
+    run(
+        "create external table masked_json_parts (id int, ssn string) partitioned by (p int) row format serde 'org.openx.data.jsonserde.JsonSerDe' with serdeproperties ('mapping.ssn' = 'number')",
+        "insert into masked_json_parts partition (p = 2) values (1, 'x')");
     for (String table : List.of("masked_parts", "filtered_parts", "open_parts")) {
       run("create external table " + table + " (id int, ssn string) partitioned by (p int)");
     }
@@ -206,6 +212,8 @@ final class PolicyBindingTest {
         "alter table masked set serde 'org.apache.hadoop.hive.serde2.OpenCSVSerde'",
         "alter table masked set fileformat orc",
         "alter table masked_json add columns (`number` string)",
+        "alter table masked_json_parts unset serdeproperties ('mapping.ssn')",
+        "alter table masked_json_parts set fileformat textfile",
         "alter table masked set serdeproperties ('mapping.id' = 'ssn')",
         "alter table masked set tblproperties ('paths' = 'ssn, id')",
         "alter table masked set serdeproperties ('id' = '$.ssn')",
@@ -213,6 +221,42 @@ final class PolicyBindingTest {
       })
   void dataCannotLeaveItsPolicy(String sql) {
     assertThat(owner.ask(sql).error()).containsPattern("of policy \\d+ .*Ask an administrator");
+  }
+
+  @Test
+  void anAvroSchemaCannotChangeWhatAFilterReads() throws Exception {
+    run(
+        "create external table filtered_avro (name string) stored as avro",
+        "insert into filtered_avro values ('a'), ('hidden')");
+    String schema = "{'type':'record','name':'r','fields':[%s]}";
+    String shorter =
+        "{'name':'name','type':{'type':'string','logicalType':'varchar','maxLength':1}}";
+    String other = "{'name':'other','type':'string','default':''%s}";
+    String kept = "{'name':'name','type':['null','string']},";
+    List<String> accepted = new ArrayList<>();
+    for (String fields :
+        List.of(
+            shorter,
+            other.formatted(""),
+            kept + other.formatted(",'aliases':['name']"),
+            kept + other.formatted(""))) {
+      String text = schema.formatted(fields).replace('\'', '"');
+      Path file = Files.writeString(Files.createTempFile(directory, "schema", ".avsc"), text);
+      for (String change :
+          List.of(
+              "serdeproperties ('avro.schema.url' = 'file:" + file + "')",
+              "tblproperties ('avro.schema.url' = 'file:" + file + "')",
+              "tblproperties ('avro.schema.literal' = '" + text + "')")) {
+        String error = owner.ask("alter table filtered_avro set " + change).error();
+        assertThat(rows(reader, "filtered_avro")).as(change).matches("\\[\\[a(, )?]]");
+        if (error.isEmpty()) {
+          accepted.add(fields);
+        } else {
+          assertThat(error).as(change).contains("of policy");
+        }
+      }
+    }
+    assertThat(accepted).hasSize(3).containsOnly(kept + other.formatted(""));
   }
 
   @Test

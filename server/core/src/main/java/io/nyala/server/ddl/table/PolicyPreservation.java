@@ -132,9 +132,7 @@ public final class PolicyPreservation {
                                 old ->
                                     old.name().equals(column.name())
                                         && old.type().equals(column.type())))
-            && JsonColumnMapping.of(table.storage(), table.parameters())
-                .filter(JsonColumnMapping::renamesMembers)
-                .isPresent();
+            && renamesJsonMembers(table);
     for (int i = 0; i < table.columns().size(); i++) {
       Column old = table.columns().get(i);
       if (mayRevealMember) {
@@ -231,13 +229,30 @@ public final class PolicyPreservation {
    */
   public static void checkFormatChange(
       StatementContext context, TableSnapshot table, AlterTable statement) {
-    if (!table.isView() && changesLayout(table, statement)) {
+    if (table.isView()) {
+      return;
+    }
+    Optional<List<Column>> avroColumns = AvroSchemaChange.columnsByName(context, table, statement);
+    if (avroColumns.isEmpty() || changesLayout(table, statement)) {
       PolicyPreservation preservation = new PolicyPreservation(context, table);
       for (Column column : table.columns()) {
         preservation.requireIndependentOfName(
             column.name(),
             "change how the stored values of " + table.name() + " are assigned to its columns");
       }
+    } else if (!avroColumns.get().equals(table.columns())) {
+      new PolicyPreservation(context, table).checkColumnsByName(avroColumns.get());
+    }
+  }
+
+  private void checkColumnsByName(List<Column> columns) {
+    for (Column old : table.columns()) {
+      columns.stream()
+          .filter(column -> column.name().equals(old.name()))
+          .findFirst()
+          .ifPresentOrElse(
+              changed -> checkColumnChange(old, changed, Map.of()),
+              () -> checkColumnRemoval(old.name()));
     }
   }
 
@@ -252,8 +267,11 @@ public final class PolicyPreservation {
           .anyMatch(PolicyPreservation::isLayoutProperty);
     }
     boolean isWholeTable = statement.partition().isEmpty();
-    if (isWholeTable && table.isPartitioned()) {
-      return false; // Existing partitions keep their own format and SerDe properties.
+    // Existing partitions keep their own format and SerDe properties. But a table must go on
+    // showing
+    // that they rename members, because checkColumnsByPosition looks only at the table.
+    if (isWholeTable && table.isPartitioned() && !renamesJsonMembers(table)) {
+      return false;
     }
     if (change instanceof SetSerdeProperties set) {
       return changesLayout(
@@ -279,6 +297,12 @@ public final class PolicyPreservation {
 
   private static boolean isLayoutProperty(String key) {
     return LAYOUT_PROPERTIES.contains(key.toLowerCase(Locale.ROOT)) || key.startsWith("mapping.");
+  }
+
+  private static boolean renamesJsonMembers(TableSnapshot table) {
+    return JsonColumnMapping.of(table.storage(), table.parameters())
+        .filter(JsonColumnMapping::renamesMembers)
+        .isPresent();
   }
 
   /** The contrib JsonSerde takes a SerDe property with the name of a column as its path. */
