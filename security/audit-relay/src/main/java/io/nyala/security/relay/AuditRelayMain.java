@@ -78,14 +78,16 @@ public final class AuditRelayMain {
 
   private static void run(AuditRelay relay) throws InterruptedException {
     boolean hasFailed = false;
+    boolean isSolrBehind = false;
     for (long round = 0; ; round++) {
-      boolean listsAllDays = hasFailed || round % ROUNDS_BETWEEN_FULL_LISTINGS == 0;
+      boolean listsAllDays = isSolrBehind || round % ROUNDS_BETWEEN_FULL_LISTINGS == 0;
+      isSolrBehind = false;
       try {
         long sent = relay.sendNewRecords(listsAllDays ? Integer.MAX_VALUE : RECENT_DAYS);
-        if (hasFailed || round == 0) {
+        if (listsAllDays && (hasFailed || round == 0)) {
           LOG.info("Solr has all records of the audit. {} were sent to catch up", sent);
+          hasFailed = false;
         }
-        hasFailed = false;
       } catch (IOException | RuntimeException e) {
         if (!hasFailed || round % ROUNDS_BETWEEN_FULL_LISTINGS == 0) {
           LOG.warn(
@@ -93,6 +95,8 @@ public final class AuditRelayMain {
               e.toString().lines().findFirst().orElseThrow());
         }
         hasFailed = true;
+        // A damaged file must not make every round list all days.
+        isSolrBehind = e instanceof AuditRelay.NotConfirmedException;
       }
       Thread.sleep(PAUSE.toMillis());
     }
