@@ -55,6 +55,18 @@ class LocalDirectoriesSqlTest extends FormatFixture {
   }
 
   @Test
+  void patternsAreThoseOfHadoop() throws IOException {
+    run("create table t (a int)");
+    Files.writeString(permitted.resolve("a:" + "x".repeat(40)), "1\n");
+    Files.writeString(permitted.resolve("b"), "2\n");
+    assertThat(run(load(permitted + "/[^a]*"), "select * from t")).isEqualTo("[[2]]");
+    assertThat(admin.ask(load(permitted + "/[a")).error()).contains("not a valid pattern");
+    // A matcher that backtracks would never finish.
+    assertThat(admin.ask(load(permitted + "/" + "*x".repeat(20) + "y")).error())
+        .contains("No files matching");
+  }
+
+  @Test
   void aRehearsalWritesNothing() {
     run("create table t (a int)");
     assertThat(admin.rehearsing().ask(export(permitted.resolve("out"))).error()).isEmpty();

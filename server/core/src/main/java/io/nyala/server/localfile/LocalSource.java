@@ -24,7 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.PatternSyntaxException;
+import org.apache.hadoop.fs.GlobFilter;
 
 /** The files on the coordinator's disk that a LOAD DATA LOCAL names, and that the user may read. */
 public final class LocalSource {
@@ -77,7 +77,11 @@ public final class LocalSource {
   }
 
   private void addFiles(LocalFile directory, String pattern) {
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory.path(), pattern)) {
+    GlobFilter filter = filterOf(pattern);
+    try (DirectoryStream<Path> entries =
+        Files.newDirectoryStream(
+            directory.path(),
+            entry -> filter.accept(new org.apache.hadoop.fs.Path(entry.toString())))) {
       for (Path entry : entries) {
         if (DataFile.isHiddenName(entry.getFileName().toString())) {
           continue;
@@ -97,12 +101,19 @@ public final class LocalSource {
             directory.url(), AccessAction.READ, new UrlObject(file.url()));
         files.add(file);
       }
-    } catch (PatternSyntaxException e) {
-      throw HiveErrors.semanticError("Invalid path: " + pattern + " is not a valid pattern");
     } catch (IOException e) {
       throw readError(directory, e);
     }
     files.sort(Comparator.comparing(LocalFile::url));
+  }
+
+  /** Hadoop's patterns are those of Hive, and unlike Java's they match in linear time. */
+  private static GlobFilter filterOf(String pattern) {
+    try {
+      return new GlobFilter(pattern);
+    } catch (IOException e) {
+      throw HiveErrors.semanticError("Invalid path: " + pattern + " is not a valid pattern");
+    }
   }
 
   /**

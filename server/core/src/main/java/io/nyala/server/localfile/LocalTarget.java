@@ -25,13 +25,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /** The directory of an INSERT OVERWRITE LOCAL DIRECTORY, which the user may overwrite. */
 public final class LocalTarget {
+  /** The files that running statements are copying. Also the lock for replacing old files. */
+  private static final Set<Path> UNFINISHED_COPIES = ConcurrentHashMap.newKeySet();
+
   private final FileServices files;
   private final StatementContext context;
   private final String path;
@@ -75,7 +80,7 @@ public final class LocalTarget {
       return List.of();
     }
     try (Stream<Path> listing = Files.list(directory.path())) {
-      List<Path> entries = listing.toList();
+      List<Path> entries = listing.filter(entry -> !UNFINISHED_COPIES.contains(entry)).toList();
       for (Path entry : entries) {
         context.requireOnContainedObject(
             url(), AccessAction.WRITE, new UrlObject(url() + "/" + entry.getFileName()));
@@ -141,7 +146,7 @@ public final class LocalTarget {
     if (!files.localDirectories().find(path).filter(directory::equals).isPresent()) {
       throw outsideError(); // a link has changed since the statement was compiled
     }
-    List<Path> old = replacedFiles();
+
     List<Path> copies = new ArrayList<>();
     try {
       Files.createDirectories(directory.path());
@@ -149,21 +154,25 @@ public final class LocalTarget {
         cancellation.check();
         Path copy = directory.path().resolve("." + UUID.randomUUID());
         copies.add(copy);
+        UNFINISHED_COPIES.add(copy);
         try (InputStream in = hdfs.open(result.path())) {
           Files.copy(in, copy);
         }
       }
-      for (Path file : old) {
-        Files.deleteIfExists(file);
-      }
-      for (int i = 0; i < copies.size(); i++) {
-        String name = String.format(Locale.ROOT, "%06d_0%s", i, extension);
-        Files.move(copies.get(i), directory.path().resolve(name), StandardCopyOption.ATOMIC_MOVE);
+      synchronized (UNFINISHED_COPIES) {
+        for (Path file : replacedFiles()) {
+          Files.deleteIfExists(file);
+        }
+        for (int i = 0; i < copies.size(); i++) {
+          String name = String.format(Locale.ROOT, "%06d_0%s", i, extension);
+          Files.move(copies.get(i), directory.path().resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        }
       }
     } catch (IOException e) {
       throw writeError(e);
     } finally {
       copies.forEach(copy -> copy.toFile().delete());
+      copies.forEach(UNFINISHED_COPIES::remove);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.nyala.server.takeover.change;
 
 import io.nyala.planner.parser.SessionStatement;
+import io.nyala.planner.parser.Statement;
 import io.nyala.server.takeover.change.ChangeRecord.Outcome;
 import io.nyala.server.takeover.change.ChangeRecord.Progress;
 import io.nyala.spi.error.ErrorCode;
@@ -112,7 +113,13 @@ final class ChangeRun extends ChangeGate {
     // the first call sets the mode, because PREPARE compiles an inner statement that it does not
     // run.
     if (recoveryMode == null && !(statement instanceof SessionStatement.Execute)) {
-      recoveryMode = RecoveryMode.of(statement);
+      // The request of an upload is not stored. Without an upload, LOCAL means this coordinator's
+      // disk, and another coordinator would load its own files of the same names.
+      boolean readsOwnDisk =
+          statement instanceof Statement.LoadData load
+              && load.local()
+              && record.request().isPresent();
+      recoveryMode = readsOwnDisk ? RecoveryMode.UNTRACEABLE : RecoveryMode.of(statement);
     }
   }
 
