@@ -14,6 +14,7 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.Vector;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class JavaMethodKernel implements ColumnKernel {
   /** Limits the product of the lengths of a call's strings, which is the cost of a search. */
   private static final double MAX_STEPS = 1 << 27;
+
+  /** A method's result can be several times as long, and its memory is not reserved. */
+  private static final int MAX_CHARACTERS = 1 << 22;
 
   private final String function;
   private final ByteRange bytes = new ByteRange();
@@ -49,24 +53,45 @@ public final class JavaMethodKernel implements ColumnKernel {
                 call.argumentTypes());
       }
       Object target = isOnValue ? read(views[0], call.argumentTypes().get(0), row) : "";
-      double steps = cost(target);
+      double steps = cost(bound, target);
       for (int i = 0; i < arguments.length; i++) {
         int column = FIRST_METHOD_ARGUMENT + i;
         arguments[i] = read(views[column], call.argumentTypes().get(column), row);
-        steps *= cost(arguments[i]);
+        steps *= cost(bound, arguments[i]);
       }
       if (steps > MAX_STEPS) {
         throw new NyalaException(
             ErrorCode.SEMANTIC_ERROR,
             "The strings of a call of " + function + " are too long. Use a built-in function");
       }
+      if (steps > 1 << 16) {
+        call.context().cancellation().check();
+      }
       write(target == null ? null : invoke(bound, target, arguments), row, result);
     }
     return result.build();
   }
 
-  private static int cost(@Nullable Object value) {
-    return value instanceof String text ? Math.max(1, text.length()) : 1;
+  private static double cost(JavaMethodCall call, @Nullable Object value) {
+    if (!(value instanceof String text) || text.isEmpty()) {
+      return 1;
+    }
+    if (text.length() > MAX_CHARACTERS) {
+      return Double.POSITIVE_INFINITY;
+    }
+    String name = call.method().getName();
+    boolean convertsCase = name.endsWith("pperCase") || name.endsWith("owerCase");
+    return convertsCase && text.length() > Math.sqrt(MAX_STEPS)
+        ? text.length() * (1.0 + text.chars().filter(JavaMethodKernel::hasSpecialCase).count())
+        : text.length();
+  }
+
+  /** Returns whether the JDK copies or searches the whole string to convert this letter. */
+  private static boolean hasSpecialCase(int letter) {
+    return letter >= 0x80
+        && (letter == 'Σ'
+            || letter == 'İ'
+            || Character.toString(letter).toUpperCase(Locale.ROOT).length() > 1);
   }
 
   private @Nullable Object invoke(

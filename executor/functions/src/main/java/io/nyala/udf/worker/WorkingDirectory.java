@@ -45,7 +45,7 @@ final class WorkingDirectory {
           entry != null;
           entry = archive.getNextEntry()) {
         Path path = resolve(target, entry.getName());
-        Files.createDirectories(entry.isDirectory() ? path : path.getParent());
+        createDirectories(entry.isDirectory() ? path : path.getParent());
         if (!entry.isDirectory()) {
           write(archive, path);
         }
@@ -82,10 +82,22 @@ final class WorkingDirectory {
     if (!path.startsWith(directory)) {
       throw new IOException("the name " + name + " leads out of the function's directory");
     }
+    countEntry();
+    return path;
+  }
+
+  /** Counts each new directory, since one name can stand for thousands of them. */
+  private void createDirectories(Path directory) throws IOException {
+    for (Path parent = directory; !Files.exists(parent); parent = parent.getParent()) {
+      countEntry();
+    }
+    Files.createDirectories(directory);
+  }
+
+  private void countEntry() throws IOException {
     if (++entryCount > MAX_ENTRIES) {
       throw new IOException("the function's archives have more than " + MAX_ENTRIES + " entries");
     }
-    return path;
   }
 
   private void write(InputStream content, Path file) throws IOException {

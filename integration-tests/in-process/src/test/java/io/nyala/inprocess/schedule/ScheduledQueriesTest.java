@@ -98,6 +98,10 @@ final class ScheduledQueriesTest {
             operations,
             user -> user.withGroups(groups.getOrDefault(user.user(), Set.of())),
             new LoginAudit(audit::add, CLOCK));
+    // The site has set this default after the queries were defined, so no run may use it.
+    sessions
+        .registry()
+        .useDefaults((user, database) -> Map.of("hive.datetime.formatter", "SIMPLE"));
     startRunners();
     admin = client(ADMIN);
     ann = client("ann");
@@ -273,7 +277,7 @@ final class ScheduledQueriesTest {
     run(
         author,
         "create scheduled query Logger every hour as insert into log select concat(current_user(),"
-            + " ' ', from_unixtime(0))");
+            + " ' ', from_unixtime(0, 'uuuu-MM-dd HH:mm:ss'))");
     for (int i = 0; i <= HISTORY_SIZE; i++) {
       execute(ann, "logger");
     }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.LocalServer.Client;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.catalog.Materialization;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.AccessAction;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -80,6 +83,97 @@ final class MeaningOfTextsTest {
                 .rowFilter("ann", "default.u", "s = " + DAY + " and 1 / 0 is null"));
     run(ann, "set hive.datetime.formatter=DATETIME", "set nyala.sql.dialect=impala");
     assertThat(ann.ask("select a from u").text()).isEqualTo("[[1]]");
+  }
+
+  @Test
+  void theZoneOfASessionDoesNotReachAPolicy() {
+    admin(
+        "create table times as select 1 a, 0L n, '1970-01-01 00:00:00.5' s, timestamplocaltz '1970-01-01 00:00:00 UTC' z");
+    for (String zone : List.of("UTC", "+18:00", "America/New_York")) {
+      for (String filter :
+          List.of(
+              "from_unixtime(n) = '1970-01-01 00:00:00' and from_unixtime(n, 'u HH') = '4 00'",
+              "unix_timestamp(s) = 0 and to_unix_timestamp(s, 'yyyy-MM-dd') = 0",
+              "unix_timestamp(cast(s as timestamp)) = 0 and unix_timestamp(to_date(s), 'x') = 0",
+              "z = timestamplocaltz '1970-01-01 00:00:00 UTC'",
+              "date_format(s, 'Z') = '+0000' and unix_timestamp(z) = 0",
+              "a in (select 1 from u where from_unixtime(a, 'HH') = '00')")) {
+        assertThat(filtered(filter, zone).ask("select a from times").text())
+            .as(zone + " " + filter)
+            .isEqualTo("[[1]]");
+      }
+    }
+    String comparison = "z > '1970-01-01 01:00:00'";
+    assertThat(filtered(comparison, "UTC").ask("select a from times").text()).isEqualTo("[]");
+    assertThat(filtered(comparison, "+18:00").ask("select a from times").error())
+        .startsWith("ACCESS_DENIED");
+    assertThat(
+            admin().ask("alter view vo set tblproperties ('hive.local.time.zone' = 'UTC')").error())
+        .contains("time zone of the session");
+  }
+
+  private static Client filtered(String filter, String zone) {
+    TestAccessControl policies =
+        new TestAccessControl()
+            .allow("ann", "default/times")
+            .rowFilter("ann", "default.times", filter);
+    return run(server.client("ann", policies), "set hive.local.time.zone=" + zone);
+  }
+
+  @Test
+  void aMaterializedViewOfHiveKeepsTheFormatterOfItsFirstRebuild() {
+    Client client =
+        admin("create materialized view of_hive as select distinct " + DAY + " d from u");
+    Map<String, String> removed = new HashMap<>();
+    removed.put("hive.datetime.formatter", null);
+    removed.put(Materialization.BUILD_PARAMETER, null);
+    alterInMetastore("of_hive", removed);
+    for (int rebuild = 0; rebuild < 2; rebuild++) {
+      run(client, "alter materialized view of_hive rebuild");
+      assertThat(client.ask("select * from of_hive").text()).isEqualTo("[[4]]");
+    }
+  }
+
+  @Test
+  void aMaterializedViewIsOutdatedWhenItsSettingsOrThoseOfItsSourcesChange() {
+    String query = "select d, count(*) n from days_named group by d";
+    Client client =
+        admin(
+            "create table days_read as select '2020-01-02' s",
+            "create view days_named as select date_format(s, 'u') d from days_read",
+            "create materialized view weekdays as " + query);
+    String plan = "explain physical " + query;
+    assertThat(client.ask(plan).text()).contains("weekdays");
+    run(client, "alter view days_named set tblproperties ('hive.datetime.formatter' = 'DATETIME')");
+    assertThat(client.ask(query).text()).isEqualTo("[[2020, 1]]");
+
+    run(client, "alter materialized view weekdays rebuild");
+    assertThat(client.ask(plan).text()).contains("weekdays");
+    alterInMetastore("weekdays", Map.of("hive.datetime.formatter", "SIMPLE"));
+    assertThat(client.ask(plan).text()).doesNotContain("weekdays");
+  }
+
+  private static void alterInMetastore(String view, Map<String, String> changes) {
+    TableName name = new TableName("default", view);
+    server
+        .storage()
+        .editors()
+        .tableEditor()
+        .alterParameters(name, TestAccessControl.ADMIN, changes);
+    server.storage().catalog().invalidate(name);
+  }
+
+  @Test
+  void reflectRefusesCallsThatTakeLong() {
+    for (String call :
+        List.of(
+            "reflect2(repeat('ß', 1000000), 'toUpperCase')",
+            "reflect('org.apache.commons.lang.StringUtils', 'lowerCase', repeat('Σ', 100000))",
+            "reflect('java.net.URLEncoder', 'encode', repeat(' ', 5000000), 'UTF-8')")) {
+      assertThat(admin().ask("select length(" + call + ")").error()).as(call).contains("too long");
+    }
+    assertThat(admin().ask("select length(reflect2(repeat('é', 100000), 'toUpperCase'))").text())
+        .isEqualTo("[[100000]]");
   }
 
   @Test
@@ -181,7 +275,13 @@ final class MeaningOfTextsTest {
   @Test
   void queryOptionsTakeEffectOrWarn() {
     Client client = admin("show conf 'hive.exec.parallel'");
-    assertThat(client.ask("set TIMEZONE='Asia/Tokyo'").log().toString())
+    assertThat(client.ask("set TIMEZONE='Asia/Tokyo'").log().toString()).contains("unlike in Hive");
+    String hour = "select from_unixtime(0, 'HH')";
+    assertThat(client.ask(hour).text()).isEqualTo("[[09]]");
+    assertThat(run(client, "set hive.local.time.zone=+02:00").ask(hour).text()).isEqualTo("[[02]]");
+    assertThat(run(client, "set timezone=Europe/Paris").ask(hour).text()).isEqualTo("[[01]]");
+    run(client, "reset");
+    assertThat(client.ask("set default_file_format=orc").log().toString())
         .contains("no effect in Hive's dialect");
     assertThat(client.ask("set mt_dop=4").log().toString()).contains("MT_DOP has no effect");
     assertThat(client.ask("set mem_limit=much").log().toString()).contains("a size such as");

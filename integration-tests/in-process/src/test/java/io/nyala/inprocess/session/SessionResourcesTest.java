@@ -108,7 +108,15 @@ final class SessionResourcesTest {
     TestAccessControl policies =
         new TestAccessControl().allow("ann", AccessAction.TEMPUDFADMIN, "*");
     Client ann = server.client("ann", policies);
-    assertThat(ann.ask("add jar f.jar").error()).startsWith("ACCESS_DENIED").contains("f.jar");
+    assertThat(ann.ask("add jar file://" + jars + "/f.jar").error())
+        .startsWith("ACCESS_DENIED")
+        .contains("f.jar");
+    for (String prefix : List.of("", jars + "/", "file://" + jars + "/")) {
+      assertThat(ann.ask("add jar " + prefix + "f.jar").error())
+          .as("errors do not tell which files exist")
+          .isNotEmpty()
+          .isEqualTo(ann.ask("add jar " + prefix + "g.jar").error().replace("g.jar", "f.jar"));
+    }
 
     policies
         .allow("ann", AccessAction.READ, "file://" + jars + "/f.jar")

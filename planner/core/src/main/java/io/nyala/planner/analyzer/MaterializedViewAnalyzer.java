@@ -206,7 +206,8 @@ final class MaterializedViewAnalyzer {
    * over time.
    */
   RelNode analyzeForRewriting(TableSnapshot view) {
-    AnalyzedQuery query = analyzeViewQuery(view);
+    AnalyzedQuery query =
+        analyzeViewQuery(view, new TextReplacements(TextReplacements.Purpose.VIEW));
     query
         .fields()
         .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
@@ -221,7 +222,8 @@ final class MaterializedViewAnalyzer {
         .accessTracker()
         .addRequiredPrivilege(AccessAction.ALTER, new TableObject(name.database(), name.table()));
     analysisContext.accessTracker().requireNoRowFilterOrMask(view, AccessAction.ALTER);
-    AnalyzedQuery query = analyzeViewQuery(view);
+    TextReplacements definition = new TextReplacements(TextReplacements.Purpose.VIEW);
+    AnalyzedQuery query = analyzeViewQuery(view, definition);
     query
         .fields()
         .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
@@ -244,7 +246,7 @@ final class MaterializedViewAnalyzer {
             analysisContext.accessTracker());
     String text = view.viewText().orElseThrow();
     return new MaterializedViewAnalysis(
-        new ViewAnalysis(name, view.allColumns(), text, text, Map.of()),
+        new ViewAnalysis(name, view.allColumns(), text, text, definition.rememberedSettings()),
         rows,
         analysisContext.accessTracker().sources(),
         Map.of());
@@ -282,7 +284,7 @@ final class MaterializedViewAnalyzer {
         || (isSameFamily && TypeCoercion.commonType(stored, computed).equals(Optional.of(stored)));
   }
 
-  private AnalyzedQuery analyzeViewQuery(TableSnapshot view) {
+  private AnalyzedQuery analyzeViewQuery(TableSnapshot view, TextReplacements definition) {
     Statement statement =
         analysisContext
             .parser()
@@ -296,9 +298,8 @@ final class MaterializedViewAnalyzer {
     }
     // Table names must be resolved as in CREATE VIEW, which never resolves a name to a temporary
     // table. Passing a TextReplacements with the purpose VIEW makes the analyzer follow that rule.
-    // The edits to the SQL text that this object collects are not needed here.
     return analysisContext
-        .withTextReplacements(new TextReplacements(TextReplacements.Purpose.VIEW))
+        .withTextReplacements(definition)
         .withTextSettings(TextSettings.ofView(view, analysisContext.plannerContext()))
         .analyze(query.query(), null);
   }

@@ -5,8 +5,10 @@ import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.session.SqlDialect;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ public final class TextSettings {
   /** The prefix of the site's defaults in {@link PlannerContext#settings}. SET refuses it. */
   public static final String SITE_PREFIX = "nyala.site.";
 
+  /** The key in {@link PlannerContext#settings} for {@link #zoneOfPolicies}. */
+  public static final String POLICY_ZONE = SITE_PREFIX + "policy.time.zone";
+
   private final Function<String, @Nullable String> values;
   private final SqlDialect dialect;
 
@@ -49,6 +54,11 @@ public final class TextSettings {
 
   public static TextSettings ofSite(PlannerContext context) {
     return new TextSettings(key -> context.settings().get(SITE_PREFIX + key));
+  }
+
+  /** Returns the time zone of row filters and masks; empty if they use that of the session. */
+  public static Optional<ZoneId> zoneOfPolicies(PlannerContext context) {
+    return Optional.ofNullable(context.settings().get(POLICY_ZONE)).map(ZoneId::of);
   }
 
   public static TextSettings ofView(TableSnapshot view, PlannerContext context) {

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * interprets the pattern. The parameter corresponds to Hive's settings {@code
  * hive.datetime.formatter} and {@code hive.datetime.formatter.resolver.style}. The values {@code
  * strict}, {@code smart} and {@code lenient} select {@link DateTimeFormatter} with the resolver
- * style of that name. The value {@code simple} selects {@link SimpleDateFormat}.
+ * style of that name. The value {@code simple} selects {@link SimpleDateFormat}. A style can also
+ * replace the parameter {@code zone}; see {@link #styleInZone}.
  *
  * <p>{@link DatePrinter} and {@link JavaDateParser} handle the common patterns and values directly
  * on bytes. {@link JdkDateFormat} handles the others.
@@ -53,12 +54,17 @@ public final class DateFormat {
       ByteRange.ofLiteral(PROLEPTIC.getBytes(StandardCharsets.US_ASCII));
 
   private static final ZoneId UTC = ZoneId.of("UTC");
+  private static final String ZONE_MARK = " in zone ";
 
   private ByteRange lastPattern = new ByteRange();
   private ByteRange lastStyle = new ByteRange();
   private ZoneId lastZone = UTC;
+  private String styleName = "";
 
-  /** Converts between instants and local times of {@link #lastZone}. */
+  /** The zone of the style, otherwise {@link #lastZone}. */
+  private ZoneId effectiveZone = UTC;
+
+  /** Converts between instants and local times of {@link #effectiveZone}. */
   private final TimeZoneConverter zoneConverter = new TimeZoneConverter(UTC);
 
   private boolean isSimple;
@@ -73,6 +79,11 @@ public final class DateFormat {
 
   /** Created on first use, because loading the JDK's formatters and locale data is slow. */
   private @Nullable JdkDateFormat jdkFormat;
+
+  /** Returns a style with which a function uses this zone instead of the session's. */
+  public static String styleInZone(String style, ZoneId zone) {
+    return style + ZONE_MARK + zone.getId();
+  }
 
   /** Compiles the pattern, unless the pattern, style and zone are those of the previous call. */
   private void compilePatternIfChanged(ByteRange pattern, ByteRange style, ZoneId zone) {
@@ -96,15 +107,20 @@ public final class DateFormat {
     lastPattern = pattern.isLiteral() ? pattern : ByteRange.ofLiteral(pattern.toByteArray());
     lastStyle = style.isLiteral() ? style : ByteRange.ofLiteral(style.toByteArray());
     lastZone = zone;
-    zoneConverter.setZone(zone);
+    String[] nameAndZone = style.toString().split(ZONE_MARK, 2);
+    styleName = nameAndZone[0];
+    effectiveZone = nameAndZone.length > 1 ? ZoneId.of(nameAndZone[1]) : zone;
+    zoneConverter.setZone(effectiveZone);
     jdkFormat = null;
     printer = null;
     parser = null;
-    String styleName = style.toString();
+
     isSimple = styleName.equals(SIMPLE) || styleName.equals(PROLEPTIC);
     isSmart = styleName.equals("smart");
     boolean isStrict = styleName.equals("strict");
-    if (isSimple ? hasSameLegacyZone(zone) : isSmart || isStrict || styleName.equals("lenient")) {
+    if (isSimple
+        ? hasSameLegacyZone(effectiveZone)
+        : isSmart || isStrict || styleName.equals("lenient")) {
       List<DateElement> elements =
           JavaDatePattern.compile(pattern.toString(), isSimple).orElse(null);
       if (elements != null) {
@@ -136,7 +152,7 @@ public final class DateFormat {
 
   private JdkDateFormat jdkFormat() {
     if (jdkFormat == null) {
-      jdkFormat = new JdkDateFormat(lastPattern.toString(), lastStyle.toString(), lastZone);
+      jdkFormat = new JdkDateFormat(lastPattern.toString(), styleName, effectiveZone);
     }
     return jdkFormat;
   }

@@ -100,8 +100,15 @@ record SessionStatements(
     return CatalogStatementFactory.action(
         () -> {
           settings.set(set.key(), set.value());
-          if (isImpala && set.key().equals(SessionSetting.TIME_ZONE.key())) {
-            settings.reset(List.of("timezone")); // the query option would hide the new value
+          // Of the setting and the query option for the time zone, the later one applies.
+          if (set.key().equalsIgnoreCase(ImpalaOptions.TIMEZONE)) {
+            settings.reset(List.of(ImpalaOptions.TIMEZONE_IS_VARIABLE));
+          } else if (set.key().equals(SessionSetting.TIME_ZONE.key())) {
+            if (isImpala) {
+              settings.reset(List.of(ImpalaOptions.TIMEZONE));
+            } else {
+              settings.treatAsVariable(ImpalaOptions.TIMEZONE);
+            }
           }
         });
   }

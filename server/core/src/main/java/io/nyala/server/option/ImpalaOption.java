@@ -25,7 +25,7 @@ enum ImpalaOption {
       "nyala.query.max.rows", Effect.LOWERS, "a number of rows", ImpalaOption::count),
   TIMEZONE(
       "hive.local.time.zone",
-      Effect.REPLACES_IN_IMPALA,
+      Effect.REPLACES,
       "a time zone such as Europe/Paris",
       ImpalaOption::zone),
   DEFAULT_FILE_FORMAT(
@@ -48,6 +48,8 @@ enum ImpalaOption {
   enum Effect {
     /** The target is a limit. The lower value applies, and 0 means no limit. */
     LOWERS,
+    /** Replaces the target, unless a script of Hive uses the name for a variable. */
+    REPLACES,
     /** Applies only in Impala's dialect, because scripts of Hive use such names for variables. */
     REPLACES_IN_IMPALA,
     /** The target is a table property for written files. */

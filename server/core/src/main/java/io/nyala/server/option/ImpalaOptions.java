@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record ImpalaOptions(Function<String, @Nullable String> values) {
   public static final String REQUEST_POOL = "request_pool";
+
+  public static final String TIMEZONE = "timezone";
+
+  /** While a session has this key, TIMEZONE is only a variable in Hive's dialect. */
+  public static final String TIMEZONE_IS_VARIABLE = "timezone.is.variable";
 
   private static final Set<String> NAMES = readNames();
 
@@ -70,7 +76,7 @@ public record ImpalaOptions(Function<String, @Nullable String> values) {
 
   /** Returns whether an option translates into a setting or a table property. */
   public static boolean isTranslated(String key) {
-    return find(key).isPresent();
+    return find(key).isPresent() || key.equals(TIMEZONE_IS_VARIABLE);
   }
 
   private static Optional<ImpalaOption> find(String key) {
@@ -122,6 +128,10 @@ public record ImpalaOptions(Function<String, @Nullable String> values) {
               + option.target
               + ".");
     }
+    if (option == ImpalaOption.TIMEZONE && dialect != SqlDialect.IMPALA) {
+      return Optional.of(
+          "Impala's query option TIMEZONE sets the time zone of the session, unlike in Hive. For a variable, use SET hivevar:timezone.");
+    }
     return option == ImpalaOption.PARQUET_FILE_SIZE && !text.equals("0")
         ? Optional.of(
             "Impala's query option PARQUET_FILE_SIZE limits only row groups. For smaller files, lower hive.exec.reducers.bytes.per.reducer.")
@@ -133,9 +143,17 @@ public record ImpalaOptions(Function<String, @Nullable String> values) {
     return BY_TARGET.containsKey(settingKey);
   }
 
-  /** Returns the value with which an option replaces a setting in Impala's dialect. */
-  public Optional<String> replacementOf(String settingKey) {
-    return translatedValues(settingKey, Effect.REPLACES_IN_IMPALA).stream().findFirst();
+  /** Returns the value with which an option replaces a setting. */
+  public Optional<String> replacementOf(String settingKey, SqlDialect dialect) {
+    boolean isImpala = dialect == SqlDialect.IMPALA;
+    List<String> found = new ArrayList<>();
+    if (isImpala || values.apply(TIMEZONE_IS_VARIABLE) == null) {
+      found.addAll(translatedValues(settingKey, Effect.REPLACES));
+    }
+    if (isImpala) {
+      found.addAll(translatedValues(settingKey, Effect.REPLACES_IN_IMPALA));
+    }
+    return found.stream().findFirst();
   }
 
   /** Returns the lowest of a setting's limit and the limits of the options; 0 means no limit. */

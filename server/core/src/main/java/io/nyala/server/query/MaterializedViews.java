@@ -28,6 +28,7 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementRegistry;
 import io.nyala.server.statement.StatementRegistry.Section;
 import io.nyala.server.statement.StatementScope;
+import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.Materialization.Authors;
 import io.nyala.spi.catalog.Materialization.Build;
 import io.nyala.spi.catalog.Materialization.Digests;
@@ -163,7 +164,7 @@ final class MaterializedViews {
     MaterializedViewAnalysis analysis =
         planner.analyzeMaterializedViewRebuild(view, plannerContext);
     return compileRebuild(
-        view, analysis.sources(), new WriteSource(analysis.fillQuery(), plannerContext, scope));
+        view, analysis, new WriteSource(analysis.fillQuery(), plannerContext, scope));
   }
 
   private CompiledStatement compileSetRewriteEnabled(
@@ -213,7 +214,7 @@ final class MaterializedViews {
   }
 
   private CompiledStatement compileRebuild(
-      TableSnapshot view, Sources sources, WriteSource source) {
+      TableSnapshot view, MaterializedViewAnalysis analysis, WriteSource source) {
     WriteTarget target = new WriteTarget(view, source.queryId(), WriteTarget.Mode.OVERWRITE_ALL);
     return WriteStatements.retryableStatement(
         insertRunner.privilegeCheck(List.of(source)),
@@ -223,7 +224,14 @@ final class MaterializedViews {
                   List.of(new InsertRunner.PlannedWrite(target, source)),
                   cancellation,
                   commitPoint);
-          recordBuild(view.name(), view.viewText().orElse(""), sources, source, cancellation);
+          String text = view.viewText().orElse("");
+          if (!view.parameters().containsKey(Materialization.BUILD_PARAMETER)
+              && !analysis.definition().settings().isEmpty()) {
+            // A view of Hive keeps the site's settings with which Nyala has first computed its
+            // rows.
+            store.rememberSettings(view.name(), text, analysis.definition().settings());
+          }
+          recordBuild(view.name(), text, analysis.sources(), source, cancellation);
           return rows;
         });
   }

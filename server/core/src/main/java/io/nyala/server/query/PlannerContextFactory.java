@@ -42,6 +42,7 @@ record PlannerContextFactory(
     Map<String, String> values = PlanningSettings.effectiveValues(settings);
     site.answerSettings()
         .forEach((key, value) -> values.put(TextSettings.SITE_PREFIX + key, value));
+    site.zone().ifPresent(zone -> values.put(TextSettings.POLICY_ZONE, zone.getId()));
     PlannerContext plannerContext =
         new PlannerContext(
             context.session().currentDatabase(),

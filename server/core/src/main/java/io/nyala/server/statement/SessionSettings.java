@@ -399,10 +399,19 @@ public final class SessionSettings {
     return LEGACY_KEYS.getOrDefault(key, ImpalaOptions.canonicalKey(key));
   }
 
+  /** Ends the effect that a key has as a query option, because a script of Hive reads its value. */
+  public void treatAsVariable(String name) {
+    if (canonicalKey(name).equals(ImpalaOptions.TIMEZONE)
+        && value(ImpalaOptions.TIMEZONE) != null
+        && dialect() == SqlDialect.HIVE) {
+      set(ImpalaOptions.TIMEZONE_IS_VARIABLE, "true");
+    }
+  }
+
   public String stringValue(SessionSetting setting) {
     String value = value(setting.key());
-    if (ImpalaOptions.affects(setting.key()) && dialect() == SqlDialect.IMPALA) {
-      value = impalaOptions.replacementOf(setting.key()).orElse(value);
+    if (ImpalaOptions.affects(setting.key())) {
+      value = impalaOptions.replacementOf(setting.key(), dialect()).orElse(value);
     }
     return setting.normalize(value != null ? value : setting.defaultValue());
   }

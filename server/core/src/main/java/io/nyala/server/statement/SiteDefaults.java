@@ -12,6 +12,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.tenant.Tenants;
+import java.time.ZoneId;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,7 @@ public final class SiteDefaults {
 
   private final Map<SessionSetting, String> values = new EnumMap<>(SessionSetting.class);
   private final Map<String, String> answerSettings;
+  private final boolean setsAnswers;
 
   /**
    * Reads the defaults from the cluster's configuration.
@@ -73,10 +75,8 @@ public final class SiteDefaults {
    * @throws NyalaException INVALID_CONFIGURATION if a value that changes answers is invalid
    */
   public SiteDefaults(Function<String, @Nullable String> siteValueByKey) {
-    this.answerSettings =
-        Boolean.parseBoolean(siteValueByKey.apply(ANSWERS.name()))
-            ? answerSettingsIn(siteValueByKey)
-            : Map.of();
+    this.setsAnswers = Boolean.parseBoolean(siteValueByKey.apply(ANSWERS.name()));
+    this.answerSettings = setsAnswers ? answerSettingsIn(siteValueByKey) : Map.of();
     answerSettings.forEach(
         (key, value) -> {
           SessionSetting setting = SessionSetting.find(key).orElseThrow();
@@ -112,9 +112,11 @@ public final class SiteDefaults {
     Map<String, String> found = new TreeMap<>();
     for (SessionSetting setting : ANSWER_SETTINGS) {
       String value = siteValueByKey.apply(setting.key());
+      // For casts, an explicit "false" asks for the answers of Hive 4.
       if (value != null
           && !value.isBlank()
-          && !value.strip().equalsIgnoreCase(setting.defaultValue())) {
+          && (setting == SessionSetting.STRICT_TIMESTAMP_CONVERSION
+              || !value.strip().equalsIgnoreCase(setting.defaultValue()))) {
         found.put(setting.key(), setting.normalize(value.strip()));
       }
     }
@@ -142,6 +144,14 @@ public final class SiteDefaults {
   /** Returns the values that change answers and apply, by key. */
   public Map<String, String> answerSettings() {
     return answerSettings;
+  }
+
+  /** Returns the site's time zone; empty if {@link #ANSWERS} is off. */
+  public Optional<ZoneId> zone() {
+    SessionSetting zone = SessionSetting.TIME_ZONE;
+    return setsAnswers
+        ? SessionSetting.parseZone(answerSettings.getOrDefault(zone.key(), zone.defaultValue()))
+        : Optional.empty();
   }
 
   /** Returns the settings of a new session: the site's values, and the dialect of a tenant. */

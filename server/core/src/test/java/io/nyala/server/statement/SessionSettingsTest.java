@@ -224,9 +224,11 @@ class SessionSettingsTest {
   }
 
   @Test
-  void timezoneIsAVariableInHiveAndAnOptionInImpala() {
+  void timezoneIsAnOptionUnlessAScriptOfHiveReadsIt() {
     settings.set("TIMEZONE", "'Asia/Tokyo'");
     assertThat(settings.get("TIMEZONE")).contains("'Asia/Tokyo'");
+    assertThat(settings.zone().getId()).isEqualTo("Asia/Tokyo");
+    settings.treatAsVariable("hiveconf:TIMEZONE");
     assertThat(settings.zone().getId()).isEqualTo("UTC");
     settings.set("nyala.sql.dialect", "impala");
     assertThat(settings.zone().getId()).isEqualTo("Asia/Tokyo");
@@ -238,7 +240,12 @@ class SessionSettingsTest {
     assertThat(new SiteDefaults(site::get).answerSettings()).isEmpty();
     assertThat(SiteDefaults.describeIgnored(site::get).orElseThrow()).contains("Asia/Tokyo");
 
+    assertThat(new SiteDefaults(site::get).zone()).isEmpty();
+
     site.put("nyala.hive.site.answers", "true");
+    site.put("hive.strict.timestamp.conversion", "false");
+    assertThat(new SiteDefaults(site::get).answerSettings())
+        .containsEntry("hive.strict.timestamp.conversion", "false");
     settings.startWith(new SiteDefaults(site::get).answerSettings());
     settings.set("hive.local.time.zone", "UTC");
     settings.reset(List.of());

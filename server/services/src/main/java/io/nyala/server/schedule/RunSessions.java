@@ -6,7 +6,7 @@ import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.workload.pool.PoolRequest;
 import io.nyala.spi.security.UserIdentity;
-import io.nyala.spi.session.SqlDialect;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -38,11 +38,8 @@ public record RunSessions(
     try {
       logins.recordAcceptedLogin(identity, session.sessionId());
       session.useDatabase(source.database());
-      // The text has the dialect of the session that has defined it, whatever the tenant's default
-      // is.
-      if (session.settings().dialect() != SqlDialect.HIVE) {
-        session.settings().set(SqlDialect.SETTING, "hive");
-      }
+      // The stored settings include the defaults that the site and the tenant had at that time.
+      session.settings().startWith(Map.of());
       source.settings().forEach(session.settings()::set);
       // Variables were already substituted when the query was defined, and must not be substituted
       // a second time.

@@ -64,6 +64,7 @@ public final class VariableSubstitution {
 
   private static Optional<String> lookUpVariable(String name, SessionSettings settings) {
     if (name.startsWith("hiveconf:")) {
+      settings.treatAsVariable(name);
       return settings.get(name.substring("hiveconf:".length()));
     }
     if (isOfEnvironment(name)) {

@@ -23,4 +23,13 @@ final class EnvironmentVariablesTest {
         .contains("SET env:PATH=");
     assertThat(VariableSubstitution.warningFor("select '${x}' -- ${env:PATH}", settings)).isEmpty();
   }
+
+  @Test
+  void aScriptOfHiveThatReadsTheVariableTimezoneKeepsItsZone() {
+    SessionSettings settings = new SessionSettings();
+    settings.set("timezone", "Asia/Tokyo");
+    assertThat(VariableSubstitution.apply("${hiveconf:timezone}", settings))
+        .isEqualTo("Asia/Tokyo");
+    assertThat(settings.zone().getId()).isEqualTo("UTC");
+  }
 }

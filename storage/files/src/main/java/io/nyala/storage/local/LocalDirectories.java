@@ -87,12 +87,12 @@ public final class LocalDirectories {
     return find(location).orElseThrow(() -> outsideError(location));
   }
 
-  /** Returns the first existing file that a relative path names in one of the directories. */
-  public Optional<LocalFile> findRelative(String path) {
+  /** Returns the existing files that a relative path names, in the order of the directories. */
+  public List<LocalFile> findRelative(String path) {
     return directories.stream()
         .flatMap(directory -> find(directory + "/" + path).stream())
         .filter(file -> Files.isRegularFile(file.path()))
-        .findFirst();
+        .toList();
   }
 
   public static NyalaException outsideError(String location) {

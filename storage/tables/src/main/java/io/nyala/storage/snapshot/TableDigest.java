@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Computes a digest of everything that determines the contents of a set of tables: columns,
@@ -32,6 +33,11 @@ public final class TableDigest {
    * views stale until they are rebuilt.
    */
   private static final String READ_RULES_VERSION = "3";
+
+  /** Matches the properties in which a view remembers the settings that give its text a meaning. */
+  private static final Pattern VIEW_SETTING =
+      Pattern.compile(
+          "(hive|nyala\\.sql)\\..*|utf8_mode|use_local_tz_for_unix_timestamp_conversions");
 
   private final MessageDigest sha256 = Sha256.newDigest();
 
@@ -91,12 +97,14 @@ public final class TableDigest {
       add("column", column.name(), column.type().hiveName());
     }
     table.buckets().ifPresent(buckets -> add("buckets", buckets.toString()));
-    if (table.isView()) {
-      // Spark stores the default database and the order of the columns beside a view's text.
+    if (table.isView()
+        || table.isMaterializedView()) { // Spark stores the default database and the order of the
+      // columns beside a view's text.
       new TreeMap<>(table.parameters())
           .forEach(
               (key, value) -> {
-                if (key.startsWith("view.") || key.startsWith("spark.")) {
+                if (VIEW_SETTING.matcher(key).matches()
+                    || (table.isView() && (key.startsWith("view.") || key.startsWith("spark.")))) {
                   add("parameter", key, value);
                 }
               });

@@ -57,6 +57,7 @@ public final class CallBuilder {
   private final String enclosingViewOrPolicy;
   private final ComparisonBuilder comparisonBuilder;
   private final Optional<SparkConversions> spark;
+  private final Optional<PolicyTimeZone> policyZone;
 
   /** Creates a builder that uses the functions and the RexBuilder of the given analysis context. */
   public CallBuilder(AnalysisContext analysisContext) {
@@ -64,6 +65,7 @@ public final class CallBuilder {
     this.rexBuilder = analysisContext.rexBuilder();
     this.enclosingViewOrPolicy = analysisContext.origin();
     this.spark = SparkConversions.of(analysisContext, this);
+    this.policyZone = PolicyTimeZone.of(analysisContext, this);
     this.comparisonBuilder = new ComparisonBuilder(this, this.rexBuilder, spark);
   }
 
@@ -160,6 +162,7 @@ public final class CallBuilder {
     if (RexUtil.isNullLiteral(value, false)) {
       return rexBuilder.literal(null, type);
     }
+    policyZone.ifPresent(zone -> zone.checkCast(typeOf(value), type));
     return spark
         .flatMap(rules -> rules.convert(value, type))
         .or(() -> convertLiteralExactly(value, type))
@@ -230,6 +233,13 @@ public final class CallBuilder {
     List<RexNode> converted = convert(arguments, function.parameterTypes());
     if (calciteOperator != null) {
       return rexBuilder.makeCall(calciteOperator, converted);
+    }
+    Optional<List<RexNode>> withZone = policyZone.flatMap(zone -> zone.withZone(name, converted));
+    if (withZone.isPresent()) {
+      return rexBuilder.makeCall(
+          new NyalaFunction(
+              resolveOverload(definition, withZone.get(), location), enclosingViewOrPolicy),
+          withZone.get());
     }
     return switch (name) {
       case "positive" -> converted.get(0);

@@ -18,7 +18,7 @@ import org.apache.calcite.rex.RexNode;
  * Java's SimpleDateFormat or DateTimeFormatter.
  */
 final class DateFormatterArgument {
-  private static final Set<String> DATE_PATTERN_FUNCTIONS =
+  static final Set<String> DATE_PATTERN_FUNCTIONS =
       Set.of("date_format", "from_unixtime", "unix_timestamp", "to_unix_timestamp");
   private static final String DEFAULT_PATTERN = "yyyy-MM-dd HH:mm:ss";
 

@@ -89,7 +89,10 @@ public final class ResourceAccess {
         + LocalDirectories.KEY_NAME;
   }
 
-  /** Returns the URL of a location. If HDFS and the local disk have a path, HDFS comes first. */
+  /**
+   * Returns the URL of a location. If HDFS and the local disk have a path, HDFS comes first. The
+   * search skips local files that the user may not read, so that errors do not reveal them.
+   */
   String locate(StatementContext context, String location) {
     if (location.regionMatches(true, 0, "ivy:", 0, "ivy:".length())) {
       throw new NyalaException(
@@ -100,15 +103,23 @@ public final class ResourceAccess {
       return localDirectories.require(location).url();
     }
     if (!location.startsWith("/") && !WITH_SCHEME.matcher(location).matches()) {
-      return localDirectories
-          .findRelative(location)
-          .orElseThrow(() -> LocalDirectories.outsideError(location))
-          .url();
+      return localDirectories.findRelative(location).stream()
+          .map(LocalFile::url)
+          .filter(url -> mayRead(context, url))
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new NyalaException(
+                      ErrorCode.DDL_FAILED,
+                      "The server's permitted local directories have no file '"
+                          + location.replaceAll("\\p{Cntrl}", "?")
+                          + "' that you may read. Use a path in HDFS, or ask an administrator for the privilege on its URL, or to add its directory to "
+                          + LocalDirectories.KEY_NAME));
     }
     String shared = context.locations().normalize(location);
     return localDirectories
         .find(location)
-        .filter(file -> Files.isRegularFile(file.path()))
+        .filter(file -> Files.isRegularFile(file.path()) && mayRead(context, file.url()))
         .filter(file -> !context.mayReadLocation(shared) || !exists(context, shared))
         .map(LocalFile::url)
         .orElse(shared);

@@ -17,6 +17,11 @@ public final class ViewSettingChecks {
   private ViewSettingChecks() {}
 
   static void requireValidValues(Map<String, String> properties) {
+    if (properties.containsKey(SessionSetting.TIME_ZONE.key())) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "A view cannot have the property hive.local.time.zone, because it uses the time zone of the session. Name the zone in its query, with from_utc_timestamp or to_utc_timestamp");
+    }
     properties.forEach(
         (key, value) -> SessionSetting.find(key).ifPresent(setting -> setting.check(value)));
   }

@@ -121,6 +121,17 @@ public record MaterializedViewStore(
     alter(view, table -> table.putToParameters(Materialization.BUILD_PARAMETER, build.encode()));
   }
 
+  /** Stores the settings that give a view's text its meaning, unless the text has changed. */
+  public void rememberSettings(TableName view, String text, Map<String, String> settings) {
+    alter(
+        view,
+        table -> {
+          if (text.equals(table.getViewExpandedText())) {
+            settings.forEach(table::putToParameters);
+          }
+        });
+  }
+
   /** Implements ALTER MATERIALIZED VIEW … ENABLE REWRITE and DISABLE REWRITE. */
   public void setRewriteEnabled(TableName view, boolean enabled) {
     alter(view, table -> table.setRewriteEnabled(enabled));
