@@ -305,6 +305,12 @@ final class ImpalaFunctions {
             Re2Translation.class,
             "extract")
         .overload(STRING, STRING, STRING, BIGINT);
+    declare(
+            table,
+            "impala_regexp_replace(text, expression, replacement) - regexp_replace of the longest matches",
+            Re2Translation.class,
+            "replace")
+        .overload(STRING, STRING, STRING, STRING);
   }
 
   private static void addCasts(FunctionTable table) {

@@ -33,6 +33,8 @@ final class ByteMatcher {
     /** Tells whether a text contains a match, but not where. */
     EXISTENCE,
     SEARCH,
+    /** Finds the longest of the leftmost matches, as POSIX does, instead of the JDK's. */
+    LONGEST,
     WHOLE_TEXT
   }
 
@@ -49,6 +51,7 @@ final class ByteMatcher {
 
   private final ParsedRegex regex;
   private final boolean needsBounds;
+  private final boolean prefersLongest;
   private final MatchInput input = new MatchInput();
 
   /** The start and the end of each group, or -1. */
@@ -58,6 +61,9 @@ final class ByteMatcher {
 
   /** Null if the expression needs backtracking. */
   private final @Nullable RegexProgram automaton;
+
+  /** Lengthens each match; null if that is not wanted, not needed or not possible. */
+  private final @Nullable NfaSimulation lengthener;
 
   private final @Nullable PrefixFilter prefixFilter;
   private final boolean isAnchored;
@@ -82,11 +88,12 @@ final class ByteMatcher {
 
   private ByteMatcher(ParsedRegex regex, Purpose purpose) {
     this.regex = regex;
-    this.needsBounds = purpose != Purpose.EXISTENCE && !regex.hasEmptyLoop();
+    this.prefersLongest = purpose == Purpose.LONGEST;
+    this.needsBounds = prefersLongest || (purpose != Purpose.EXISTENCE && !regex.hasEmptyLoop());
     RegexNode root =
         switch (purpose) {
           case EXISTENCE -> withoutOptionalEnds(regex.root());
-          case SEARCH -> regex.root();
+          case SEARCH, LONGEST -> regex.root();
           case WHOLE_TEXT ->
               new Sequence(List.of(Boundary.TEXT_START, regex.root(), Boundary.TEXT_END));
         };
@@ -94,13 +101,19 @@ final class ByteMatcher {
     bounds = new int[2 * groupCount + 2];
     BitSet saved = new BitSet();
     saved.set(1, groupCount + 1);
-    saved.andNot(regex.inexactGroups());
+    if (!prefersLongest) {
+      saved.andNot(regex.inexactGroups());
+    }
     RegexProgram steps = RegexProgram.tryCompile(root, Form.AUTOMATON, saved, regex.length());
     RegexProgram runs =
         regex.hasEmptyLoop()
             ? null
             : RegexProgram.tryCompile(root, Form.BACKTRACKING, saved, regex.length());
     automaton = steps != null && steps.isExact() ? steps : null;
+    lengthener =
+        prefersLongest && automaton != null && canEndEarly(root)
+            ? new NfaSimulation(automaton, input, true)
+            : null;
     backtracker = runs == null ? null : new ByteBacktracker(runs, input, bounds);
     programSize =
         (steps == null ? 0 : steps.instructions.length)
@@ -135,6 +148,22 @@ final class ByteMatcher {
     }
     ByteMatcher matcher = new ByteMatcher(regex, purpose);
     return matcher.backtracker == null && matcher.automaton == null ? null : matcher;
+  }
+
+  /**
+   * Returns whether a part has alternatives, is lazy or optional, or repeats several characters.
+   */
+  private static boolean canEndEarly(RegexNode node) {
+    List<RegexNode> parts = new ArrayList<>();
+    addMandatoryParts(node, parts);
+    return parts.stream()
+        .anyMatch(
+            part ->
+                part instanceof Choice
+                    || (part instanceof Repetition loop
+                        && (loop.isLazy()
+                            || loop.max() == 1
+                            || !(loop.body() instanceof RegexNode.OneOf))));
   }
 
   /** Removes parts such as {@code .*} from both ends. They do not change whether a match exists. */
@@ -181,7 +210,7 @@ final class ByteMatcher {
 
   /** Returns whether the bounds of a group are the JDK's. Group 0 is the whole match. */
   boolean isExact(int group) {
-    return !regex.hasEmptyLoop() && !regex.inexactGroups().get(group);
+    return prefersLongest || (!regex.hasEmptyLoop() && !regex.inexactGroups().get(group));
   }
 
   boolean hasOnlyExactGroups() {
@@ -284,7 +313,11 @@ final class ByteMatcher {
       }
       from += length;
     }
-    return search(nextCandidate(from));
+    return search(nextCandidate(from)) && lengthen();
+  }
+
+  private boolean lengthen() {
+    return lengthener == null || lengthener.find(bounds[0], true, bounds);
   }
 
   /**
@@ -308,7 +341,7 @@ final class ByteMatcher {
       return findFirst(false);
     }
     hasGivenUp = regex.dependsOnContext() && hasCharacterForJdk();
-    return !hasGivenUp && searchFirst(from);
+    return !hasGivenUp && searchFirst(from) && lengthen();
   }
 
   private boolean searchFirst(int from) {

@@ -89,7 +89,7 @@ final class CompiledExpression {
     // A short match ends before any matcher checks, and many of them can take long in total.
     cancellation.check();
     if (purpose != compiledFor) {
-      if (bytesUntilCompilation - BYTES_PER_TEXT > text.length) {
+      if (purpose != Purpose.LONGEST && bytesUntilCompilation - BYTES_PER_TEXT > text.length) {
         bytesUntilCompilation -= text.length + BYTES_PER_TEXT;
         return null;
       }

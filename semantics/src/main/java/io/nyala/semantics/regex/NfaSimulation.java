@@ -30,6 +30,7 @@ final class NfaSimulation {
 
   private final RegexProgram program;
   private final MatchInput input;
+  private final boolean prefersLongest;
   private final Threads openChoices;
   private final long[] visitedInStep;
   private Threads waiting;
@@ -39,6 +40,14 @@ final class NfaSimulation {
   private boolean stepNeededText;
 
   NfaSimulation(RegexProgram program, MatchInput input) {
+    this(program, input, false);
+  }
+
+  /**
+   * If {@code prefersLongest} is true, a match drops no threads. Searches must then be anchored.
+   */
+  NfaSimulation(RegexProgram program, MatchInput input, boolean prefersLongest) {
+    this.prefersLongest = prefersLongest;
     this.program = program;
     this.input = input;
     int size = program.instructions.length;
@@ -122,10 +131,10 @@ final class NfaSimulation {
     advanced.count = 0;
     boolean matched = false;
     // A match drops the threads that a backtracker would have tried later.
-    for (int i = 0; i < waiting.count && !matched; i++) {
+    for (int i = 0; i < waiting.count && (prefersLongest || !matched); i++) {
       Instruction instruction = waiting.instructions[i];
       if (!MatchInput.isContinuation(value)) {
-        matched = advance(instruction, waiting.bounds[i], position);
+        matched |= advance(instruction, waiting.bounds[i], position);
       } else if (instruction.operation != Instruction.LITERAL
           || !MatchInput.isContinuation(instruction.bytes[0])) {
         // A set has accepted the whole character at its first byte.
@@ -143,6 +152,7 @@ final class NfaSimulation {
   /** Follows a thread until each of its choices consumes the byte, fails or reaches a match. */
   private boolean advance(Instruction first, int[] firstBounds, int position) {
     int value = input.peek(position);
+    boolean matched = false;
     openChoices.count = 0;
     openChoices.add(first, firstBounds);
     while (openChoices.count > 0) {
@@ -155,7 +165,10 @@ final class NfaSimulation {
       switch (current.operation) {
         case Instruction.MATCH -> {
           matchBounds = bounds;
-          return true;
+          if (!prefersLongest) {
+            return true;
+          }
+          matched = true;
         }
         case Instruction.SPLIT -> {
           openChoices.add(current.other, bounds);
@@ -181,7 +194,7 @@ final class NfaSimulation {
         }
       }
     }
-    return false;
+    return matched;
   }
 
   private boolean consumes(Instruction instruction, int position) {

@@ -41,6 +41,16 @@ public final class RegularExpression {
   /** The number of parts that the current call of split has passed to its consumer. */
   private int deliveredParts;
 
+  private Purpose searchPurpose = Purpose.SEARCH;
+
+  /**
+   * Makes {@link #extract} and {@link #replace} take the longest of the leftmost matches, unless
+   * only the JDK can match.
+   */
+  public void preferLongestMatch() {
+    searchPurpose = Purpose.LONGEST;
+  }
+
   /** Returns whether a pattern matches anywhere in a text. */
   public boolean find(ByteRange text, ByteRange pattern, EvaluationContext context) {
     CompiledExpression expression = expressions.get(pattern);
@@ -68,7 +78,7 @@ public final class RegularExpression {
     if (group < 0 || group > expression.groupCount()) {
       throw missingGroupError(group, expression.groupCount());
     }
-    ByteMatcher matcher = expression.startByteMatcher(Purpose.SEARCH, text, context.cancellation());
+    ByteMatcher matcher = expression.startByteMatcher(searchPurpose, text, context.cancellation());
     if (matcher != null) {
       boolean found = matcher.findFirst(false);
       if (found ? matcher.isExact((int) group) : !matcher.hasGivenUp()) {
@@ -120,7 +130,7 @@ public final class RegularExpression {
       EvaluationContext context,
       BytesBuilder result) {
     CompiledExpression expression = expressions.get(pattern);
-    ByteMatcher matcher = expression.startByteMatcher(Purpose.SEARCH, text, context.cancellation());
+    ByteMatcher matcher = expression.startByteMatcher(searchPurpose, text, context.cancellation());
     int sizeBefore = result.size();
     if (matcher != null && Replacement.tryReplaceAll(matcher, text, replacement, result)) {
       return;

@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.type.TimestampValue;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ final class ImpalaFunctionsTest {
           .allow("ann", "default/short_names")
           .allow("ann", "default/days")
           .allow("ann", "site/t")
+          .allow("ann", AccessAction.CREATE, "default/now")
           .rowFilter("ann", "default.guarded", "upper(s) = 'A' and ifnull(k, 0) = 1")
           .mask("ann", "default.guarded", "s", "lower('MASKED')")
           .rowFilter("ann", "default.days", "t <= now()")
@@ -40,7 +42,9 @@ final class ImpalaFunctionsTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    server = LocalServer.withSettings(directory, List.of("default", "site"), Map.of());
+    server =
+        LocalServer.withSettings(
+            directory, List.of("default", "site", "other", "rehearsed"), Map.of());
     run(
         admin(),
         "create table one as select 2147483647 i, 0 z, 1.5d x, cast(2.5 as decimal(5,2)) p, 'añb' s, cast(null as string) n, timestamp '2020-01-31 10:20:30.5' ts, date '2020-01-31' d",
@@ -294,11 +298,43 @@ final class ImpalaFunctionsTest {
     // This server cannot run user-defined functions, so an error shows that the site's was chosen.
     assertThat(client.ask(query).error()).containsIgnoringCase("user-defined function");
     assertThat(run(client, "select *, upper('a') from earlier")).isEqualTo("[[7, A]]");
+    assertThat(run(admin(), "use site", "set nyala.sql.dialect=impala", query)).isEqualTo("[[7]]");
     assertThat(run(client, "use default", "select nvl2(k, 7, 8) from site.t")).isEqualTo("[[7]]");
     assertThat(server.client("ann", POLICIES).ask("select k from site.t").error())
         .contains("cannot be evaluated");
     run(client, "alter view site.earlier set tblproperties ('nyala.sql.calls.extensions'='false')");
     assertThat(client.ask("select * from site.earlier").succeeded()).isFalse();
+  }
+
+  @Test
+  void onlyThoseWhoMayAlterADatabaseReplaceABuiltInFunctionInIt() {
+    assertThat(server.client("ann", POLICIES).ask("create function now as 'no.Class'").error())
+        .contains("ALTER", "would replace the built-in function now");
+  }
+
+  @Test
+  void aRehearsalChangesNoFunctionForOthers() {
+    String query = "select nvl2(1, 7, 8)";
+    server.addFunction("rehearsed", "nvl2");
+    run(admin().rehearsing(), "use rehearsed", "drop function nvl2", query);
+    LocalServer.Client other = admin();
+    run(other, "use rehearsed");
+    assertThat(other.ask(query).error()).containsIgnoringCase("user-defined function");
+  }
+
+  @Test
+  void aRebuildIgnoresTheFunctionsOfTheCurrentDatabase() {
+    server.addFunction("other", "zeroifnull");
+    assertThat(
+            run(
+                admin(),
+                "create table amounts (k int) stored as orc tblproperties ('transactional'='true')",
+                "create materialized view filled as select zeroifnull(k) k from amounts",
+                "insert into amounts values (null)",
+                "use other",
+                "alter materialized view default.filled rebuild",
+                "select k from default.filled"))
+        .isEqualTo("[[0]]");
   }
 
   @Test

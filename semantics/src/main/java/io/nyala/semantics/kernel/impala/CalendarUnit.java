@@ -17,7 +17,7 @@ public enum CalendarUnit {
   CENTURY("", "century", ""),
   DECADE("", "decade", ""),
   YEAR("syyyy yyyy year syear yyy yy y", "year", "year"),
-  QUARTER("q", "quarter", "quarter"),
+  QUARTER("q quarter", "quarter", "quarter"),
   MONTH("month mon mm rm", "month", "month"),
   /** A week that starts on the same weekday as the year. */
   WEEK_OF_YEAR("ww", "", ""),

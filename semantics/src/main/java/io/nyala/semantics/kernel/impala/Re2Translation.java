@@ -210,7 +210,19 @@ public final class Re2Translation {
     if (group < 0 || group > state.groupCount(pattern)) {
       result.setEmpty();
     } else {
+      state.preferLongestMatch();
       state.extract(text, pattern, group, context, result);
     }
+  }
+
+  public static void replace(
+      ByteRange text,
+      ByteRange pattern,
+      ByteRange replacement,
+      EvaluationContext context,
+      RegularExpression state,
+      BytesBuilder result) {
+    state.preferLongestMatch();
+    state.replace(text, pattern, replacement, context, result);
   }
 }

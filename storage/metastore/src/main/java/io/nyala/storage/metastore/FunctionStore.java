@@ -43,7 +43,7 @@ public final class FunctionStore {
   private final MetastoreClient client;
   private final ExternalCatalogs externalCatalogs;
   private final InstantSource clock;
-  private final Cache<String, Set<String>> namesByDatabase =
+  private final Cache<String, List<String>> namesByDatabase =
       Caffeine.newBuilder().expireAfterWrite(Duration.ofSeconds(10)).maximumSize(10_000).build();
 
   public FunctionStore(CatalogRouter router, InstantSource clock) {
@@ -74,10 +74,15 @@ public final class FunctionStore {
 
   /** Returns the names of the functions of one database. */
   public List<String> namesIn(String database) {
-    Supplier<List<String>> stored =
-        () ->
-            client.callIdempotent(
-                "list the functions of " + database, c -> c.get_functions(database, "*"));
+    return withOverlay(database, () -> loadNames(database));
+  }
+
+  private List<String> loadNames(String database) {
+    return client.callIdempotent(
+        "list the functions of " + database, c -> c.get_functions(database, "*"));
+  }
+
+  private static List<String> withOverlay(String database, Supplier<List<String>> stored) {
     return CatalogOverlay.ofThread()
         .map(overlay -> overlay.functionNames(database, stored))
         .orElseGet(stored);
@@ -94,7 +99,8 @@ public final class FunctionStore {
    * those of other processes within ten seconds.
    */
   public Set<String> recentNamesIn(String database) {
-    return namesByDatabase.get(database, name -> Set.copyOf(namesIn(name)));
+    // All sessions share the cache, so it must not hold the changes of a rehearsal.
+    return Set.copyOf(withOverlay(database, () -> namesByDatabase.get(database, this::loadNames)));
   }
 
   private static List<StoredFunction> loadAll(ThriftHiveMetastore.Iface metastore)

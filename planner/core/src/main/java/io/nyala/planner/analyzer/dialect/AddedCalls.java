@@ -103,6 +103,25 @@ public final class AddedCalls {
         : Optional.empty();
   }
 
+  /** Turns a moved time into NULL if it has left Impala's range of years. */
+  public static Optional<RexNode> limitToImpalaYears(Invocation call, Optional<RexNode> built) {
+    boolean movesTime =
+        call.count() == 2
+            && switch (call.name()) {
+              case "+", "-" -> call.isInterval(0) != call.isInterval(1);
+              case "date_add", "date_sub", "adddate", "subdate" -> call.isInterval(1);
+              case "from_utc_timestamp", "to_utc_timestamp" -> true;
+              default -> false;
+            };
+    if (!movesTime) {
+      return built;
+    }
+    RexNode time = built.orElseGet(() -> call.as(call.name()));
+    DataType type = Invocation.typeOf(time);
+    return Optional.of(
+        type.equals(DATE) || type.equals(TIMESTAMP) ? call.call("days_add", time, 0) : time);
+  }
+
   private static void add(
       String names, Predicate<Invocation> applies, Function<Invocation, RexNode> meaning) {
     List.of(names.split(" ")).forEach(name -> FORMS.put(name, new Form(applies, meaning)));
@@ -164,7 +183,10 @@ public final class AddedCalls {
   }
 
   private static void addDates() {
-    add("date_add date_sub", c -> c.count() == 2 && c.isInterval(1), AddedCalls::shift);
+    add(
+        "date_add date_sub",
+        c -> c.count() == 2 && (c.isInterval(1) || (c.isImpala() && c.kind(0) == TypeKind.DATE)),
+        AddedCalls::shift);
     add("adddate subdate", 2, 2, AddedCalls::shift);
     add(
         "+ -",
@@ -283,6 +305,14 @@ public final class AddedCalls {
         "repeat",
         c -> c.count() == 2 && c.kind(1) == TypeKind.BIGINT,
         c -> c.call("repeat", c.at(0), limitToInt(c, 1)));
+    add(
+        "instr",
+        c ->
+            c.isImpala()
+                && c.count() <= 4
+                && (c.kind(2) == TypeKind.BIGINT || c.kind(3) == TypeKind.BIGINT),
+        c ->
+            c.call("instr", c.at(0), c.at(1), c.cast(2, INT), c.count() == 4 ? c.cast(3, INT) : 1));
     rename("utf8_length", 1, 1, "char_length");
     rename("utf8_reverse", 1, 1, "reverse");
     rename("upper_utf8 ucase_utf8", 1, 1, "upper");
@@ -308,7 +338,14 @@ public final class AddedCalls {
                 c.call("coalesce", c.at(2), "AES_256_GCM"),
                 c.call("coalesce", c.cast(3, STRING), "")));
     add("base64decode", 1, 1, ImpalaStrings::base64Decode);
-    add("ilike", 2, 2, c -> c.call("like", c.call("lower", c.at(0)), c.call("lower", c.at(1))));
+    add(
+        "ilike",
+        2,
+        2,
+        c ->
+            ImpalaStrings.hasOtherEscapes(c)
+                ? ImpalaStrings.likeWithEscapes(c)
+                : c.call("like", c.call("lower", c.at(0)), c.call("lower", c.at(1))));
     add("iregexp", 2, 2, c -> c.call("rlike", c.at(0), ImpalaStrings.pattern(c, "i")));
     add("regexp_like", 3, 3, ImpalaStrings::matches);
     add("regexp_match_count", c -> c.count() == 2 || c.count() == 4, ImpalaStrings::countMatches);

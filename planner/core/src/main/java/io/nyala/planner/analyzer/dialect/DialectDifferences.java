@@ -508,6 +508,12 @@ public final class DialectDifferences {
         "a STRING, and '' for invalid digits",
         ImpalaStrings::unhex);
     add(
+        "like",
+        ImpalaStrings::hasOtherEscapes,
+        "a backslash escapes only % and _",
+        "any character, if the pattern is a literal",
+        ImpalaStrings::likeWithEscapes);
+    add(
         "rlike regexp regexp_like",
         arity(2).and(ImpalaStrings::hasAmbiguousPattern),
         "expressions have Java's syntax",
@@ -517,7 +523,7 @@ public final class DialectDifferences {
         "regexp_extract",
         arity(3),
         "expressions have Java's syntax, and a missing group fails",
-        "RE2's, and a missing group gives ''",
+        "RE2's, longest match, and it gives ''",
         c -> c.call("impala_regexp_extract", c.at(0), ImpalaStrings.pattern(c, ""), c.at(2)));
     add(
         "regexp_replace",
@@ -525,14 +531,15 @@ public final class DialectDifferences {
             .and(
                 c ->
                     ImpalaStrings.hasAmbiguousPattern(c)
+                        || c.text(1).filter(ImpalaStrings::canMatchShorter).isPresent()
                         || c.text(2)
                             .filter(text -> !text.contains("$") && !text.contains("\\"))
                             .isEmpty()),
         "expressions have Java's syntax, and $1 is a group",
-        "RE2's, and \\\\1 is a group",
+        "RE2's, longest match, and \\\\1 is a group",
         c ->
             c.call(
-                "regexp_replace",
+                "impala_regexp_replace",
                 c.at(0),
                 ImpalaStrings.pattern(c, ""),
                 c.call("impala_replacement", c.at(2))));
@@ -580,12 +587,6 @@ public final class DialectDifferences {
   }
 
   private static void addOthers() {
-    add(
-        "regexp_extract regexp_replace",
-        c -> c.text(1).filter(ImpalaStrings::canMatchShorter).isPresent(),
-        "the first alternative that matches wins, and `*?` is lazy",
-        "the longest match wins",
-        null);
     add("ndv", arity(2), "the sketch has one size", "the second argument chooses the size", null);
     add(
         "typeof",

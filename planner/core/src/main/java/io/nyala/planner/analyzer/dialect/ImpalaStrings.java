@@ -13,7 +13,10 @@ final class ImpalaStrings {
   private static final Pattern AMBIGUOUS_SYNTAX =
       Pattern.compile("^$|\\$|&&|\\[[^\\]]{0,200}\\[|\\(\\?P|\\{(?![0-9])");
 
-  private static final Pattern ALTERNATIVE_OR_LAZY = Pattern.compile("(?<!\\\\)(?:\\||[*+}]\\?)");
+  private static final Pattern CHOICE = Pattern.compile("(?<!\\\\)(?:\\||\\?|\\)[*+{])");
+
+  /** Finds a backslash that is an ordinary character in Hive's LIKE. */
+  private static final Pattern OTHER_ESCAPE = Pattern.compile("\\\\[^%_]");
 
   private ImpalaStrings() {}
 
@@ -40,7 +43,27 @@ final class ImpalaStrings {
 
   /** Returns whether the first match of an expression may be shorter than the longest one. */
   static boolean canMatchShorter(String pattern) {
-    return ALTERNATIVE_OR_LAZY.matcher(pattern).find();
+    return CHOICE.matcher(pattern).find();
+  }
+
+  static boolean hasOtherEscapes(Invocation like) {
+    return like.count() == 2
+        && like.text(1).filter(text -> OTHER_ESCAPE.matcher(text).find()).isPresent();
+  }
+
+  /** Builds LIKE or ILIKE with a literal pattern in which a backslash escapes any character. */
+  static RexNode likeWithEscapes(Invocation like) {
+    StringBuilder regex = new StringBuilder(like.name().equals("ilike") ? "(?siu)^" : "(?s)^");
+    boolean isEscaped = false;
+    for (int character : like.text(1).orElseThrow().codePoints().toArray()) {
+      if (isEscaped || "%_\\".indexOf(character) < 0) {
+        regex.append("\\x{").append(Integer.toHexString(character)).append('}');
+      } else if (character != '\\') {
+        regex.append(character == '%' ? ".*" : ".");
+      }
+      isEscaped = !isEscaped && character == '\\';
+    }
+    return like.call("rlike", like.at(0), regex + "\\z");
   }
 
   static RexNode left(Invocation call) {
@@ -111,7 +134,7 @@ final class ImpalaStrings {
     RexNode pattern = pattern(call, hasOptions ? call.call("coalesce", call.at(3), "") : "");
     return call.call(
         "-",
-        call.call("octet_length", call.call("regexp_replace", text, pattern, "x")),
-        call.call("octet_length", call.call("regexp_replace", text, pattern, "")));
+        call.call("octet_length", call.call("impala_regexp_replace", text, pattern, "x")),
+        call.call("octet_length", call.call("impala_regexp_replace", text, pattern, "")));
   }
 }

@@ -64,9 +64,11 @@ final class DialectCalls {
     if (call.name().equals("sleep")) {
       warn("sleep has no effect: it returns at once");
     }
-    return build(
+    Invocation invocation =
         new Invocation(
-            call.name(), arguments, false, isImpala, new Factory(call.location(), null, false)));
+            call.name(), arguments, false, isImpala, new Factory(call.location(), null, false));
+    Optional<RexNode> built = build(invocation);
+    return isImpala ? AddedCalls.limitToImpalaYears(invocation, built) : built;
   }
 
   /**
@@ -207,6 +209,11 @@ final class DialectCalls {
     @Override
     public RexNode currentTimestamp() {
       return currentTime("current_timestamp", location);
+    }
+
+    @Override
+    public boolean isInPolicy() {
+      return analysisContext.authorizationMode() == AuthorizationMode.POLICY;
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.function.UserFunction;
 import io.nyala.spi.function.UserFunctionKind;
 import io.nyala.spi.function.UserFunctionWorkers.Signature;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  * db. The function's Java class determines the accepted arguments and the return type.
  *
  * <p>A temporary function replaces any built-in function in the user's own text. A permanent
- * function replaces only a built-in function whose name is free in Hive.
+ * function replaces only a built-in function whose name is free in Hive, and only in the dialect
+ * hive.
  */
 final class UserFunctionAnalyzer {
   /**
@@ -126,8 +128,8 @@ final class UserFunctionAnalyzer {
   /** Returns whether a permanent function replaces a built-in function in the text at hand. */
   private boolean hasPermanentNamesake(FunctionDefinition builtIn) {
     if (!builtIn.isExtension()
-        || (analysisContext.viewDepth() > 0
-            && analysisContext.sqlSemanticsSetting(CALLS_EXTENSIONS, "false").equals("true"))) {
+        || analysisContext.dialect() == SqlDialect.IMPALA
+        || analysisContext.sqlSemanticsSetting(CALLS_EXTENSIONS, "false").equals("true")) {
       return false;
     }
     String database = analysisContext.defaultDatabase();

@@ -153,7 +153,7 @@ final class OperatorParser {
         if (predicateLevel(1) != NO_OPERATOR || !cursor.isWord(0, "!")) {
           yield predicateLevel(1);
         }
-        yield cursor.is(1, EQUAL) ? equality : FACTORIAL;
+        yield cursor.is(1, EQUAL) && !isImpala ? equality : FACTORIAL;
       }
       default -> predicateLevel(0);
     };

@@ -1,6 +1,7 @@
 package io.nyala.server.ddl.function;
 
 import static io.nyala.server.statement.StatementSection.FUNCTIONS;
+import static io.nyala.spi.security.AccessAction.ALTER;
 import static io.nyala.spi.security.AccessAction.CREATE;
 import static io.nyala.spi.security.AccessAction.DROP;
 import static io.nyala.spi.security.AccessAction.READ;
@@ -36,6 +37,7 @@ import io.nyala.spi.function.ResourceKind;
 import io.nyala.spi.function.ResourceLocation;
 import io.nyala.spi.function.UserFunction;
 import io.nyala.spi.function.UserFunctionWorkers.Documentation;
+import io.nyala.spi.security.SecurableObject.DatabaseObject;
 import io.nyala.spi.security.SecurableObject.FunctionObject;
 import io.nyala.spi.security.SecurableObject.GlobalObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
@@ -115,6 +117,7 @@ public record FunctionStatements(
     } else {
       name = QualifiedFunctionName.of(statement.name(), context.session().currentDatabase());
       context.require(CREATE, new FunctionObject(name.database, name.function));
+      requireRightToReplaceBuiltIn(context, name);
     }
     List<ResourceLocation> resources = new ArrayList<>();
     statement
@@ -161,6 +164,24 @@ public record FunctionStatements(
             cancellation.runExternalChange(() -> userFunctions.store().create(storedFunction));
           }
         });
+  }
+
+  /** Such a function changes the queries of all users of the database, and blocks its policies. */
+  private void requireRightToReplaceBuiltIn(StatementContext context, QualifiedFunctionName name) {
+    if (builtInFunctions.find(name.function).filter(FunctionDefinition::isExtension).isEmpty()) {
+      return;
+    }
+    try {
+      context.require(ALTER, new DatabaseObject(name.database));
+    } catch (NyalaException e) {
+      throw new NyalaException(
+          e.code(),
+          e.getMessage()
+              + ". The function would replace the built-in function "
+              + name.function
+              + " for all users of the database. Choose another name, or ask the database's owner to create it",
+          e);
+    }
   }
 
   private static QualifiedFunctionName validateTemporaryName(String text) {
