@@ -41,6 +41,7 @@ final class ImpalaQueriesTest {
             "insert overwrite l [noshuffle] values (1, 'a'), (2, 'b'), (2, 'b'), (3, 'c'), (null, 'n')",
             "insert into r (date, k) values ('a', 1), ('x', 1), ('hidden', 2), ('y', 4), ('n', null)",
             "create view v as select date time, concat_ws('', z.*) j from (select date from r where k = 4) z",
+            "create view j as select straight_join a from (select 1 straight_join, 2 a) t",
             "create view w as select * from (select k from l) left anti join [shuffle] r using (k)")
         .forEach(statement -> rows(admin, statement));
   }
@@ -77,6 +78,9 @@ final class ImpalaQueriesTest {
           select s from l left anti join r on l.k = r.k and r.k in (select 2) → a c n
           select * from l right anti join r using (k) → 4,y null,n
           select date from l right semi join [broadcast] r on l.k = r.k → a hidden x
+          select straight_join a from (select 2 a) t → 2
+          select straight_join a from (select 1 straight_join, 2 a) t → 1
+          select * from j → 1
           select * from v → y,y
           select count(distinct *) from l → 3
           select * from w → 3 null
@@ -90,6 +94,8 @@ final class ImpalaQueriesTest {
           select cast(timestamp '2020-01-01 00:00:00' + interval 1 week - interval k milliseconds as string) from l where k = 3 → 2020-01-07 23:59:59.997
           select one, two from l pivot (count(*) for k in (1 one, 2 two)) p → 1,2
           select s, two from l pivot (count(*) for k in (2 two)) p where s < 'c' → a,0 b,2
+          select count(*) from (select array(*) from l pivot (count(*) for s in ('a' a)) p) x → 4
+          select count(*) from (select hash(1, p.*) from l pivot (count(*) for s in ('a' a)) p) x → 4
           select * from r unpivot (v for c in (date as 'd')) u where k = 4 → 4,y,d
           """)
   void answersInEverySession(String query, String expected) {
@@ -149,6 +155,20 @@ final class ImpalaQueriesTest {
       })
   void columnsThatDecideTheAnswerNeedSelect(String query) {
     assertThat(client("bob").ask(query).error()).contains("Permission denied");
+  }
+
+  @Test
+  void partitionValuesAreConstantExpressions() {
+    LocalServer.Client admin = client(TestAccessControl.ADMIN);
+    rows(admin, "create table p (a int) partitioned by (y int, d date)");
+    String insert = "insert into p partition (y = %s, d = date_add('2020-01-01', 1)) values (1)";
+    rows(admin, insert.formatted("2000 + 1"));
+    rows(admin, insert.formatted("cast(5 / 2 as int)"));
+    assertThat(rows(admin, "show partitions p")).isEqualTo("y=2/d=2020-01-02 y=2001/d=2020-01-02");
+    for (String value : List.of("(select max(k) from l)", "rand()", "1 + null")) {
+      assertThat(admin.ask(insert.formatted(value)).error()).contains("NULL or no constant");
+    }
+    assertThat(admin.ask(insert.formatted("5 / 2")).error()).contains("Cannot convert");
   }
 
   @Test

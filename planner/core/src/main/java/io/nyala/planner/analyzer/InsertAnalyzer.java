@@ -5,6 +5,7 @@ import io.nyala.planner.analyzer.expression.PartitionValueEvaluator;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
+import io.nyala.planner.analyzer.table.PartitionValueAnalyzer;
 import io.nyala.planner.analyzer.table.TableExpander;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
@@ -48,9 +49,11 @@ final class InsertAnalyzer {
   private final PartitionValueEvaluator partitionValueEvaluator;
   private final ConstraintAnalyzer constraintAnalyzer;
 
-  InsertAnalyzer(AnalysisContext analysisContext, PartitionValueEvaluator partitionValueEvaluator) {
+  InsertAnalyzer(AnalysisContext analysisContext) {
     this.analysisContext = analysisContext;
-    this.partitionValueEvaluator = partitionValueEvaluator;
+    this.partitionValueEvaluator =
+        new PartitionValueEvaluator(
+            value -> PartitionValueAnalyzer.evaluate(analysisContext, value));
     this.constraintAnalyzer = new ConstraintAnalyzer(analysisContext);
   }
 

@@ -3,7 +3,6 @@ package io.nyala.planner.analyzer;
 import io.nyala.planner.analyzer.Analysis.InsertInto;
 import io.nyala.planner.analyzer.expression.CallBuilder;
 import io.nyala.planner.analyzer.expression.MacroExpander;
-import io.nyala.planner.analyzer.expression.PartitionValueEvaluator;
 import io.nyala.planner.analyzer.query.QueryAnalyzer;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
@@ -70,7 +69,6 @@ import org.apache.calcite.rex.RexNode;
 public final class StatementAnalyzer {
   private final StatementParser parser;
   private final FunctionRegistry functions;
-  private final PartitionValueEvaluator partitionValueEvaluator = new PartitionValueEvaluator();
 
   public StatementAnalyzer(StatementParser parser, FunctionRegistry functions) {
     this.parser = parser;
@@ -385,8 +383,7 @@ public final class StatementAnalyzer {
   }
 
   private Analysis analyzeInsert(Statement.Insert insert, AnalysisContext analysisContext) {
-    InsertAnalyzer.AnalyzedInsert analyzed =
-        new InsertAnalyzer(analysisContext, partitionValueEvaluator).analyze(insert);
+    InsertAnalyzer.AnalyzedInsert analyzed = new InsertAnalyzer(analysisContext).analyze(insert);
     List<OutputColumn> output =
         analyzed.columns().stream()
             .map(column -> new OutputColumn(column.name(), column.type()))

@@ -2,6 +2,7 @@ package io.nyala.planner.lineage;
 
 import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.analyzer.Analysis.ChangeRows;
+import io.nyala.planner.analyzer.OutputColumn;
 import io.nyala.planner.logical.ColumnLineage.SourceColumn;
 import io.nyala.planner.parser.DeepStackExecutor;
 import io.nyala.spi.catalog.Column;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * The lineage of one query or one write: which tables and columns are read, and which output
@@ -30,6 +32,9 @@ public record StatementLineage(
     Optional<Target> target,
     List<OutputField> fields,
     List<Origin> conditions) {
+  /** Finds a literal in one of Impala's labels, which would escape the redaction of the text. */
+  private static final Pattern LITERAL = Pattern.compile("['\"]|\\b(?:0x|\\d++(?:e\\d*+)?\\b)");
+
   public StatementLineage {
     inputs = List.copyOf(inputs);
     fields = List.copyOf(fields);
@@ -115,10 +120,11 @@ public record StatementLineage(
    */
   public static StatementLineage ofQuery(
       Analysis analysis, Function<TableSnapshot, Optional<Dataset>> datasets) {
-    List<Column> columns =
-        analysis.outputColumns().stream()
-            .map(column -> new Column(column.label(), column.type(), ""))
-            .toList();
+    List<Column> columns = new ArrayList<>();
+    for (OutputColumn column : analysis.outputColumns()) {
+      String name = LITERAL.matcher(column.label()).find() ? "_c" + columns.size() : column.label();
+      columns.add(new Column(name, column.type(), ""));
+    }
     return of(analysis, Optional.empty(), columns, datasets);
   }
 

@@ -56,6 +56,10 @@ public final class ColumnsInBlock {
       }
     } else if (part instanceof SelectItem.AllColumns all) {
       hasStar |= !isInSubquery && all.qualifier().map(t -> t.table().equals(alias)).orElse(true);
+    } else if (part instanceof SqlExpression.Star star) {
+      hasStar |= !isInSubquery && star.table().map(alias::equals).orElse(true);
+    } else if (part instanceof SqlExpression.Call call && call.star()) {
+      hasStar |= !isInSubquery && (call.distinct() || !call.name().equals("count"));
     } else if (part instanceof Query.JoinCondition.Using using && !isInSubquery) {
       using.columns().forEach(column -> names.add(column.name()));
     } else if (part.getClass().isRecord()

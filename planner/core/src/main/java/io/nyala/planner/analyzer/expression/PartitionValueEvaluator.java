@@ -13,13 +13,25 @@ import java.math.RoundingMode;
 import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
- * Evaluates the literals in a clause such as {@code PARTITION (day = 7)}, and converts them to the
+ * Evaluates the constants in a clause such as {@code PARTITION (day = 7)}, and converts them to the
  * type of their column. A value that cannot be converted causes an error, whereas CAST would return
  * NULL.
  */
 public final class PartitionValueEvaluator {
+  private final UnaryOperator<SqlExpression> computation;
+
+  /**
+   * Creates an evaluator.
+   *
+   * @param computation returns the literal for a constant expression that is no literal
+   */
+  public PartitionValueEvaluator(UnaryOperator<SqlExpression> computation) {
+    this.computation = computation;
+  }
+
   public Literal evaluate(SqlExpression expression, DataType type) {
     Literal literal = toLiteral(expression);
     Object value = literal.value();
@@ -43,7 +55,7 @@ public final class PartitionValueEvaluator {
         "Cannot convert the partition value to the column's type " + type.hiveName());
   }
 
-  private static Literal toLiteral(SqlExpression expression) {
+  private Literal toLiteral(SqlExpression expression) {
     if (expression instanceof SqlExpression.NullLiteral) {
       return new Literal(DataType.VOID, null);
     }
@@ -71,11 +83,20 @@ public final class PartitionValueEvaluator {
         && call.arguments().get(0) instanceof SqlExpression.NumberLiteral number) {
       return LiteralParser.parseNumber(number, true);
     }
-    if (expression instanceof SqlExpression.Cast cast) {
-      return new PartitionValueEvaluator().evaluate(cast.value(), cast.type());
+    if (expression instanceof SqlExpression.Cast cast && isLiteral(cast.value())) {
+      return evaluate(cast.value(), cast.type());
     }
-    throw SemanticErrors.notSupported(
-        expression.location(), "a partition value that is not a literal");
+    return toLiteral(computation.apply(expression));
+  }
+
+  private static boolean isLiteral(SqlExpression expression) {
+    if (expression instanceof SqlExpression.Cast cast) {
+      return isLiteral(cast.value());
+    }
+    return !(expression instanceof SqlExpression.Call call)
+        || (call.name().equals("-")
+            && call.arguments().size() == 1
+            && call.arguments().get(0) instanceof SqlExpression.NumberLiteral);
   }
 
   private static Optional<Object> convert(

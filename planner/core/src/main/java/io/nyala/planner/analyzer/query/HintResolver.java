@@ -2,18 +2,26 @@ package io.nyala.planner.analyzer.query;
 
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.AnalyzedQuery;
+import io.nyala.planner.analyzer.scope.NameResolver;
+import io.nyala.planner.analyzer.scope.Scope;
+import io.nyala.planner.analyzer.scope.TextReplacements;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.logical.JoinHint;
 import io.nyala.planner.logical.JoinHint.Kind;
 import io.nyala.planner.parser.Hint;
 import io.nyala.planner.parser.Identifier;
+import io.nyala.planner.parser.Location;
+import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.Query.Relation;
+import io.nyala.planner.parser.Query.SelectItem;
+import io.nyala.planner.parser.SqlExpression.ColumnName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Assigns the hints of one SELECT or MERGE to the relations of its FROM clause. */
@@ -48,6 +56,29 @@ final class HintResolver {
       collectAliases(from);
       hints.forEach(this::resolve);
     }
+  }
+
+  /**
+   * Returns the items of a SELECT. As in Hive, {@code SELECT straight_join a} has a column with an
+   * alias, if there is such a column.
+   */
+  static List<SelectItem> selectItems(Query.Select select, Scope scope, AnalysisContext context) {
+    ColumnName word = new ColumnName(Location.NONE, List.of("straight_join"));
+    if (!select.hints().contains(new Hint("STRAIGHT_JOIN", List.of("or_column")))
+        || !(select.items().get(0) instanceof SelectItem.Expression first)
+        || first.alias().isPresent()
+        || !(first.expression() instanceof ColumnName alias)
+        || new NameResolver(context.accessTracker()).find(word, scope) == null) {
+      return select.items();
+    }
+    context.replaceInViewText(
+        alias.location(), "AS " + TextReplacements.quoteIdentifier(alias.lastPart()));
+    List<SelectItem> items = new ArrayList<>(select.items());
+    items.set(
+        0,
+        new SelectItem.Expression(
+            word, Optional.of(new Identifier(alias.location(), alias.lastPart()))));
+    return items;
   }
 
   private void collectAliases(Relation relation) {

@@ -214,7 +214,8 @@ final class SelectAnalyzer {
     ResultColumnNamer selectedNames = new ResultColumnNamer();
     int position = 0;
     StarExpansion stars = new StarExpansion(analysisContext, scope);
-    for (Query.SelectItem item : stars.expandStructs(select.items())) {
+    for (Query.SelectItem item :
+        stars.expandStructs(HintResolver.selectItems(select, scope, analysisContext))) {
       int itemCountBefore = items.size();
       if (item instanceof Query.SelectItem.AllColumns all) {
         expandStarOrPattern(

@@ -17,7 +17,7 @@ import org.apache.calcite.rel.logical.LogicalValues;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
 
-/** Computes a constant expression in the PARTITION clause of a DDL statement. */
+/** Computes a constant expression in the PARTITION clause of INSERT or of a DDL statement. */
 public final class PartitionValueAnalyzer {
   private PartitionValueAnalyzer() {}
 

@@ -3,14 +3,17 @@ package io.nyala.planner.parser.reader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.planner.analyzer.Analysis;
 import io.nyala.planner.grammar.hive.GrammarLimits;
 import io.nyala.planner.grammar.hive.HiveGrammar;
 import io.nyala.planner.grammar.hive.ParseSettings;
+import io.nyala.planner.lineage.StatementLineage;
 import io.nyala.planner.testing.PlannerFixture;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.planner.testing.TestCatalog;
 import io.nyala.planner.testing.TpcdsQueries;
 import io.nyala.spi.session.SqlDialect;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -112,11 +115,13 @@ class ExtendedSyntaxTest {
           select extract(epoch from a), extract(a, 'x') → select `_impala_builtins`.date_part('epoch', a), `extract`(a, 'x')
           select a + interval b * -2 days, interval -1 day → select a + interval (b * -2) day, interval (-1) day
           select cast(a as varchar) → select cast(a as string)
-          select straight_join a from t → select /*+ straight_join */ a from t
+          select straight_join t.a from t → select /*+ straight_join */ t.a from t
           select 1 from t join [shuffle] u x → select /*+ shuffle(x) */ 1 from t join u x
           select 1 from t join /* +broadcast */ u → select /*+ broadcast(u) */ 1 from t join u
           ~select 1 from t join -- +broadcast\\n u~ → select /*+ broadcast(u) */ 1 from t join u
           ~select a -- + tax\\n from t join -- + more\\n u~ → select a from t join u
+          ~select 1 from t join -- + shuffle the rows\\n u~ → select 1 from t join u
+          select /*+ mapjoin(t) */ straight_join t.a from t → select /*+ mapjoin(t), straight_join */ t.a from t
           select straight_join, 1 from t → select `straight_join`, 1 from t
           select a from t limit 1 union all select a from u limit 2 → (select a from t limit 1) union all (select a from u limit 2)
           select 1 from t group by grouping sets ((a, b), a) → select 1 from t group by a, b grouping sets ((a, b), a)
@@ -165,12 +170,39 @@ class ExtendedSyntaxTest {
           select date from t outer join u → line 1:19
           select date from t anti join u → line 1:19
           select date from t order → line 1:19
+          select a null, b from t → line 1:9
+          select a like, b from t → line 1:
+          select sum(a) over from t → line 1:
+          insert into t values (1 null) → line 1:24
+          select * from (select a from t union) x → line 1:
+          select 1 from t join u left on a = b → line 1:
+          select a # b c from t → line 1:9 character '#' not supported
+          alter table t drop partition (p = ) → line 1:34
+          ~\\n\\ncreate table t (a in t) location 'x' stored as orc~ → line 3:
           select 1 from t, unnest(t.a) → Use LATERAL VIEW
           select a + interval 1 fortnight → a unit of INTERVAL
           select 1 from t join [shuffle u → expecting ]
           """)
   void errorsNameThePlace(String text, String message) {
-    assertThatThrownBy(() -> parser.parse(text)).hasMessageContaining(message);
+    assertThatThrownBy(() -> parser.parse(text.replace("\\n", "\n"))).hasMessageContaining(message);
+  }
+
+  @Test
+  void lineageHasNoLiteralsOfLabels() {
+    PlannerFixture fixture =
+        new PlannerFixture(
+                new TestCatalog().table("create table t (a1 string)"), new TestAccessControl())
+            .set("nyala.sql.dialect", "impala");
+    Analysis analysis =
+        fixture
+            .planner()
+            .analyze(
+                parser.parse("select a1 = 'secret', 4711, max(a1) from t group by a1", IMPALA),
+                fixture.context(TestAccessControl.ADMIN));
+    assertThat(analysis.outputColumns().get(0).label()).isEqualTo("a1 = 'secret'");
+    assertThat(StatementLineage.ofQuery(analysis, table -> Optional.empty()).fields())
+        .extracting(StatementLineage.OutputField::name)
+        .containsExactly("_c0", "_c1", "max(a1)");
   }
 
   @Test

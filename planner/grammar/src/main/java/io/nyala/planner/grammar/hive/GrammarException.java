@@ -20,20 +20,24 @@ public final class GrammarException extends Exception {
   private final Reason reason;
   private final int tokenIndex;
   private final String advice;
+  private final boolean hasStoppedParser;
 
   public GrammarException(Reason reason, String message) {
-    this(reason, message, 0, "");
+    this(reason, message, 0, "", false);
   }
 
-  private GrammarException(Reason reason, String message, int tokenIndex, String advice) {
+  private GrammarException(
+      Reason reason, String message, int tokenIndex, String advice, boolean hasStoppedParser) {
     super(message);
     this.reason = reason;
     this.tokenIndex = tokenIndex;
     this.advice = advice;
+    this.hasStoppedParser = hasStoppedParser;
   }
 
   static GrammarException syntax(String message, Token token) {
-    return new GrammarException(Reason.SYNTAX, message, Math.max(0, token.getTokenIndex()), "");
+    return new GrammarException(
+        Reason.SYNTAX, message, Math.max(0, token.getTokenIndex()), "", false);
   }
 
   /** Returns the index of the token at which parsing failed. */
@@ -47,7 +51,16 @@ public final class GrammarException extends Exception {
   }
 
   GrammarException withAdvice(String sentence) {
-    return new GrammarException(reason, getMessage(), tokenIndex, sentence);
+    return new GrammarException(reason, getMessage(), tokenIndex, sentence, hasStoppedParser);
+  }
+
+  /** Returns whether Hive's parser could not recover from the error. */
+  boolean hasStoppedParser() {
+    return hasStoppedParser;
+  }
+
+  GrammarException stoppingParser() {
+    return new GrammarException(reason, getMessage(), tokenIndex, advice, true);
   }
 
   public Reason reason() {

@@ -122,6 +122,9 @@ public final class HiveGrammar {
       return new Parsed(tree, tokens);
     } catch (GrammarException e) {
       String slip = SyntaxHints.find(text, tokens).map(hint -> ". " + hint).orElse("");
+      if (!lexer.getErrors().isEmpty() && !e.hasStoppedParser()) {
+        throw new GrammarException(e.reason(), joinMessages(lexer.getErrors()) + slip);
+      }
       String advice = e.advice().isEmpty() ? "" : ". " + e.advice();
       throw new GrammarException(e.reason(), e.getMessage() + slip + advice);
     }
@@ -177,11 +180,12 @@ public final class HiveGrammar {
     try {
       result = rule.apply(parser);
     } catch (RecognitionException e) {
-      throw syntaxError(parser, e, tokens);
+      throw syntaxError(parser, e, tokens).stoppingParser();
     } catch (RewriteCardinalityException e) {
       // The grammar accepts a few incomplete statements, but its rewrite rules then fail to build
       // the tree.
-      throw errorAt(tokens.LT(1), "the statement lacks a required part: " + e.getMessage());
+      throw errorAt(tokens.LT(1), "the statement lacks a required part: " + e.getMessage())
+          .stoppingParser();
     }
     if (!parser.errors.isEmpty()) {
       throw syntaxError(parser, parser.errors.get(0).getRecognitionException(), tokens);

@@ -1,5 +1,6 @@
 package io.nyala.planner.grammar.hive;
 
+import static io.nyala.planner.grammar.hive.HiveParser.DOT;
 import static io.nyala.planner.grammar.hive.HiveParser.EOF;
 import static io.nyala.planner.grammar.hive.HiveParser.Identifier;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_ALL;
@@ -28,13 +29,18 @@ import java.util.regex.Pattern;
  */
 final class ImpalaHints {
   private static final String COMMENT_START = "(?:/\\*|--) *+(?:nyala)?+\\+";
+  private static final String ARGUMENTS = "\\s*+(?:\\([\\w\\s,.`]*+\\)\\s*+)?+";
 
-  /** Matches the start of the comments that are hints also in Hive's dialect. */
+  /** Matches the comments that are hints also in Hive's dialect: a list, and no sentence. */
   private static final Pattern KNOWN_HINT =
       Pattern.compile(
           COMMENT_START
               + "\\s*+(?:broadcast|(?:no)?shuffle|(?:no)?clustered|straight_join|schedule_\\w++"
-              + "|table_num_rows|convert_limit_to_sample|always_true|selectivity)\\b",
+              + "|table_num_rows|convert_limit_to_sample|always_true|selectivity)"
+              + ARGUMENTS
+              + "(?:,\\s*+\\w++"
+              + ARGUMENTS
+              + ")*+(?:\\*/)?",
           Pattern.CASE_INSENSITIVE);
 
   private static final Pattern HINT_COMMENT =
@@ -67,8 +73,8 @@ final class ImpalaHints {
             && token.getText().equalsIgnoreCase("straight_join")) {
           return true;
         }
-        previous = type;
-      } else if (type != WS && KNOWN_HINT.matcher(token.getText()).lookingAt()) {
+        previous = type == QUERY_HINT ? previous : type;
+      } else if (type != WS && KNOWN_HINT.matcher(token.getText()).matches()) {
         return true;
       }
     }
@@ -103,7 +109,9 @@ final class ImpalaHints {
     if (cursor.isWord(0, "straight_join") && !isColumn) {
       cursor.skip(1);
       cursor.respell(cursor.position() - 1, StoredHints.stored("STRAIGHT_JOIN"));
-      add("STRAIGHT_JOIN");
+      // Hive reads "straight_join a" as a column with an alias. The analyzer decides.
+      boolean mayBeColumn = !cursor.isImpala() && cursor.isName(0) && !cursor.is(1, DOT);
+      add(mayBeColumn ? "STRAIGHT_JOIN(or_column)" : "STRAIGHT_JOIN");
       readHints();
     }
   }
@@ -147,7 +155,7 @@ final class ImpalaHints {
       if (token.getChannel() == Token.DEFAULT_CHANNEL) {
         text.append(token.getText()).append(' ');
       } else if (token.getType() != WS
-          && (cursor.isImpala() || KNOWN_HINT.matcher(token.getText()).lookingAt())) {
+          && (cursor.isImpala() || KNOWN_HINT.matcher(token.getText()).matches())) {
         Matcher comment = HINT_COMMENT.matcher(token.getText());
         text.append(comment.matches() ? comment.group(1) + " " : "");
       }

@@ -6,6 +6,7 @@ import static io.nyala.planner.grammar.hive.HiveParser.KW_AS;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_BY;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_DISTINCT;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_FROM;
+import static io.nyala.planner.grammar.hive.HiveParser.KW_FULL;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_GROUP;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_INNER;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_INSERT;
@@ -15,6 +16,7 @@ import static io.nyala.planner.grammar.hive.HiveParser.KW_LEFT;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_LIMIT;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_ON;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_ORDER;
+import static io.nyala.planner.grammar.hive.HiveParser.KW_OUTER;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_RIGHT;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_SELECT;
 import static io.nyala.planner.grammar.hive.HiveParser.KW_SEMI;
@@ -311,7 +313,9 @@ final class QueryParser {
     if (cursor.accept(KW_AS) || cursor.at(StringLiteral)) {
       return true;
     }
-    if (!cursor.isName(0) || cursor.is(1, KW_BY)) {
+    if (!cursor.isName(0)
+        || cursor.is(1, KW_BY)
+        || ReservedWords.needsAsBeforeAlias(cursor.type(0))) {
       return false;
     }
     if (cursor.at(KW_LIMIT)) {
@@ -321,9 +325,12 @@ final class QueryParser {
       // Without LEFT or RIGHT, the alias would silently make this an inner join.
       return !cursor.is(1, KW_JOIN);
     }
+    if (cursor.is(0, KW_LEFT, KW_RIGHT, KW_FULL, KW_OUTER) && cursor.is(1, KW_ON)) {
+      // The word is in the wrong place, and the join would silently be an inner join.
+      return false;
+    }
     return !ReservedWords.isStructural(cursor.type(0))
-        || cursor.is(1, COMMA, RPAREN, KW_WHERE, KW_ON)
-        || (cursor.is(1, KW_FROM) && !cursor.isSetOperator(0))
+        || cursor.is(1, COMMA, RPAREN, KW_WHERE, KW_ON, KW_FROM)
         || (cursor.is(0, KW_ORDER, KW_GROUP) && cursor.is(1, KW_JOIN, KW_INNER, KW_LEFT, KW_RIGHT));
   }
 }

@@ -17,6 +17,10 @@ final class ReservedWords {
           INSERT INTERSECT INTO IS LATERAL LEFT LIKE MINUS NULL ORDER OUTER OVER PARTITION QUALIFY
           REGEXP RIGHT RLIKE SET SOME TABLE TABLESAMPLE TO TRUE UNION VALUES WINDOW WITH""");
 
+  /** These words are aliases only after AS. Without it, an operator or its operand is missing. */
+  private static final BitSet OPERATORS_AND_VALUES =
+      types("BETWEEN EXCEPT FALSE IN INTERSECT IS LIKE MINUS NULL OVER REGEXP RLIKE TRUE UNION");
+
   private static final BitSet ORDINARY =
       types(
           """
@@ -56,6 +60,10 @@ final class ReservedWords {
 
   static boolean isStructural(int type) {
     return type > 0 && STRUCTURAL.get(type);
+  }
+
+  static boolean needsAsBeforeAlias(int type) {
+    return type > 0 && OPERATORS_AND_VALUES.get(type);
   }
 
   /** Returns the sentence that follows a syntax error at a reserved word. */

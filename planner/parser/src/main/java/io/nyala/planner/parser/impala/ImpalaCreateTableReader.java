@@ -89,7 +89,7 @@ final class ImpalaCreateTableReader {
       if (cursor.peek().equals("(")) {
         String unused = cursor.listText();
       }
-      head = "create" + blankedCreate.substring("create".length()) + cursor.textFrom(start);
+      head = blankedCreate.replaceFirst(" {6}", "create") + cursor.textFrom(start);
       while (!cursor.isAtEnd() && !cursor.peek().equals("as")) {
         readClause();
       }

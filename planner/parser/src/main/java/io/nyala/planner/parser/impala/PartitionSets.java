@@ -5,6 +5,7 @@ import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.SqlExpression.ColumnName;
 import io.nyala.planner.parser.Statement.PartitionKey;
+import io.nyala.spi.error.NyalaException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +14,8 @@ import java.util.Set;
 final class PartitionSets {
   private static final Set<String> COMPARISONS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
+  private record Entry(int start, String text) {}
+
   private PartitionSets() {}
 
   /** Reads the clause if it follows. Returns no keys otherwise. */
@@ -20,11 +23,24 @@ final class PartitionSets {
     if (!cursor.skip("partition")) {
       return List.of();
     }
-    List<String> entries = cursor.list(cursor::listEntryText);
+    List<Entry> entries = cursor.list(() -> new Entry(cursor.position(), cursor.listEntryText()));
     if (entries.isEmpty()) {
       throw cursor.unexpected("a condition in PARTITION (…)");
     }
-    return entries.stream().map(hive.expressions()).map(PartitionSets::toKey).toList();
+    return entries.stream()
+        .map(entry -> parse(entry, cursor, hive))
+        .map(PartitionSets::toKey)
+        .toList();
+  }
+
+  private static SqlExpression parse(Entry entry, StatementCursor cursor, HiveReader hive) {
+    try {
+      return hive.expressions().apply(entry.text());
+    } catch (NyalaException e) {
+      // Fails again, with the position in the whole statement.
+      return hive.expressions()
+          .apply(cursor.textWithBlanksFrom(0).substring(0, entry.start()) + entry.text());
+    }
   }
 
   static List<PartitionKey> read(StatementCursor cursor, HiveReader hive) {
