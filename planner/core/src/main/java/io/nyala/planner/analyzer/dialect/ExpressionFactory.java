@@ -22,9 +22,6 @@ public interface ExpressionFactory {
   /** Returns the query's time, which in a row filter or mask ignores the session's time zone. */
   RexNode currentTimestamp();
 
-  /** Returns whether the call is written in a row filter or mask. */
-  boolean isInPolicy();
-
   /** Returns whether a setting that changes the meaning of SQL text is true. */
   boolean isOn(String setting, boolean defaultValue);
 

@@ -76,21 +76,17 @@ public final class TimesAsNumbers {
     if (cast.kind(0) == TypeKind.DATE) {
       return isLenient(cast) ? cast.nullOf(type) : null;
     }
-
-    if (type.kind() == TypeKind.DECIMAL || (cast.isFloating(1) && !isLenient(cast))) {
+    boolean isHive4 = isLenient(cast);
+    if (type.kind() == TypeKind.DECIMAL || (cast.isFloating(1) && !isHive4)) {
       return cast.cast(cast.call("utc_to_unix_seconds", cast.at(0)), type);
     }
-    RexNode seconds = wholeSeconds(cast, cast.at(0));
+    RexNode seconds =
+        isHive4
+            ? cast.call("unix_timestamp", cast.at(0))
+            : cast.call("date_part", "epoch", cast.at(0));
     return type.isInteger()
         ? ImpalaCasts.narrowOrNull(cast, seconds, type)
         : cast.cast(seconds, type);
-  }
-
-  /** Hive 4 counts in the session's time zone, with which a user must not move a policy's limit. */
-  private static RexNode wholeSeconds(Invocation call, RexNode time) {
-    return isLenient(call) && !call.factory().isInPolicy()
-        ? call.call("unix_timestamp", time)
-        : call.call("date_part", "epoch", time);
   }
 
   private static @Nullable RexNode compare(Invocation call) {
@@ -101,7 +97,7 @@ public final class TimesAsNumbers {
     }
     RexNode[] sides = {call.at(0), call.at(1)};
     if (call.kind(time) == TypeKind.TIMESTAMP && isLenient(call)) {
-      sides[time] = call.cast(wholeSeconds(call, sides[time]), DOUBLE);
+      sides[time] = call.cast(call.call("unix_timestamp", sides[time]), DOUBLE);
     } else if (call.kind(time) == TypeKind.DATE && isLenient(call)) {
       sides[0] = call.cast(0, STRING);
       sides[1] = call.cast(1, STRING);

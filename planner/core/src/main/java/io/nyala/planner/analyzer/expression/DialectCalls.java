@@ -212,11 +212,6 @@ final class DialectCalls {
     }
 
     @Override
-    public boolean isInPolicy() {
-      return analysisContext.authorizationMode() == AuthorizationMode.POLICY;
-    }
-
-    @Override
     public boolean isOn(String setting, boolean defaultValue) {
       String value = analysisContext.sqlSemanticsSetting(setting, String.valueOf(defaultValue));
       return value.equalsIgnoreCase("true") || value.equals("1");
