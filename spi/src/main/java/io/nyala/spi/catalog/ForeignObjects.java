@@ -77,7 +77,10 @@ public final class ForeignObjects {
     }
     return table.traits().isForeign()
         ? describeTable(table)
-            .or(() -> Optional.of("a data source table of Spark whose schema is damaged"))
+            .or(
+                () ->
+                    Optional.of(
+                        "a data source table of Spark whose schema is damaged or was altered outside Spark"))
         : Optional.empty();
   }
 
@@ -143,6 +146,13 @@ public final class ForeignObjects {
    * @throws NyalaException NOT_SUPPORTED
    */
   public static void requireOneDirectory(TableSnapshot table, String action) {
+    if (SparkProperties.hasOtherPath(table)
+        && SparkProperties.isPlaceholderLocation(table.location())) {
+      throw refusal(
+          table,
+          action,
+          "its SerDe property 'path' is not followed, because Spark may not have stored it. Drop the table, and create it again with the output of SHOW CREATE TABLE");
+    }
     if (SparkProperties.hasOtherPath(table)) {
       throw refusal(
           table,

@@ -17,6 +17,7 @@ import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,15 +27,16 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.hive.metastore.api.Table;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -75,7 +77,12 @@ final class DeltaTablesTest {
             LocalServer.withSettings(
                 directory,
                 List.of("default", "other"),
-                Map.of("fs.file.impl", ObservedFiles.class.getName())));
+                // Hadoop's cache would return the file system of an earlier test.
+                Map.of(
+                    "fs.file.impl",
+                    ObservedFiles.class.getName(),
+                    "fs.file.impl.disable.cache",
+                    "true")));
     for (String table :
         "types sales keys ranges vectors mapped by_id widened classic multipart v2_json v2_parquet compacted stamped padded variants voids"
             .split(" ")) {
@@ -681,21 +688,36 @@ final class DeltaTablesTest {
 
   @Test
   void sparksPlaceholderLocationIsReplacedByItsPath() throws Exception {
-    lab.register("classic", "placeholder");
-    Consumer<String> moveTo =
-        location ->
+    Path table = lab.register("classic", "registered");
+    Table entry =
+        MetastoreObjects.forDisplay(
             lab.server
                 .storage()
-                .editors()
-                .tableEditor()
-                .alterStorage(
-                    new TableName("default", "placeholder"),
-                    "",
-                    List.of(),
-                    storage -> storage.setLocation("file:" + directory + location));
-    moveTo.accept("/warehouse/placeholder-__PLACEHOLDER__");
+                .catalog()
+                .metastore()
+                .table(new TableName("default", "registered"))
+                .orElseThrow());
+    entry.setTableName("placeholder");
+    entry.setParameters(new HashMap<>(Map.of("spark.sql.sources.provider", "delta")));
+    entry.getSd().setLocation("file:" + directory + "/warehouse/placeholder-__PLACEHOLDER__");
+    entry.getSd().getSerdeInfo().setParameters(Map.of("path", "file:" + table));
+    lab.server.metastore().create(entry.deepCopy());
     assertThat(lab.rows("select sum(id) from placeholder")).isEqualTo("[[9]]");
-    moveTo.accept("/lake/sales");
+    lab.run("alter table placeholder set owner user bob");
+    assertThat(lab.rows("select sum(id) from placeholder")).isEqualTo("[[9]]");
+    entry.setTableName("planted");
+    entry.putToParameters("last_modified_by", "ann");
+    lab.server.metastore().create(entry.deepCopy());
+    assertThat(lab.error("select * from planted")).startsWith("NOT_SUPPORTED").contains("'path'");
+    lab.server
+        .storage()
+        .editors()
+        .tableEditor()
+        .alterStorage(
+            new TableName("default", "placeholder"),
+            "",
+            List.of(),
+            storage -> storage.setLocation("file:" + directory + "/lake/sales"));
     assertThat(lab.error("select * from placeholder"))
         .startsWith("NOT_SUPPORTED")
         .contains("'path'");

@@ -3,12 +3,15 @@ package io.nyala.inprocess.engines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -91,6 +94,65 @@ final class OtherEngineViewsTest {
   void viewsOfSparkWithAnotherMeaningAreRefused(String name, String text, String reason) {
     addSparkView(name, text, "h");
     assertThat(lab.admin.ask("select * from " + name).error()).contains(reason, "Spark");
+  }
+
+  @Test
+  void commonFunctionsGiveTheValuesOfSpark() {
+    List<String> truths =
+        List.of(
+            "right('abc', 2) = 'bc' and right('abc', 9) = 'abc' and right('abc', -1) = ''",
+            "right('abc', cast(null as int)) is null and left('abc', 2) = 'ab'",
+            "ascii('') = 0 and ascii('ab') = 97 and ascii('é') = 233 and ascii('😀') = 128512",
+            "startswith('abc', 'ab') and startswith('', '') and not startswith('a', 'ab')",
+            "endswith('abc', 'bc') and endswith('a', '') and not endswith('abc', 'b')",
+            "contains('abc', 'b') and contains('a', '') and contains('', '') and not contains('', 'a')",
+            "split_part('a.b', '.', 2) = 'b' and split_part('a.b', '.', 3) = ''",
+            "element_at(array(5, 6), 2) = 6 and element_at(map(1, 5, 2, 6), 1) = 5",
+            "element_at(map('k', 5), 'k') = 5 and replace('ab', lower('B'), 'c') = 'ac'",
+            "weekday('2024-01-07') = 6 and date_trunc('week', '2024-01-07 10:00:00') = timestamp '2024-01-01 00:00:00'",
+            "date_trunc('quarter', '2024-06-07') = timestamp '2024-04-01 00:00:00'",
+            "date_trunc('minute', '2024-06-07 01:02:03') = timestamp '2024-06-07 01:02:00'",
+            "to_date('03/02/2024', 'dd/MM/yyyy') = date '2024-02-03' and to_date('02/30/2024', 'MM/dd/yyyy') is null",
+            "to_timestamp('20240203 010203', 'yyyyMMdd HHmmss') = timestamp '2024-02-03 01:02:03'");
+    String positions =
+        IntStream.range(0, truths.size())
+            .mapToObj(i -> "if(" + truths.get(i) + ", null, " + i + ")")
+            .collect(Collectors.joining(", "));
+    addSparkView("common", "select coalesce(" + positions + ", -1) first_wrong", "first_wrong");
+    assertThat(lab.rows("select * from common")).isEqualTo("[[-1]]");
+  }
+
+  @Test
+  void aSitesFunctionKeepsANameThatImpalaAlsoHas() {
+    addSparkView("own_function", "select zeroifnull(a) h from t", "h");
+    assertThat(lab.admin.ask("select * from own_function").error()).contains("other results");
+    lab.server.addFunction("other", "zeroifnull");
+    // The server of this test cannot run functions.
+    assertThat(lab.admin.ask("select * from own_function").error())
+        .isNotEmpty()
+        .doesNotContain("other results");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "sums | a + 2147483647 | true | true",
+        "totals | sum(a) | true | true",
+        "narrows | cast(a as tinyint) | true | true",
+        "parses | year(concat('x', a)) | true | true",
+        "copies | a | true | false",
+        "lenient | a + 2147483647 | false | false"
+      })
+  void viewsInAnsiModeWarnWhereSparkCanFail(
+      String name, String value, String isAnsi, boolean warns) {
+    addSparkView(name, "select " + value + " v from t", "v");
+    lab.server.alter(name, Map.of("view.sqlConfig.spark.sql.ansi.enabled", isAnsi));
+    StatementOutcome outcome = lab.admin.ask("select * from " + name);
+    assertThat(outcome.error()).isEmpty();
+    assertThat(outcome.log().toString().contains("ANSI mode"))
+        .as("%s", outcome.log())
+        .isEqualTo(warns);
   }
 
   @Test

@@ -46,16 +46,24 @@ final class SparkFixturesTest {
   private static SparkFixtures fixtures;
   private static SharedMetastoreLab lab;
 
+  /** A server in another time zone, with small splits. */
+  private static LocalServer paris;
+
   @BeforeAll
   static void start() throws Exception {
     root = directory.resolve("spark");
     fixtures = new SparkFixtures(root);
     lab = new SharedMetastoreLab(directory.resolve("server"));
     fixtures.register(lab.server);
+    paris =
+        LocalServer.withSettings(
+            directory.resolve("paris"),
+            Map.of("nyala.spark.timezone", "Europe/Paris", "nyala.storage.split.target", "1024"));
   }
 
   @AfterAll
   static void stop() {
+    paris.close();
     lab.close();
   }
 
@@ -90,33 +98,28 @@ final class SparkFixturesTest {
 
   @Test
   void timestampsAreShownInTheSitesZone() throws Exception {
-    try (LocalServer paris =
-        LocalServer.withSettings(
-            directory.resolve("paris"), Map.of("nyala.spark.timezone", "Europe/Paris"))) {
-      fixtures.register(paris);
-      LocalServer.Client client = paris.client(TestAccessControl.ADMIN, new TestAccessControl());
-      assertSoftly(
-          softly ->
-              fixtures.entries.values().stream()
-                  .filter(entry -> entry.has("rowsInParis"))
-                  .forEach(
-                      entry ->
-                          softly
-                              .assertThat(
-                                  rowsOrError(
-                                      client, "select * from " + entry.get("name").asText()))
-                              .as(entry.get("name").asText())
-                              .containsExactlyElementsOf(
-                                  SparkFixtures.texts(entry.get("rowsInParis")))));
-      assertThat(
-              client
-                  .ask(
-                      "select id from parquet_micros_zoned where ts > timestamp '2020-07-01 12:00:00'")
-                  .text())
-          .isEqualTo("[[1]]");
-      assertThat(client.ask("insert into parquet_micros_zoned values (4, null)").error())
-          .contains("nyala.spark.timezone");
-    }
+    fixtures.register(paris);
+    LocalServer.Client client = paris.client(TestAccessControl.ADMIN, new TestAccessControl());
+    assertSoftly(
+        softly ->
+            fixtures.entries.values().stream()
+                .filter(entry -> entry.has("rowsInParis"))
+                .forEach(
+                    entry ->
+                        softly
+                            .assertThat(
+                                rowsOrError(client, "select * from " + entry.get("name").asText()))
+                            .as(entry.get("name").asText())
+                            .containsExactlyElementsOf(
+                                SparkFixtures.texts(entry.get("rowsInParis")))));
+    assertThat(
+            client
+                .ask(
+                    "select id from parquet_micros_zoned where ts > timestamp '2020-07-01 12:00:00'")
+                .text())
+        .isEqualTo("[[1]]");
+    assertThat(client.ask("insert into parquet_micros_zoned values (4, null)").error())
+        .contains("nyala.spark.timezone");
   }
 
   @Test
@@ -282,19 +285,16 @@ final class SparkFixturesTest {
       lines.append(i).append(i % 3 == 0 ? ",\"a,b\"" : ",c").append(",1\r\n");
     }
     Files.writeString(data.resolve("1.csv"), lines);
-    try (LocalServer server =
-        LocalServer.withSettings(
-            directory.resolve("splitting"), Map.of("nyala.storage.split.target", "1024"))) {
-      Table table = SparkFixtures.toTable(fixtures.entries.get("csv_odd"));
-      table.getSd().getSerdeInfo().setParameters(Map.of("path", "file:" + data, "header", "true"));
-      server.metastore().create(table);
-      assertThat(
-              server
-                  .client(TestAccessControl.ADMIN, new TestAccessControl())
-                  .ask("select count(*), sum(n), sum(d), count(distinct s) from csv_odd")
-                  .text())
-          .isEqualTo("[[2000, 2001000, 2000, 2]]");
-    }
+    Table table = SparkFixtures.toTable(fixtures.entries.get("csv_odd"));
+    table.getSd().getSerdeInfo().setParameters(Map.of("path", "file:" + data, "header", "true"));
+    table.setTableName("large");
+    paris.metastore().create(table);
+    assertThat(
+            paris
+                .client(TestAccessControl.ADMIN, new TestAccessControl())
+                .ask("select count(*), sum(n), sum(d), count(distinct s) from large")
+                .text())
+        .isEqualTo("[[2000, 2001000, 2000, 2]]");
   }
 
   @Test

@@ -3,18 +3,29 @@ package io.nyala.inprocess.engines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nyala.engine.testing.RowLists;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.SparkProperties;
+import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.type.DataType;
+import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.edit.TableEditor;
+import io.nyala.storage.metastore.model.MetastoreObjects;
+import io.nyala.storage.metastore.model.StorageFormats;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.hadoop.hive.metastore.api.FieldSchema;
+import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
+import org.apache.hadoop.hive.metastore.api.Table;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -174,7 +185,7 @@ final class SparkTablesTest {
   @Test
   void pathOfADeclaredTableIsItsLocation() throws IOException {
     Path data = directoryWithOneRow("declared_data");
-    lab.run(declaration("declared", "", data));
+    lab.run(declaration("declared", "", data), "alter table declared set owner user bob");
     assertThat(lab.rows("select id from declared")).isEqualTo("[[7]]");
     assertThat(lab.table("declared").location()).endsWith("/declared_data");
     assertThat(CatalogEditor.isManagedOrPurged(lab.table("declared"))).isFalse();
@@ -224,5 +235,89 @@ final class SparkTablesTest {
     lab.server.alter(
         "planted", Map.of("spark.sql.sources.provider", "csv", SparkProperties.SCHEMA, SCHEMA));
     lab.assertRefused("planted", "not the table's location", "explain select * from $");
+  }
+
+  /** Returns an entry as Spark stores it for a CSV table with a LOCATION. */
+  private static Table entry(String name, Path data) {
+    StorageDescriptor storage =
+        StorageFormats.toStorageDescriptor(StorageFormats.text(Map.of("path", "file:" + data)));
+    storage.setCols(List.of(new FieldSchema("col", "array<string>", "")));
+    storage.setLocation("file:" + directory + "/" + name + "-__PLACEHOLDER__");
+    return MetastoreObjects.table(
+        new TableName("default", name),
+        "ann",
+        TableKind.EXTERNAL_TABLE,
+        storage,
+        List.of(),
+        new HashMap<>(Map.of("spark.sql.sources.provider", "csv", SparkProperties.SCHEMA, SCHEMA)));
+  }
+
+  @Test
+  void placeholdersThatStatementsMayHaveStoredAreNotFollowed() throws Exception {
+    Path data = directoryWithOneRow("victim_data");
+    lab.run("create external table victim (id int) location '" + data + "'");
+    Table created = entry("by_nyala", directoryWithOneRow("loose_data"));
+    var unused = CatalogChangeTracer.stampNewTable(created);
+    Table altered = entry("by_alter", directory.resolve("loose_data"));
+    altered.putToParameters("last_modified_by", "ann");
+    Table shared = entry("by_hive", data);
+    Table above = entry("by_hive_above", directory);
+    Table alone = entry("by_new_client", directoryWithOneRow("own_data"));
+    for (Table table : List.of(shared, above, alone)) {
+      table.putToParameters("bucketing_version", "2");
+    }
+    lab.server.metastore().create(alone);
+    lab.run("alter table by_new_client set owner user bob");
+    assertThat(lab.rows("select * from by_new_client")).isEqualTo("[[7]]");
+    for (Table table : List.of(created, altered, shared, above)) {
+      String name = table.getTableName();
+      lab.server.metastore().create(table);
+      lab.run("alter table " + name + " set owner user bob");
+      lab.assertRefused(name, "is not followed", "select * from $", "explain select * from $");
+      assertThat(lab.table(name).location()).endsWith("-__PLACEHOLDER__");
+      StringBuilder declaration = new StringBuilder();
+      lab.admin
+          .compile("show create table " + name)
+          .run(
+              batch ->
+                  RowLists.of(List.of(DataType.STRING), List.of(batch))
+                      .forEach(line -> declaration.append(line.get(0)).append('\n')),
+              new CancellationToken());
+      lab.run("drop table " + name + " purge");
+      if (!name.endsWith("above")) {
+        lab.run(declaration.toString());
+        assertThat(lab.rows("select * from " + name)).isEqualTo("[[7]]");
+      }
+    }
+    assertThat(lab.rows("select * from victim")).isEqualTo("[[7]]");
+  }
+
+  @Test
+  void anAddedSchemaDoesNotRenameTheColumnsOfAHiveTable() throws IOException {
+    lab.run(
+        "create external table renamed (secret int) location '"
+            + directoryWithOneRow("renamed_data")
+            + "'");
+    lab.server.alter(
+        "renamed", Map.of("spark.sql.sources.provider", "csv", SparkProperties.SCHEMA, SCHEMA));
+    lab.assertRefused("renamed", "altered outside Spark", "select id from $");
+  }
+
+  @Test
+  void theLogOfAStreamCannotNameOtherFiles() throws Exception {
+    directoryWithOneRow("outside");
+    for (String step : List.of("..", "%2e%2e")) {
+      String name = "stream" + step.length();
+      Path log = Files.createDirectories(directory.resolve(name + "/_spark_metadata"));
+      Files.writeString(
+          log.resolve("0"),
+          "v1\n{\"action\":\"add\",\"path\":\"file:"
+              + log.getParent()
+              + "/"
+              + step
+              + "/outside/rows.csv\"}");
+      lab.server.metastore().create(entry(name, log.getParent()));
+      lab.assertRefused(name, "outside of the table", "select * from $");
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.nyala.inprocess.secrecy.PolicyServices;
 import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.metastore.client.SystemTables.RowStorage;
@@ -22,8 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
+import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.GetTableRequest;
 import org.apache.hadoop.hive.metastore.api.NoSuchObjectException;
+import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -39,6 +43,12 @@ final class KindsLab implements AutoCloseable {
   private static final String COLUMNS = "(a string, b string, p string)";
   private static final String PARTITIONED = "(a string, b string) partitioned by (p string)";
   private static final String ROWS = "values ('1', 'one', 'x'), ('2', 'two', 'y')";
+
+  /** The columns in the notation of Spark, with backticks for quotes. */
+  private static final String FIELDS =
+      Stream.of("a", "b", "p")
+          .map("{`name`:`%s`,`type`:`string`,`nullable`:true,`metadata`:{}}"::formatted)
+          .collect(Collectors.joining(","));
 
   /** A table under test. */
   record Target(TestedKind kind, String database, String name) {
@@ -154,22 +164,38 @@ final class KindsLab implements AutoCloseable {
       server.alter(name, Map.of("spark.sql.sources.provider", "hudi"));
     } else if (kind == TestedKind.DELTA) {
       convertToDelta(name, partitioned);
+    } else if (kind == TestedKind.SPARK) {
+      convertToSparkLayout(name, partitioned);
     }
     return new Target(kind, "default", name);
+  }
+
+  /** Moves the columns of a plain table to Spark's properties. */
+  private void convertToSparkLayout(String name, boolean partitioned) throws TException {
+    Table table = metastore.get_table_req(new GetTableRequest("default", name)).getTable();
+    table.getSd().setCols(List.of(new FieldSchema("col", "array<string>", "")));
+    table.putToParameters("spark.sql.sources.provider", "parquet");
+    table.putToParameters(
+        SparkProperties.SCHEMA, ("{`type`:`struct`,`fields`:[" + FIELDS + "]}").replace('`', '"'));
+    if (partitioned) {
+      table.putToParameters(SparkProperties.SCHEMA + ".partCol.0", "p");
+      table.putToParameters("spark.sql.partitionProvider", "catalog");
+    }
+    EnvironmentContext context = new EnvironmentContext();
+    context.setProperties(Map.of());
+    metastore.alter_table_with_environment_context("default", name, table, context);
+    server.storage().catalog().invalidate(new TableName("default", name));
   }
 
   /** Writes a log that lists the files of a plain table, and registers the directory. */
   private void convertToDelta(String name, boolean partitioned) throws IOException {
     Path root = server.location(name);
-    String fields =
-        Stream.of("a", "b", "p")
-            .map("{`name`:`%s`,`type`:`string`,`nullable`:true,`metadata`:{}}"::formatted)
-            .collect(Collectors.joining(","));
+
     List<String> actions = new ArrayList<>();
     actions.add("{'protocol':{'minReaderVersion':1,'minWriterVersion':2}}");
     actions.add(
         "{'metaData':{'id':'1','format':{'provider':'parquet'},'configuration':{},'partitionColumns':[%s],'schemaString':'{`type`:`struct`,`fields`:[%s]}'}}"
-            .formatted(partitioned ? "'p'" : "", fields));
+            .formatted(partitioned ? "'p'" : "", FIELDS));
     try (Stream<Path> files = Files.walk(root)) {
       for (Path file :
           files.filter(each -> Files.isRegularFile(each) && !each.toFile().isHidden()).toList()) {

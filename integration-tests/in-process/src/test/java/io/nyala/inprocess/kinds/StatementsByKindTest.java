@@ -54,6 +54,7 @@ final class StatementsByKindTest {
       | insert-only, full ACID | a [transactional table](../transactions.md) of ORC files |
       | Iceberg | an [Iceberg table](../iceberg.md) of ORC files in the metastore |
       | Delta | a [Delta Lake table](../delta.md) |
+      | Spark | a data source table in [Spark's own layout](../spark-tables.md) |
       | Kafka | a [Kafka topic](../kafka.md) of JSON records |
       | JDBC | a table of [another database](../databases.md) |
       | system | a table of the database `sys` |
@@ -183,7 +184,7 @@ final class StatementsByKindTest {
   private static String sectionHead(String section) {
     List<String> headings = Stream.of(TestedKind.values()).map(kind -> kind.heading).toList();
     // Without spaces, the rows fit in 120 characters.
-    return "\n## %s\n\n|statement|%s|\n|---|%s\n"
+    return "\n## %s\n\n|SQL|%s|\n|---|%s\n"
         .formatted(section, String.join("|", headings), "---|".repeat(headings.size()));
   }
 
@@ -260,7 +261,7 @@ final class StatementsByKindTest {
     if (!after.values().equals(values)) {
       faults.add(where + "left the values '" + after.values() + "' instead of '" + values + "'");
     }
-    if ((table.kind() == TestedKind.FOREIGN || table.kind() == TestedKind.DELTA)
+    if (Set.of(TestedKind.FOREIGN, TestedKind.DELTA, TestedKind.SPARK).contains(table.kind())
         && !after.values().equals("TABLE_NOT_FOUND")
         && !after.files().equals(before.files())) {
       faults.add(where + "changed the files of a foreign table to " + after.files());

@@ -15,6 +15,7 @@ enum TestedKind {
       "create transactional table %s %s stored as orc tblproperties ('hive.compactor.worker.pool' = 'succeeded')"),
   ICEBERG("Iceberg", "create table %s %s stored by iceberg stored as orc"),
   DELTA("Delta", "create external table %s %s stored as parquet"),
+  SPARK("Spark", "create external table %s %s stored as parquet"),
   KAFKA("Kafka", ""),
   JDBC("JDBC", ""),
   SYSTEM("system", ""),

@@ -123,9 +123,7 @@ public final class CachedTable {
     return mayChangeWithoutEvent;
   }
 
-  /**
-   * Notes that the table's partitions are not the metastore's, so that cached plans must expire.
-   */
+  /** Notes that the table depends on more than its entry, so that cached plans must expire. */
   public void expireByAge() {
     mayChangeWithoutEvent = true;
   }

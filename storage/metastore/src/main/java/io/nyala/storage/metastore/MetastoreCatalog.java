@@ -14,6 +14,7 @@ import io.nyala.storage.cache.MetadataCache;
 import io.nyala.storage.config.CatalogCacheConfig;
 import io.nyala.storage.config.CatalogCacheConfig.CacheShare;
 import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.metastore.client.CatalogChangeTracer;
 import io.nyala.storage.metastore.client.CatalogOverlay;
 import io.nyala.storage.metastore.client.CatalogRouter;
 import io.nyala.storage.metastore.client.ExternalCatalogs;
@@ -26,6 +27,7 @@ import io.nyala.storage.metastore.model.DatabaseInfo;
 import io.nyala.storage.metastore.model.MetastoreObjects;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.ProcessorCapabilities;
+import io.nyala.storage.metastore.model.SparkDefinitions;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.metastore.model.TableSummary;
 import java.util.ArrayList;
@@ -462,6 +464,14 @@ public final class MetastoreCatalog implements AutoCloseable {
   private CachedTable toCacheEntry(
       TableName name, Table table, @Nullable CachedTable cached, long loadStartNanos) {
     avroColumns.replaceColumns(name, table);
+    boolean hasSharedPath =
+        SparkDefinitions.doubtfulPath(table)
+            .filter(path -> tablesByLocation.isShared(name, path))
+            .isPresent();
+    if (hasSharedPath) {
+      // With this stamp, the cached copy counts as not Spark's, and keeps its placeholder.
+      var unused = CatalogChangeTracer.stampNewTable(table);
+    }
     TableSnapshot stored = classifier.classify(MetastoreObjects.table(table, 0));
     Optional<List<Column>> schema = classifier.readColumns(stored);
     schema.ifPresent(columns -> table.getSd().setCols(MetastoreObjects.toFieldSchemas(columns)));
@@ -474,7 +484,11 @@ public final class MetastoreCatalog implements AutoCloseable {
         schema.isPresent()
             ? stored.withSchema(schema.get(), id)
             : classifier.classify(MetastoreObjects.table(table, id));
-    return new CachedTable(this, table, snapshot, loadStartNanos);
+    CachedTable entry = new CachedTable(this, table, snapshot, loadStartNanos);
+    if (hasSharedPath) {
+      entry.expireByAge();
+    }
+    return entry;
   }
 
   /**

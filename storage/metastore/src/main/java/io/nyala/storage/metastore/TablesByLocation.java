@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -29,9 +30,12 @@ import java.util.function.Predicate;
  * <p>Thread-safe; blocks on the metastore.
  */
 public final class TablesByLocation {
+  private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final MetastoreCatalog catalog;
   private final LocationIndex index;
   private final Function<String, Set<String>> directoryAliases;
+  private volatile long sharingCheckedNanos = System.nanoTime() - RECENT_NANOS;
 
   /**
    * Creates the lookup.
@@ -164,12 +168,33 @@ public final class TablesByLocation {
     };
   }
 
-  private List<TableName> knownTablesOverlapping(String location) {
+  /**
+   * Returns whether a table's directory overlaps that of another table. Without the notification
+   * log, the answer can miss the changes of the last minute, because each load of a table may ask.
+   */
+  boolean isShared(TableName table, String location) {
+    long now = System.nanoTime();
+    if (now - sharingCheckedNanos >= RECENT_NANOS) {
+      index.refresh();
+      sharingCheckedNanos = now;
+    }
+    try {
+      return indexedTablesOverlapping(location).stream().anyMatch(other -> !other.equals(table));
+    } catch (IllegalArgumentException e) {
+      return true; // The location is no path.
+    }
+  }
+
+  private List<TableName> indexedTablesOverlapping(String location) {
     Predicate<TableLocation> overlaps = other -> false;
     for (TableLocation alias : aliasesOf(location)) {
       overlaps = overlaps.or(alias::overlaps);
     }
-    List<TableName> found = List.copyOf(index.findWithoutRefresh(overlaps).keySet());
+    return List.copyOf(index.findWithoutRefresh(overlaps).keySet());
+  }
+
+  private List<TableName> knownTablesOverlapping(String location) {
+    List<TableName> found = indexedTablesOverlapping(location);
     if (found.stream()
         .anyMatch(name -> catalog.externalCatalogs().containsDatabase(name.database()))) {
       // An overlapping table is hidden, because an external catalog has a database with the same

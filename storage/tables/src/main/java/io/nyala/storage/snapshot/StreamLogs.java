@@ -69,7 +69,8 @@ final class StreamLogs {
     try {
       for (FileStatus batch : currentBatches(user, table, log)) {
         for (String path : pathsOf(user, batch)) {
-          if (!path.startsWith(belowTable)) {
+          // Dots can be left, because a URI is normalized before it is decoded.
+          if (!path.startsWith(belowTable) || path.contains("/../")) {
             throw refusal(table, "names files outside of the table's directory");
           }
           int slash = path.lastIndexOf('/');

@@ -124,6 +124,7 @@ final class DialectCalls {
 
   private Optional<RexNode> build(Invocation call) {
     if (callBuilder.spark().isPresent()) {
+      callBuilder.spark().get().noteCall(call.name(), call.arguments());
       return Optional.empty(); // The text has been translated to what Hive itself accepts.
     }
     boolean warnsOfAll =

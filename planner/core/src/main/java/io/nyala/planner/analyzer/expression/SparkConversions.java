@@ -1,6 +1,8 @@
 package io.nyala.planner.analyzer.expression;
 
+import io.nyala.planner.analyzer.dialect.Invocation;
 import io.nyala.planner.analyzer.scope.AnalysisContext;
+import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.parser.Location;
 import io.nyala.spi.catalog.SparkProperties;
 import io.nyala.spi.error.ErrorCode;
@@ -11,10 +13,36 @@ import io.nyala.spi.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 
 /** The conversions between types in which a view of Spark differs from Hive's SQL. */
 final class SparkConversions {
+  /** The calls that raise an error in ANSI mode for some values. */
+  private static final Set<String> CHECKED_CALLS =
+      Set.of(
+          "+",
+          "-",
+          "*",
+          "/",
+          "%",
+          "div",
+          "mod",
+          "pmod",
+          "negative",
+          "abs",
+          "round",
+          "bround",
+          "sum",
+          "avg",
+          "index",
+          "elt",
+          "conv",
+          "parse_url",
+          "next_day",
+          "unix_timestamp");
+
   private final AnalysisContext context;
   private final CallBuilder calls;
   private final boolean isAnsi;
@@ -69,6 +97,9 @@ final class SparkConversions {
    */
   Optional<RexNode> convert(RexNode value, DataType to) {
     DataType from = CallBuilder.typeOf(value);
+    if (from.isCharacter() && !to.isCharacter() && !(value instanceof RexLiteral)) {
+      warnOfUncheckedValues();
+    }
     if (from.isCharacter() && to.kind() == TypeKind.BOOLEAN) {
       return Optional.of(toBoolean(value));
     }
@@ -98,6 +129,26 @@ final class SparkConversions {
       throw refusal("converts " + from.hiveName() + " to " + to.hiveName());
     }
     return Optional.empty();
+  }
+
+  /** Warns if Spark raises an error for some arguments of a call or cast. */
+  void noteCall(String name, List<RexNode> arguments) {
+    if (CHECKED_CALLS.contains(name)
+        || (name.equals(Invocation.CAST) && CallBuilder.typeOf(arguments.get(1)).isNumeric())) {
+      warnOfUncheckedValues();
+    }
+  }
+
+  /** The warning names neither the view nor the call, as the user may not see them. */
+  private void warnOfUncheckedValues() {
+    if (isAnsi && context.authorizationMode() != AuthorizationMode.POLICY) {
+      context
+          .accessTracker()
+          .callNotes()
+          .warnings()
+          .add(
+              "A view of Spark in ANSI mode converts or computes values. Where Spark raises an error, Nyala returns NULL or lets an integer overflow");
+    }
   }
 
   /** Refuses to compare a string with the numbers or booleans of a subquery, or the reverse. */

@@ -26,7 +26,7 @@ final class SparkFunctions {
           + - * / % div mod & | ^ ~ = == <> != < <= > >= <=> ! not and or like rlike regexp || . index
           isnull isnotnull istrue isnottrue isfalse isnotfalse is_not_distinct_from negative positive
           if coalesce nvl nullif array map named_struct struct sort_array array_distinct array_max array_min
-          array_join array_union explode posexplode json_tuple
+          array_join array_union explode posexplode json_tuple stack inline
           abs ceil ceiling floor round bround sign cbrt exp ln log log10 log2 pow power sin cos tan atan
           degrees radians pi e factorial bin hex unhex conv shiftleft shiftright shiftrightunsigned width_bucket
           length char_length character_length octet_length upper lower ucase lcase initcap trim ltrim rtrim
@@ -60,7 +60,16 @@ final class SparkFunctions {
   private static final String TEXT = "(?s).+";
   private static final String NAN = "cast('NaN' as double)";
   private static final String PRINT_PATTERN = "([yMdDHhmsSEaQ]|'[^']*'|[^a-zA-Z'\\[\\]])+";
-  private static final String PARSE_PATTERN = "yyyy[-/.]?MM[-/.]?dd( ?HH:?mm:?ss)?";
+  private static final String PARSE_PATTERN =
+      "(yyyy[-/.]?MM[-/.]?dd|(dd[-/.]MM|MM[-/.]dd)[-/.]yyyy)( ?HH:?mm:?ss)?";
+  private static final String UTF16_UNITS =
+      "cast(conv(hex(encode(substr(a0, 1, 1), 'UTF-16BE')), 16, 10) as bigint)";
+
+  /** Hive's {@code ascii} returns the first byte. Two units of UTF-16 are a surrogate pair. */
+  private static final String FIRST_CODE_POINT =
+      "cast(if(ascii(a0) between 0 and 127, ascii(a0), if(U < 65536, U, (shiftright(U, 16) - 55296) * 1024 + (U & 1023) + 65536)) as int)"
+          .replace("U", UTF16_UNITS);
+
   private static final Pattern JSON_STEP = Pattern.compile("\\.\\w+|\\[\\d+]");
 
   /**
@@ -103,6 +112,18 @@ final class SparkFunctions {
               ANY,
               ANY),
           form("left", "substr(a0, 1, a1)", ANY, ANY),
+          form(
+              "right",
+              "if(a1 < 1, substr(a0, 1, 0), substr(a0, -least(a1, length(substr(a0, 1)))))",
+              ANY,
+              ANY),
+          form("ascii", FIRST_CODE_POINT, ANY),
+          form("startswith", "substr(a0, 1, length(substr(a1, 1))) = substr(a1, 1)", ANY, ANY),
+          form("endswith", "substr(reverse(a0), 1, length(reverse(a1))) = reverse(a1)", ANY, ANY),
+          form("contains", "length(concat(a0, a1)) = 0 or instr(a0, a1) > 0", ANY, ANY),
+          form("split_part", "split_part(a0, a1, a2)", ANY, TEXT, "[1-9]\\d*"),
+          form("element_at", "a0[if(typeof(a0) like 'array%', a1 - 1, a1)]", ANY, "[1-9]\\d*"),
+          form("element_at", "a0[a1]", ANY, "(?s)\\D.*"),
           form("instr", "instr(a0, a1)", ANY, TEXT),
           form("instr", "if(length(concat(a0, a1)) = 0, 1, instr(a0, a1))", ANY, ANY),
           form("locate", "locate(a0, a1)", TEXT, ANY),
@@ -111,6 +132,12 @@ final class SparkFunctions {
           form("lpad rpad", "@(a0, a1, a2)", ANY, ANY, TEXT),
           form("replace", "replace(a0, a1, '')", ANY, TEXT),
           form("replace", "replace(a0, a1, a2)", ANY, TEXT, ANY),
+          form(
+              "replace",
+              "if(length(a1) = 0, concat(a0, substr(a2, 1, 0)), replace(a0, a1, a2))",
+              ANY,
+              ANY,
+              ANY),
           form("split", "split(a0, a1)", ANY, TEXT),
           form("decode", "decode(a0, a1)", ANY, TEXT),
           new Form(
@@ -127,6 +154,7 @@ final class SparkFunctions {
               "year quarter month day dayofmonth dayofweek dayofyear weekofyear",
               "@(cast(a0 as date))",
               ANY),
+          form("weekday", "(dayofweek(cast(a0 as date)) + 5) % 7", ANY),
           form("hour minute second", "@(cast(a0 as timestamp))", ANY),
           form("to_date", "cast(a0 as date)", ANY),
           form("to_timestamp", "cast(a0 as timestamp)", ANY),
@@ -152,6 +180,13 @@ final class SparkFunctions {
           form("date_trunc", "floor_month(cast(a1 as timestamp))", "(?i)month|mon|mm", ANY),
           form("date_trunc", "floor_day(cast(a1 as timestamp))", "(?i)day|dd", ANY),
           form("date_trunc", "floor_hour(cast(a1 as timestamp))", "(?i)hour", ANY),
+          form("date_trunc", "floor_minute(cast(a1 as timestamp))", "(?i)minute", ANY),
+          form("date_trunc", "floor_quarter(cast(a1 as timestamp))", "(?i)quarter", ANY),
+          form(
+              "date_trunc",
+              "cast(date_sub(cast(a1 as date), (dayofweek(cast(a1 as date)) + 5) % 7) as timestamp)",
+              "(?i)week",
+              ANY),
           form("date_format", "date_format(cast(a0 as timestamp), a1)", ANY, PRINT_PATTERN),
           form("from_unixtime", "from_unixtime(a0)", ANY),
           form("from_unixtime", "from_unixtime(a0, a1)", ANY, PRINT_PATTERN),
@@ -164,6 +199,13 @@ final class SparkFunctions {
               words("unix_timestamp to_unix_timestamp"),
               List.of(ANY, PARSE_PATTERN),
               call -> epochSeconds(literal(call, 1))),
+          new Form(
+              words("to_timestamp"),
+              List.of(ANY, PARSE_PATTERN),
+              call ->
+                  "if(typeof(a0) = 'timestamp', cast(a0 as timestamp), cast(from_unixtime("
+                      + epochSeconds(literal(call, 1))
+                      + ") as timestamp))"),
           new Form(
               words("to_date"),
               List.of(ANY, PARSE_PATTERN),

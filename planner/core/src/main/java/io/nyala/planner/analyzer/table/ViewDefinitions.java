@@ -53,7 +53,7 @@ public final class ViewDefinitions {
         view,
         new SparkQueryTranslator.Reader(
             context.parser(),
-            name -> context.functions().find(name).isPresent(),
+            name -> isBuiltIn(context, database(view), name),
             context.plannerContext().constants().zone(),
             reason -> {
               throw ForeignObjects.refusal(
@@ -63,6 +63,18 @@ public final class ViewDefinitions {
                       + reason
                       + ". Read it in Spark, or define it with ALTER VIEW … AS");
             }));
+  }
+
+  /** A site's own function keeps a name that Hive does not have. */
+  private static boolean isBuiltIn(AnalysisContext context, String database, String name) {
+    return context
+        .functions()
+        .find(name)
+        .filter(
+            one ->
+                !one.isExtension()
+                    || !context.plannerContext().userFunctions().hasPermanent(database, name))
+        .isPresent();
   }
 
   /** Returns a view with the settings that its translated text needs, whatever the site's are. */

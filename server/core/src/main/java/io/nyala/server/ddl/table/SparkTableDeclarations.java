@@ -47,6 +47,9 @@ final class SparkTableDeclarations {
     Map<String, String> properties =
         new HashMap<>(SparkProperties.withoutPath(table.storage()).serdeProperties());
     properties.put("path", location);
+    // The copied mark of an ALTER would make the schema count as unchecked.
+    Map<String, String> parameters = new HashMap<>(table.parameters());
+    parameters.keySet().removeIf(key -> key.startsWith("last_modified_"));
     return new NewTable(
         table.name(),
         true,
@@ -57,7 +60,7 @@ final class SparkTableDeclarations {
         table.partitionColumns(),
         table.buckets(),
         table.skew(),
-        table.parameters());
+        parameters);
   }
 
   /**

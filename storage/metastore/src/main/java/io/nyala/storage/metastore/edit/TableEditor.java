@@ -404,7 +404,9 @@ public final class TableEditor {
     Table before = table.deepCopy();
     change.accept(table);
     SparkDefinitions.requireNoNewPath(before, table);
-    table.setParameters(withModifyingUserAndTime(table.getParameters(), user));
+    table.setParameters(
+        withModifyingUserAndTime(
+            table.getParameters(), SparkDefinitions.staysUnmarked(before, table) ? "" : user));
     if (TransactionalType.of(table.getParameters()) != TransactionalType.NONE
         && causesStatisticsRewrite(before, table)) {
       table.setParameters(withoutAccuracyMark(table.getParameters()));

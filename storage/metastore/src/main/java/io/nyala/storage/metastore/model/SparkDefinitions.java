@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.hadoop.hive.metastore.api.SerDeInfo;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +27,67 @@ import org.jspecify.annotations.Nullable;
  * often a location that does not exist.
  */
 public final class SparkDefinitions {
+  /** Each CREATE TABLE of Hive's SQL sets this parameter. Removing it needs an ALTER. */
+  private static final String CREATED_MARK = "bucketing_version";
+
+  /** Each ALTER TABLE of Hive's SQL sets this parameter, and none of Spark's does. */
+  private static final String ALTERED_MARK = "last_modified_by";
+
+  /** The name that {@code CatalogChangeTracer} gives the SerDe of a table that Nyala creates. */
+  private static final Pattern CREATION_STAMP = Pattern.compile("nyala-[^.].*");
+
   private SparkDefinitions() {}
 
   /**
    * Returns the directory of any table, or the empty string. Spark's SerDe property {@code path} is
-   * followed only in place of a placeholder. Hive and earlier versions of Nyala let users set that
+   * followed only in place of a placeholder, and only in an entry that Nyala has not created and
+   * that no ALTER of Hive's SQL has changed. Hive and earlier versions of Nyala let users set that
    * property without rights on the directory.
    */
   public static String location(Table table) {
+    String stored = Objects.requireNonNullElse(table.getSd().getLocation(), "");
+    String declared = declaredLocation(table);
+    return declared.equals(stored)
+            || table.getParameters().containsKey(ALTERED_MARK)
+            || table.getParameters().containsKey("metadata_location")
+            || CREATION_STAMP
+                .matcher(String.valueOf(table.getSd().getSerdeInfo().getName()))
+                .matches()
+        ? stored
+        : declared;
+  }
+
+  /**
+   * Returns the followed {@code path} of an entry that a CREATE TABLE of Hive's SQL may have
+   * stored. Spark's entries look the same if it uses the metastore client of Hive 3 or later.
+   */
+  public static Optional<String> doubtfulPath(Table table) {
+    return followsPath(table) && table.getParameters().containsKey(CREATED_MARK)
+        ? Optional.of(location(table))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns whether a change must not record its user, because the entry would then cease to count
+   * as Spark's. Statements can change only the owner, the tags and the purging of such a table.
+   */
+  public static boolean staysUnmarked(Table before, Table after) {
+    return before.isSetParameters()
+        && SparkProperties.provider(before.getParameters()).isPresent()
+        && !before.getParameters().containsKey(ALTERED_MARK)
+        && before.getParameters().containsKey(CREATED_MARK)
+            == after.getParameters().containsKey(CREATED_MARK)
+        && (followsPath(before)
+            || MetastoreObjects.table(before, 0).traits().equals(TableTraits.SPARK_LAYOUT));
+  }
+
+  private static boolean followsPath(Table table) {
+    return table.isSetSd()
+        && table.getSd().isSetLocation()
+        && !location(table).equals(table.getSd().getLocation());
+  }
+
+  private static String declaredLocation(Table table) {
     String stored = Objects.requireNonNullElse(table.getSd().getLocation(), "");
     SerDeInfo serde = table.getSd().getSerdeInfo();
     if (!SparkProperties.isPlaceholderLocation(stored)
@@ -54,9 +108,9 @@ public final class SparkDefinitions {
    * @throws NyalaException NOT_SUPPORTED
    */
   public static void requireNoNewPath(@Nullable Table before, Table after) {
-    String location = location(after);
+    String location = declaredLocation(after);
     if (!location.equals(Objects.requireNonNullElse(after.getSd().getLocation(), ""))
-        && (before == null || !location.equals(location(before)))) {
+        && (before == null || !location.equals(declaredLocation(before)))) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Cannot store "
@@ -84,7 +138,11 @@ public final class SparkDefinitions {
       List<Column> declaredKeys = new ArrayList<>();
       keyNames.forEach(
           name -> all.stream().filter(one -> one.name().equals(name)).forEach(declaredKeys::add));
-      if (all.size() > keyNames.size() && declaredKeys.size() == keyNames.size()) {
+      // A schema that an ALTER has added to a Hive table could rename or merge protected columns.
+      boolean isAdded =
+          stored.parameters().containsKey(ALTERED_MARK)
+              && !ForeignObjects.hasPlaceholderColumns(stored);
+      if (!isAdded && all.size() > keyNames.size() && declaredKeys.size() == keyNames.size()) {
         columns = all.stream().filter(column -> !declaredKeys.contains(column)).toList();
         keys = declaredKeys;
       } else if (isReadOnly) {
