@@ -222,6 +222,25 @@ class RehearsalTest {
   }
 
   @Test
+  void overlayDoesNotFreeWhatPoliciesHide() {
+    TestAccessControl policies = new TestAccessControl().mask("bob", "default.t", "p", "'hidden'");
+    for (AccessAction action : AccessAction.values()) {
+      policies.allow("bob", action, "default/t").allow("bob", action, "default/free");
+    }
+    rehearsal = server.client("bob", policies).rehearsing();
+    for (String statement :
+        List.of(
+            "alter table t rename to free",
+            "alter table u rename to free",
+            "create view free as select * from u",
+            "create table free like u",
+            "alter table t drop partition (p = 'x')")) {
+      refuse(statement, "ACCESS_DENIED");
+    }
+    accept(rehearsal, "select * from t where assert_true(p <> 'x') is null");
+  }
+
+  @Test
   void auditShowsNoRealAction() {
     List<String> actions = new ArrayList<>();
     TestAccessControl policies = new TestAccessControl();
