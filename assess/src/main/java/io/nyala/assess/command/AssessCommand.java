@@ -7,6 +7,9 @@ import io.nyala.assess.rehearsal.CatalogAssessor;
 import io.nyala.assess.rehearsal.Rehearsal;
 import io.nyala.assess.rehearsal.ScriptAssessor;
 import io.nyala.assess.report.Assessment;
+import io.nyala.assess.report.Judgment;
+import io.nyala.assess.report.Place;
+import io.nyala.assess.report.Problem;
 import io.nyala.assess.report.ReportFormat;
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.LoginOptions;
@@ -247,6 +250,17 @@ final class AssessCommand implements Callable<Integer> {
         comparer.compare(judged.get(i), options.settingsOf(judged.get(i).script()), database);
       }
       ScriptAssessor.addTo(report, judged);
+      if (comparer != null && !comparer.hasCompared() && report.allWorks()) {
+        report.add(
+            "comparisons",
+            Place.of("--compare"),
+            List.of(
+                new Problem(
+                    Judgment.NOT_JUDGED,
+                    "No query was compared",
+                    "Name files with queries of tables that exist",
+                    "")));
+      }
     }
   }
 

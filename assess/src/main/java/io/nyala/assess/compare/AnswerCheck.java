@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,11 +122,11 @@ final class AnswerCheck {
                 + ignored.stream()
                     .map(i -> nyala.columns().get(i).label())
                     .collect(Collectors.joining(", "));
-    RowMatcher matcher = new RowMatcher(old, nyala, tolerance, ignored, Set.of());
+    RowMatcher matcher = matcher(old, nyala, ignored, Set.of());
     Optional<String> rows = matcher.differingRows(row -> true);
     Set<Integer> unordered = shape.unorderedColumns(nyala.columns().size());
     if (rows.isPresent() && !unordered.isEmpty()) {
-      matcher = new RowMatcher(old, nyala, tolerance, ignored, unordered);
+      matcher = matcher(old, nyala, ignored, unordered);
       rows = matcher.differingRows(row -> true);
       apart += ", in any order within values";
     }
@@ -150,9 +151,22 @@ final class AnswerCheck {
         keys.isEmpty()
             ? Optional.empty()
             : matcher.differingRows(withoutTies(old, matcher, keys, limit.get()));
-    return inner.isPresent()
-        ? different("The rows differ", inner.get())
-        : compareWithoutLimit(ignored, unordered, apart);
+    if (inner.isPresent()) {
+      return different("The rows differ", inner.get());
+    }
+    return compareWithoutLimit(ignored, unordered, apart)
+        .orElse(
+            keys.isEmpty()
+                ? Result.open(
+                    "LIMIT leaves the rows open, and the servers chose different ones",
+                    "Sort by columns of the result, or compare fewer rows without LIMIT",
+                    rows.get())
+                : Result.equal("equal, apart from ties at the LIMIT" + apart));
+  }
+
+  private RowMatcher matcher(
+      Answer old, Answer nyala, Set<Integer> ignored, Set<Integer> unordered) {
+    return new RowMatcher(old, nyala, tolerance, ignored, unordered, shape.separators());
   }
 
   private static Predicate<@Nullable String[]> withoutTies(
@@ -169,27 +183,30 @@ final class AnswerCheck {
     return row -> edges.stream().noneMatch(edge -> matcher.matches(row, edge, keys));
   }
 
-  /** Compares all rows from which the servers could choose, if they are few enough. */
-  private Result compareWithoutLimit(Set<Integer> ignored, Set<Integer> unordered, String apart)
+  /** Compares all rows from which the servers could choose; empty if they are too many. */
+  private Optional<Result> compareWithoutLimit(
+      Set<Integer> ignored, Set<Integer> unordered, String apart)
       throws SQLException, IOException, InterruptedException, TimeoutException {
     Optional<String> wide = shape.withLimit(WIDE_LIMIT);
     if (wide.isPresent()) {
       try (Answer old = oldServer.ask(wide.get());
           Answer nyala = nyalaServer.ask(wide.get())) {
-        if (old.isComplete()
-            && nyala.isComplete()
-            && Math.min(old.rows().size(), nyala.rows().size()) < WIDE_LIMIT) {
-          return new RowMatcher(old, nyala, tolerance, ignored, unordered)
-              .differingRows(row -> true)
-              .map(rows -> different("The rows differ", "Without the LIMIT:\n" + rows))
-              .orElse(Result.equal("equal without the LIMIT" + apart));
+        // A result that is cut off has more rows than a whole one.
+        if (Stream.of(old, nyala)
+            .anyMatch(all -> all.isComplete() && all.rows().size() < WIDE_LIMIT)) {
+          return Optional.of(
+              matcher(old, nyala, ignored, unordered)
+                  .differingRows(row -> true)
+                  .or(
+                      () ->
+                          Optional.of("One server has more rows")
+                              .filter(unused -> old.isComplete() != nyala.isComplete()))
+                  .map(rows -> different("The rows differ", "Without the LIMIT:\n" + rows))
+                  .orElse(Result.equal("equal without the LIMIT" + apart)));
         }
       }
     }
-    return Result.equal(
-        shape.query().orderBy().isEmpty()
-            ? "equal in number; LIMIT leaves the rows open"
-            : "equal, apart from ties at the LIMIT" + apart);
+    return Optional.empty();
   }
 
   private Result different(String cause, String message) {

@@ -43,6 +43,7 @@ public final class QueryComparer implements AutoCloseable {
   private final QuerySession nyala;
   private final Options options;
   private final Assessment report;
+  private boolean hasCompared;
 
   /** Connects to the old server at once, so that a wrong URL fails before the work begins. */
   public QueryComparer(Server oldServer, Server nyalaServer, Options options, Assessment report)
@@ -112,6 +113,11 @@ public final class QueryComparer implements AutoCloseable {
     }
   }
 
+  /** Returns whether both servers have answered a query. */
+  public boolean hasCompared() {
+    return hasCompared;
+  }
+
   private static boolean isSetup(ParsedText text) {
     return text.statement() instanceof SessionStatement.UseDatabase
         || text.statement() instanceof SessionStatement.SetSetting
@@ -145,6 +151,7 @@ public final class QueryComparer implements AutoCloseable {
       AnswerCheck.Result result =
           new AnswerCheck(shape, options.tolerance(), askOld, askNyala)
               .compare(oldAnswer, nyalaAnswer);
+      hasCompared = true;
       report.addTiming(
           new QueryTiming(
               step.place().source(),

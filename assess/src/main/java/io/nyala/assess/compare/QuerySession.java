@@ -15,10 +15,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /** A session on one server in which queries really run. It connects again after a timeout. */
 final class QuerySession implements AutoCloseable {
   private static final int FETCH_ROWS = 10_000;
+
+  /** Nyala's own keys, those that change HiveServer2's whole JVM, and those that run classes. */
+  private static final Pattern WITHHELD_KEY =
+      Pattern.compile("(?i)(hiveconf:)?(nyala\\.|system:|env:).*|.*\\.hooks?");
 
   private final Server server;
   private final Duration timeout;
@@ -26,7 +31,7 @@ final class QuerySession implements AutoCloseable {
   private final List<String> appliedSetup = new ArrayList<>();
   private Optional<Connection> connection = Optional.empty();
 
-  /** Creates the session. The old server gets no setting of Nyala, and may refuse others. */
+  /** Creates the session. The old server does not get all settings, and may refuse others. */
   QuerySession(Server server, Duration timeout, boolean isOld) {
     this.server = server;
     this.timeout = timeout;
@@ -47,10 +52,7 @@ final class QuerySession implements AutoCloseable {
     for (String sql : setup.subList(appliedSetup.size(), setup.size())) {
       boolean isSetting = SqlText.usedDatabase(sql).isEmpty();
       try (Statement statement = connection.get().createStatement()) {
-        if (!isOld
-            || SqlText.setting(sql)
-                .filter(setting -> setting.getKey().startsWith("nyala."))
-                .isEmpty()) {
+        if (!isOld || !isSetting || isForOldServer(sql)) {
           statement.execute(sql);
         }
       } catch (SQLException e) {
@@ -61,6 +63,12 @@ final class QuerySession implements AutoCloseable {
       appliedSetup.add(sql);
     }
     return connection.get();
+  }
+
+  private static boolean isForOldServer(String setOrReset) {
+    return SqlText.setting(setOrReset)
+        .map(setting -> !WITHHELD_KEY.matcher(setting.getKey()).matches())
+        .orElseGet(() -> !setOrReset.regionMatches(true, 0, "set", 0, 3));
   }
 
   /** Runs a query and fetches its rows. Cancels it when the time is up. */

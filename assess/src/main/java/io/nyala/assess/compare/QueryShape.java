@@ -6,6 +6,7 @@ import io.nyala.planner.parser.Query;
 import io.nyala.planner.parser.SqlExpression;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What the syntax of a query says about the ways in which two right answers may differ.
@@ -108,6 +110,26 @@ record QueryShape(String sql, Query query) {
         .filter(i -> isInSubquery || calls(expressions.get(i), UNORDERED))
         .boxed()
         .collect(Collectors.toSet());
+  }
+
+  /** Returns what may separate the parts of a value that have no promised order. */
+  Pattern separators() {
+    Stream<String> written =
+        ParsedText.find(query, SqlExpression.Call.class).stream()
+            .filter(call -> call.name().matches("concat_ws|group_concat|array_join"))
+            .flatMap(
+                call ->
+                    call.arguments().stream()
+                        .skip(call.name().equals("concat_ws") ? 0 : 1)
+                        .limit(1))
+            .flatMap(
+                argument -> ParsedText.find(argument, SqlExpression.StringLiteral.class).stream())
+            .map(SqlExpression.StringLiteral::value);
+    return Pattern.compile(
+        Stream.concat(written, Stream.of(", ", ",", "[", "]", "{", "}"))
+            .sorted(Comparator.comparing(String::length).reversed())
+            .map(Pattern::quote)
+            .collect(Collectors.joining("|")));
   }
 
   private static boolean calls(Object node, Pattern functions) {

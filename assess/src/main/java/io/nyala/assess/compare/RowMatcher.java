@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -53,6 +54,7 @@ final class RowMatcher {
   private final double tolerance;
   private final Set<Integer> ignored;
   private final Set<Integer> unordered;
+  private final Pattern separators;
   private final boolean[] isNumber;
   private final boolean[] isNested;
 
@@ -70,14 +72,21 @@ final class RowMatcher {
    * Creates a matcher.
    *
    * @param unordered the columns whose arrays and texts may have their parts in any order
+   * @param separators what separates the parts of such a text
    */
   RowMatcher(
-      Answer old, Answer nyala, double tolerance, Set<Integer> ignored, Set<Integer> unordered) {
+      Answer old,
+      Answer nyala,
+      double tolerance,
+      Set<Integer> ignored,
+      Set<Integer> unordered,
+      Pattern separators) {
     this.old = old;
     this.nyala = nyala;
     this.tolerance = tolerance;
     this.ignored = ignored;
     this.unordered = unordered;
+    this.separators = separators;
     int width = old.columns().size();
     isNumber = new boolean[width];
     isNested = new boolean[width];
@@ -280,11 +289,9 @@ final class RowMatcher {
     return normal;
   }
 
-  /** Sorts the words and separators of a text such as the result of {@code concat_ws}. */
-  private static String sortParts(String text) {
-    return Arrays.stream(text.split("(?U)(?=\\W)|(?<=\\W)"))
-        .sorted()
-        .collect(Collectors.joining(" "));
+  /** Sorts the parts of a text such as the result of {@code concat_ws}. */
+  private String sortParts(String text) {
+    return Arrays.stream(separators.split(text, -1)).sorted().collect(Collectors.joining(","));
   }
 
   private String normalizeNested(String text, boolean sortsArrays) {

@@ -93,6 +93,10 @@ public final class Inputs {
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
             if (attributes.isRegularFile() && !nameOf(file).startsWith(".")) {
               files.add(file.normalize());
+            } else if (attributes.isSymbolicLink()
+                && !nameOf(file).startsWith(".")
+                && SCRIPT_NAME.matcher(nameOf(file)).matches()) {
+              addUnreadable(file, new IOException("It is a link to a missing file"));
             }
             return FileVisitResult.CONTINUE;
           }
@@ -128,7 +132,15 @@ public final class Inputs {
       if (SCRIPT_NAME.matcher(nameOf(file)).matches() || !Files.isRegularFile(file)) {
         scriptFiles.add(file);
       } else if ((isNamed || LOG_NAME.matcher(nameOf(file)).matches()) && LogReader.isLog(file)) {
-        if (!logs.read(file)) {
+        boolean hasStatements = logs.read(file);
+        if (!hasStatements && isNamed) {
+          addUnreadable(
+              Step.unreadable(
+                  Place.of(file.toString()),
+                  "A log has no statements",
+                  "Name a log of the level INFO; docs/assess.md lists the formats",
+                  ""));
+        } else if (!hasStatements) {
           report.note("Logs and JSON files without statements");
         }
       } else if (isNamed) {
@@ -143,9 +155,11 @@ public final class Inputs {
   }
 
   private void addUnreadable(Path file, IOException failure) {
-    unreadable.add(
-        new Script(
-            file.toString(), List.of(unreadableFile(file, failure)), false, Optional.empty()));
+    addUnreadable(unreadableFile(file, failure));
+  }
+
+  private void addUnreadable(Step file) {
+    unreadable.add(new Script(file.place().source(), List.of(file), false, Optional.empty()));
   }
 
   static Step unreadableFile(Path file, IOException failure) {

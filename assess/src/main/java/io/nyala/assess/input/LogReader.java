@@ -204,20 +204,42 @@ final class LogReader {
       }
     } catch (JsonProcessingException e) {
       if (line > 0 || statementsInFile > 0) {
-        report.note("Damaged JSON records that were skipped in " + file);
+        addUnreadable(
+            line, "A record of a log is damaged", "Copy the log again, or remove the record");
       }
     }
   }
 
+  /** Counts a record whose statement is lost. A file lists the first one of each cause. */
+  private void addUnreadable(int line, String cause, String remedy) {
+    Logged logged =
+        byText.computeIfAbsent(file + cause, key -> new Logged(line, "", false, Optional.empty()));
+    if (logged.count++ == 0) {
+      logged.doubt = Optional.of(new Problem(Judgment.NOT_JUDGED, cause, remedy, ""));
+      byFile.computeIfAbsent(file, key -> new ArrayList<>()).add(logged);
+    }
+    statementsInFile++;
+  }
+
   private void addEvent(Map<String, String> event) {
     String sql = event.getOrDefault("reqData", event.getOrDefault("sql_statement", ""));
-    // Metadata calls have one word in place of a statement.
+    // Metadata calls have one word, or Ranger's phrase, in place of a statement.
     if (!BLANKS.matcher(sql.strip()).find()
+        || sql.equals("show tables / views")
         || event.getOrDefault("action", "").startsWith("rehearsal-")) {
       return;
     }
     if (event.containsKey("sql_statement") || event.getOrDefault("agent", "").equals("impala")) {
       impalaFiles.add(file);
+    }
+    int line = Integer.parseInt(event.getOrDefault("@line", "0"));
+    if (event.containsKey("sql_statement") && SqlText.hasLineComment(sql)) {
+      // Impala writes a blank for each line end.
+      addUnreadable(
+          line,
+          "Impala's audit has lost the end of a comment",
+          "Assess impalad.INFO, which keeps the line ends");
+      return;
     }
     String session =
         event.getOrDefault(
@@ -234,12 +256,7 @@ final class LogReader {
       return;
     }
     boolean isRedacted = event.getOrDefault("agent", "").equals("nyala") && sql.contains("?");
-    Logged logged =
-        add(
-            Integer.parseInt(event.getOrDefault("@line", "0")),
-            isRedacted ? sql.replaceAll("(?<!')\\?", "1") : sql,
-            false,
-            database);
+    Logged logged = add(line, isRedacted ? sql.replaceAll("(?<!')\\?", "1") : sql, false, database);
     if (isRedacted) {
       logged.doubt =
           Optional.of(

@@ -95,6 +95,15 @@ public final class SqlText {
     return text.startsWith("--", position) || text.startsWith("/*", position);
   }
 
+  static boolean hasLineComment(String sql) {
+    for (int i = 0; i < sql.length(); i = ScriptSplitter.skipToken(sql, i)) {
+      if (sql.startsWith("--", i)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the position of the first character that is no blank and is in no comment. */
   static int skipBlanks(String text, int from) {
     int position = from;

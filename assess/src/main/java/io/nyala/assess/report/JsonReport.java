@@ -1,17 +1,16 @@
 package io.nyala.assess.report;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nyala.cli.client.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
 
 /** Writes a report as one JSON object. */
 final class JsonReport {
-  private static final ObjectMapper JSON =
-      new ObjectMapper().disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private JsonReport() {}
 
@@ -42,8 +41,12 @@ final class JsonReport {
     report.scripts().forEach((file, verdict) -> scripts.put(file, nameOf(verdict)));
     root.putPOJO("comparisons", report.timings());
     root.putPOJO("notes", report.notes());
-    JSON.writerWithDefaultPrettyPrinter().writeValue(out, root);
-    out.println();
+    // Jackson leaves some characters that control a terminal as they are.
+    JSON.writerWithDefaultPrettyPrinter()
+        .writeValueAsString(root)
+        .lines()
+        .map(Printable::escaped)
+        .forEach(out::println);
   }
 
   private static String nameOf(Judgment verdict) {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 class QueryComparerTest {
   private static DuckDBConnection old;
   private static DuckDBConnection nyala;
+  private static final List<String> OLD_SETTINGS = new ArrayList<>();
 
   @BeforeAll
   static void createTables() throws SQLException {
@@ -98,7 +100,7 @@ class QueryComparerTest {
         .collect(Collectors.joining());
   }
 
-  /** DuckDB does not read backquotes, so the session skips USE. */
+  /** DuckDB does not read backquotes, so the session skips USE. It only records SET. */
   private static Connection session(DuckDBConnection database) throws SQLException {
     Connection connection = database.duplicate();
     return proxy(
@@ -110,6 +112,10 @@ class QueryComparerTest {
               : proxy(
                   Statement.class,
                   (inner, call, values) -> {
+                    if (call.getName().equals("execute")
+                        && values[0].toString().startsWith("set")) {
+                      return database.equals(old) && OLD_SETTINGS.add(values[0].toString());
+                    }
                     try {
                       return call.getName().equals("execute")
                               && values[0].toString().startsWith("USE")
@@ -140,6 +146,7 @@ class QueryComparerTest {
             "select a from t order by g limit 15",
             "select a from t limit 3",
             "select g, collect_list(a) from t group by g",
+            "select g, group_concat(a, ' | ') from t group by g",
             "select a, rand(), uuid() from t",
             "select * from (select a, rand() r from t) s")) {
       assertThat(compare(query)).as(query).isEmpty();
@@ -159,6 +166,8 @@ class QueryComparerTest {
             "select wrong from t limit 3",
             "select g, collect_list(wrong) from t group by g",
             "select wrong, rand() from t",
+            "select collect_list(if(flip(1) > 0, '2026-01-02', '2026-02-01')) from t",
+            "select if(flip(1) > 0, 'a b', 'b a') from (select collect_list(a) from t) s",
             "select a from t where wrong = a")) {
       assertThat(compare(query)).as(query).startsWith("DIFFERENT The rows differ");
     }
@@ -180,6 +189,30 @@ class QueryComparerTest {
   }
 
   @Test
+  void rowsThatWereNotComparedAreNotEqual() throws Exception {
+    for (String order : List.of("", "order by x.a, y.a")) {
+      assertThat(compare("select flip(x.a + 1) from t x, t y " + order + " limit 3"))
+          .startsWith("NOT_JUDGED LIMIT leaves the rows open");
+    }
+    assertThat(compare("select flip(x.a + 1) from t x, t y where y.a < 20 or flip(1) > 0 limit 3"))
+        .startsWith("DIFFERENT The rows differ");
+  }
+
+  @Test
+  void oldServerGetsNoSettingThatActsBeyondTheSession() throws Exception {
+    assertThat(
+            compare(
+                "set system:user.timezone=UTC",
+                "set hive.exec.post.hooks=org.example.Export",
+                "set hiveconf:hive.semantic.analyzer.hook=org.example.Export",
+                "set nyala.sql.dialect=hive",
+                "set hive.local.time.zone=UTC",
+                "select 1"))
+        .isEmpty();
+    assertThat(OLD_SETTINGS).containsExactly("set hive.local.time.zone=UTC");
+  }
+
+  @Test
   void onlyQueriesAreSent() throws Exception {
     assertThat(
             compare(
@@ -187,6 +220,8 @@ class QueryComparerTest {
                 "with s as (select * from t) insert into t select * from s",
                 "select 1; drop table t",
                 "explain analyze delete from t",
+                "from t insert into t select *",
+                "from t insert overwrite directory 'x' select *",
                 "create or replace table t as select 1"))
         .isEmpty();
     for (Connection server : List.of(old, nyala)) {
@@ -209,7 +244,8 @@ class QueryComparerTest {
   private static Optional<String> difference(Answer left, Answer right) throws IOException {
     try (left;
         right) {
-      RowMatcher matcher = new RowMatcher(left, right, 1e-9, Set.of(), Set.of());
+      RowMatcher matcher =
+          new RowMatcher(left, right, 1e-9, Set.of(), Set.of(), Pattern.compile(","));
       Optional<String> rows = matcher.differingRows(row -> true);
       return rows.isPresent() ? rows : matcher.differingOrder(List.of(0)).map(order -> "order");
     }

@@ -165,12 +165,41 @@ class InputsTest {
     List<String> events =
         List.of(event.formatted(1, "t"), event.formatted(1, "u"), event.formatted(5, "t"));
     assertThat(steps(write("lines.log", String.join("\n", events) + "\n{\"reqData\":\"cut")))
-        .containsExactly("1 select a from t, u in sales x2");
+        .containsExactly("1 select a from t, u in sales x2", "4  [A record of a log is damaged]");
     assertThat(
             steps(
                 write(
                     "solr.json",
                     "{\"response\":{\"docs\":[\n" + String.join(",\n", events) + "]}}")))
         .containsExactly("2 select a from t, u in sales x2");
+  }
+
+  @Test
+  void inputThatGivesNoStatementIsNotPassedOver() throws IOException {
+    assertThat(steps(write("a.log", "2026-01-31 10:00:00,001 INFO started")))
+        .containsExactly("0  [A log has no statements]");
+    Files.createSymbolicLink(directory.resolve("b.sql"), directory.resolve("gone"));
+    assertThat(steps(directory)).containsExactly("0  [A file cannot be read]");
+  }
+
+  @Test
+  void recordsThatAreNoWholeStatementsAreNotJudgedAsSuch() throws IOException {
+    assertThat(
+            steps(
+                write(
+                    "ranger.log",
+                    "{\"reqData\":\"show tables / views\"}\n{\"reqData\":\"select 1\"}")))
+        .containsExactly("2 select 1");
+    // Impala's audit has a blank for each line end.
+    String event = "{\"1\":{\"sql_statement\":\"%s\"}}\n";
+    String lost = " [Impala's audit has lost the end of a comment]";
+    assertThat(
+            steps(
+                write(
+                    "impala_audit",
+                    event.formatted("-- daily select a from t")
+                        + event.formatted("select 1 -- one , b from t")
+                        + event.formatted("select '--'"))))
+        .containsExactly("1  x2" + lost, "3 select '--'");
   }
 }

@@ -50,7 +50,7 @@ class AssessmentTest {
 
   @Test
   void textOfUsersStaysText() throws IOException {
-    String text = "</pre><script>\u001b[2J";
+    String text = "</pre><script>\u001b[2J\u009b2J";
     Assessment report = new Assessment(10);
     report.add(
         Assessment.STATEMENTS,
@@ -62,7 +62,10 @@ class AssessmentTest {
     assertThat(render(report, ReportFormat.HTML))
         .doesNotContain("<script", "\u001b")
         .contains("&lt;script&gt;");
-    assertThat(render(report, ReportFormat.TEXT)).doesNotContain("\u001b");
+    assertThat(render(report, ReportFormat.TEXT)).doesNotContain("\u001b", "\u009b");
+    String json = render(report, ReportFormat.JSON);
+    assertThat(json).doesNotContain("\u001b", "\u009b");
+    assertThat(new ObjectMapper().readTree(json).at("/causes/0/cause").asText()).isEqualTo(text);
   }
 
   @Test

@@ -46,7 +46,10 @@ class AssessCommandTest {
   @BeforeAll
   static void start() throws Exception {
     server = LocalServer.withSettings(root.resolve("new"), Map.of());
-    TestAccessControl policies = new TestAccessControl().allow("bob", "default/t");
+    TestAccessControl policies =
+        new TestAccessControl()
+            .allow("bob", "default/t")
+            .mask("bob", "default.t", "s", "if(a = 2, 'zwei', s)");
     policyAdmin =
         new PolicyServices(
             Files.createDirectory(root.resolve("policies")),
@@ -55,12 +58,8 @@ class AssessCommandTest {
     server.usePrivilegeStore(policyAdmin.enforcement().privilegeStore());
     endpoint = server.endpoint(policies);
     admin = server.client("admin", policies);
-    createTable(admin, "(1, 'one'), (2, 'two')");
-  }
-
-  private static void createTable(LocalServer.Client client, String rows) {
-    assertThat(client.ask("create table t (a int, s string)").error()).isEmpty();
-    assertThat(client.ask("insert into t values " + rows).error()).isEmpty();
+    assertThat(admin.ask("create table t (a int, s string)").error()).isEmpty();
+    assertThat(admin.ask("insert into t values (1, 'one'), (2, 'two')").error()).isEmpty();
   }
 
   @AfterAll
@@ -241,15 +240,15 @@ class AssessCommandTest {
         "insert into t values (3, 'three');",
         "select a, rand(), map('k', a) from t;",
         "select a, s from t;");
-    try (LocalServer old = LocalServer.withSettings(root.resolve("old"), Map.of());
-        TestEndpoint port = old.endpoint(new TestAccessControl())) {
-      LocalServer.Client client = old.client("admin", new TestAccessControl());
-      createTable(client, "(2, 'zwei'), (1, 'one')");
-      assertThat(
-              assess(url(endpoint, "admin"), scripts.toString(), "--compare", url(port, "admin")))
-          .contains("a.sql:2: equal, apart from _c1", "a.sql:3: different", "2 | zwei", "2 | two");
-      assertThat(client.ask("select count(*) from t").text()).isEqualTo("[[2]]");
-    }
+    // A session with a mask stands for the old server.
+    String old = url(endpoint, "bob");
+    assertThat(assess(url(endpoint, "admin"), scripts.toString(), "--compare", old))
+        .contains("a.sql:2: equal, apart from _c1", "a.sql:3: different", "2 | zwei", "2 | two");
+    write("a.sql", "insert into t values (3, 'three');");
+    assertThat(
+            assess(url(endpoint, "admin"), scripts.toString(), "--compare", url(endpoint, "admin")))
+        .contains("No query was compared");
+    assertThat(status).isEqualTo(3);
     assertThat(admin.ask("select count(*) from t").text()).isEqualTo("[[2]]");
   }
 
