@@ -289,7 +289,7 @@ public record FunctionStatements(
   }
 
   public CompiledStatement compileShow(StatementContext context, ShowFunctions statement) {
-    ShowPattern pattern = ShowPattern.of(statement.pattern());
+    ShowPattern pattern = ShowPattern.ofFunctions(statement.pattern());
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("tab_name"),
         rows -> {

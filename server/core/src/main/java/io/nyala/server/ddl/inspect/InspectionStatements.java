@@ -121,17 +121,17 @@ public final class InspectionStatements {
     section
         .on(ShowDatabases.class, "SHOW DATABASES", "show databases")
         .allowUnderImpersonation()
-        .handleInScope(showStatements::showDatabases);
+        .handle(showStatements::showDatabases);
     section
         .on(ShowTables.class, "SHOW TABLES", "show tables")
         .allowUnderImpersonation()
         .handlerRequires(ANY, DatabaseObject.class)
-        .handleInScope(showStatements::showTables);
+        .handle(showStatements::showTables);
     section
         .on(ShowViews.class, "SHOW VIEWS", "show views")
         .allowUnderImpersonation()
         .handlerRequires(ANY, DatabaseObject.class)
-        .handleInScope(showStatements::showViews);
+        .handle(showStatements::showViews);
     section
         .on(ShowTableStatus.class, "SHOW TABLE EXTENDED", "show table extended like 't'")
         .allowUnderImpersonation()

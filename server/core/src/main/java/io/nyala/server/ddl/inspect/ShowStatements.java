@@ -75,9 +75,8 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
     return context.session().settings().dialect() == SqlDialect.IMPALA;
   }
 
-  CompiledStatement showDatabases(StatementScope scope, ShowDatabases statement) {
-    StatementContext context = scope.context();
-    ShowPattern pattern = ShowPattern.inDialect(scope, statement.pattern());
+  CompiledStatement showDatabases(StatementContext context, ShowDatabases statement) {
+    ShowPattern pattern = ShowPattern.inDialect(context, statement.pattern());
     Supplier<List<String>> names =
         () ->
             context.visibleOf(
@@ -99,18 +98,18 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
         TextRows.stringSchema("database_name"), rows -> names.get().forEach(rows::add));
   }
 
-  CompiledStatement showTables(StatementScope scope, ShowTables statement) {
+  CompiledStatement showTables(StatementContext context, ShowTables statement) {
     return showTables(
-        scope,
+        context,
         statement.database().map(database -> database.name()),
         statement.pattern(),
         kind -> statement.kind().map(kind.name()::equals).orElse(true),
         statement.extended());
   }
 
-  CompiledStatement showViews(StatementScope scope, ShowViews statement) {
+  CompiledStatement showViews(StatementContext context, ShowViews statement) {
     return showTables(
-        scope,
+        context,
         statement.database().map(database -> database.name()),
         statement.pattern(),
         kind -> kind == TableKind.VIRTUAL_VIEW,
@@ -118,15 +117,14 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
   }
 
   private CompiledStatement showTables(
-      StatementScope scope,
+      StatementContext context,
       Optional<String> database,
       Optional<String> pattern,
       Predicate<TableKind> kindFilter,
       boolean extended) {
-    StatementContext context = scope.context();
     String name = database.orElse(context.session().currentDatabase());
     context.requireUsableDatabase(name);
-    ShowPattern namePattern = ShowPattern.inDialect(scope, pattern);
+    ShowPattern namePattern = ShowPattern.inDialect(context, pattern);
     return CatalogStatementFactory.rows(
         extended
             ? TextRows.stringSchema("tab_name", "table_type")
@@ -182,7 +180,8 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
     context.requirePartitionNameAccess(table);
     Predicate<PartitionId> partitionFilter =
         PartitionSpecs.specFilter(table, statement.partition());
-    PartitionConditionCompiler conditionCompiler = new PartitionConditionCompiler(table);
+    PartitionConditionCompiler conditionCompiler =
+        PartitionConditionCompiler.forShowPartitions(table);
     PartitionConditionCompiler.PartitionPredicate condition =
         statement.filter().map(conditionCompiler::compile).orElse(partition -> true);
     Comparator<PartitionId> order =
@@ -215,7 +214,7 @@ record ShowStatements(MetastoreCatalog metastore, ConstraintStore constraintStor
 
   CompiledStatement showColumns(
       StatementContext context, TableSnapshot table, ShowColumns statement) {
-    ShowPattern pattern = ShowPattern.ofColumns(statement.pattern());
+    ShowPattern pattern = ShowPattern.of(statement.pattern());
     return CatalogStatementFactory.rows(
         TextRows.stringSchema("field"),
         rows -> {

@@ -15,6 +15,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.storage.partition.PartitionValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +34,28 @@ public final class PartitionConditionCompiler {
 
   private final TableSnapshot table;
 
-  public PartitionConditionCompiler(TableSnapshot table) {
+  private final boolean isPartitionClause;
+
+  private PartitionConditionCompiler(TableSnapshot table, boolean isPartitionClause) {
     this.table = table;
+    this.isPartitionClause = isPartitionClause;
+  }
+
+  public static PartitionConditionCompiler forShowPartitions(TableSnapshot table) {
+    return new PartitionConditionCompiler(table, false);
+  }
+
+  /**
+   * Returns a compiler with Impala's rules: the default partition is NULL in a text column too, and
+   * a constant that does not fit its column is an error.
+   */
+  static PartitionConditionCompiler forPartitionClause(TableSnapshot table) {
+    return new PartitionConditionCompiler(table, true);
+  }
+
+  private Literal valueOf(PartitionId partition, int column) {
+    Literal value = partition.values().get(column);
+    return isPartitionClause ? DefaultPartition.withNullForName(value) : value;
   }
 
   /** Evaluates the condition for one partition. Returns null if the result is SQL's UNKNOWN. */
@@ -114,8 +135,8 @@ public final class PartitionConditionCompiler {
     }
     ShowPattern like = ShowPattern.caseSensitive(pattern.value());
     return partition -> {
-      Object value = partition.values().get(column).value();
-      return value == null ? null : like.matches(value.toString());
+      String value = PartitionValues.format(valueOf(partition, column));
+      return value == null ? null : like.matches(value);
     };
   }
 
@@ -132,9 +153,12 @@ public final class PartitionConditionCompiler {
 
   private PartitionPredicate compileComparison(int index, String operator, SqlExpression constant) {
     Column column = table.partitionColumns().get(index);
-    Literal expected = PartitionSpecs.toLiteralOrSqlNull(column, constant);
+    Literal expected =
+        isPartitionClause
+            ? DefaultPartition.withNullForName(PartitionSpecs.toLiteral(column, constant))
+            : PartitionSpecs.toLiteralOrSqlNull(column, constant);
     return partition -> {
-      Literal actual = partition.values().get(index);
+      Literal actual = valueOf(partition, index);
       if ((actual.value() == null || expected.value() == null)
           && !PartitionSpecs.namesDefaultPartition(constant)) {
         return null;

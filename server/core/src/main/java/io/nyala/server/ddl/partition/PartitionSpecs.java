@@ -14,6 +14,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.partition.PartitionValues;
 import java.math.BigDecimal;
@@ -214,11 +215,13 @@ public final class PartitionSpecs {
 
   /**
    * Returns a predicate for the partitions that fulfil all conditions of one PARTITION (…) clause
-   * of DROP PARTITION.
+   * of DROP PARTITION. Hive compares the default partition of a text column by its name. In Impala
+   * it is NULL, so only an equality selects it.
    */
   static Predicate<PartitionId> conditionFilter(
-      TableSnapshot table, List<PartitionComparison> conditions) {
+      StatementContext context, TableSnapshot table, List<PartitionComparison> conditions) {
     requirePartitioned(table);
+    boolean isImpala = context.session().settings().dialect() == SqlDialect.IMPALA;
     Predicate<PartitionId> predicate = partition -> true;
     for (PartitionComparison condition : conditions) {
       if (condition.toKey().isCondition()) {
@@ -232,21 +235,26 @@ public final class PartitionSpecs {
           predicate.and(
               partition ->
                   satisfies(partition.values().get(index), condition.operator(), expected));
+      if (isImpala && !condition.operator().equals("=")) {
+        predicate =
+            predicate.and(
+                partition -> !DefaultPartition.NAME.equals(partition.values().get(index).value()));
+      }
     }
     return predicate;
   }
 
   /** Returns a predicate for the partitions that any PARTITION clause of DROP PARTITION selects. */
   static Predicate<PartitionId> anyClauseFilter(
-      TableSnapshot table, List<List<PartitionComparison>> clauses) {
+      StatementContext context, TableSnapshot table, List<List<PartitionComparison>> clauses) {
     List<Predicate<PartitionId>> filters =
-        clauses.stream().map(clause -> conditionFilter(table, clause)).toList();
+        clauses.stream().map(clause -> conditionFilter(context, table, clause)).toList();
     return partition -> filters.stream().anyMatch(filter -> filter.test(partition));
   }
 
   private static Predicate<PartitionId> satisfying(TableSnapshot table, SqlExpression condition) {
     requirePartitioned(table);
-    var compiled = new PartitionConditionCompiler(table).compile(condition);
+    var compiled = PartitionConditionCompiler.forPartitionClause(table).compile(condition);
     return partition -> Boolean.TRUE.equals(compiled.evaluate(partition));
   }
 
@@ -396,7 +404,7 @@ public final class PartitionSpecs {
    * Converts a constant to the type of a column. Unlike {@link #toLiteralOrSqlNull}, throws if the
    * constant cannot be converted.
    */
-  private static Literal toLiteral(Column column, SqlExpression expression) {
+  static Literal toLiteral(Column column, SqlExpression expression) {
     if (expression instanceof SqlExpression.NullLiteral) {
       return PartitionValues.parse(column.type(), DefaultPartition.NAME);
     }

@@ -116,7 +116,9 @@ public final class PartitionStatements {
               PartitionedViews.checkPartitionChange(context, target, drop.isAlterView());
               ForeignObjects.requireStoredPartitions(target, "drop partitions of");
               ProtectMode.requirePartitionsDroppable(
-                  context, target, () -> PartitionSpecs.anyClauseFilter(target, drop.partitions()));
+                  context,
+                  target,
+                  () -> PartitionSpecs.anyClauseFilter(context, target, drop.partitions()));
             })
         .needs(HIVE_PARTITIONS, "DROP PARTITION")
         .handle(this::compileDropPartitions);
@@ -182,7 +184,7 @@ public final class PartitionStatements {
       StatementContext context, TableSnapshot table, DropPartitions statement) {
     List<Predicate<PartitionId>> clauseFilters =
         statement.partitions().stream()
-            .map(conditions -> PartitionSpecs.conditionFilter(table, conditions))
+            .map(conditions -> PartitionSpecs.conditionFilter(context, table, conditions))
             .toList();
     return changeCompiler
         .withPartitionRemovalLock(
