@@ -263,6 +263,8 @@ final class ChangeTakeoverTest {
       delimiter = '|',
       value = {
         "alter table $t add columns (b int) | " + ALTER + " | select b from $t | []",
+        "alter table $t add if not exists columns (b int) | " + ALTER + " | select b from $t | []",
+        "alter table $t add partition (p=1) uncached | add_partitions_req | show partitions $t | [[p=1]]",
         "alter table $t rename to $tx | " + ALTER + " | show tables like '$tx' | [[$tx]]",
         "alter table $t add partition (p=1) | add_partitions_req | show partitions $t | [[p=1]]",
         "create view $tv as select 7 | create_table | select * from $tv | [[7]]",

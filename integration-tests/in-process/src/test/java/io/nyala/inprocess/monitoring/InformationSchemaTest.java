@@ -129,6 +129,32 @@ final class InformationSchemaTest {
   }
 
   @Test
+  void viewsAndCachesGiveEachUserTheOwnRows() {
+    rows(
+        "admin",
+        "create view shop.names as select table_name, column_name from information_schema.columns where table_schema = 'shop'");
+    try {
+      POLICIES.allow("ann", "shop/names");
+      String sql =
+          "select count(*) from shop.names where table_name = 'secret' or column_name in ('card', 'mail')";
+      for (int i = 0; i < 2; i++) {
+        assertThat(rows("admin", sql)).isEqualTo("[[3]]");
+        assertThat(rows("ann", sql)).isEqualTo("[[0]]");
+      }
+      assertThat(
+              rows(
+                  "ann",
+                  "select count(*) from information_schema.columns where assert_true(table_name <> 'secret' and table_schema <> 'large') is null and table_name = 'orders'"))
+          .isEqualTo("[[3]]");
+      assertThat(
+              ask("admin", "create materialized view shop.m as select * from shop.names").error())
+          .contains("depend on the user");
+    } finally {
+      rows("admin", "drop view shop.names");
+    }
+  }
+
+  @Test
   void conditionsOnNamesLimitWhatIsLoaded() {
     for (String condition :
         List.of(

@@ -132,6 +132,53 @@ final class ImpalaStatementsTest {
   }
 
   @Test
+  void refreshFindsChangesInPartitionsOutsideTheTable(@TempDir Path outside) throws Exception {
+    admin.run(
+        "create external table o (a int) partitioned by (p int)",
+        "alter table o add partition (p = 1) location 'file:" + outside + "'");
+    int files = 0;
+    for (String sql :
+        List.of(
+            "refresh o",
+            "invalidate metadata o",
+            "refresh o partition (p = 1)",
+            "invalidate metadata")) {
+      Files.writeString(outside.resolve("f" + files++), "1\n");
+      admin.run(sql);
+      assertThat(admin.rows("select sum(a) from o")).as(sql).isEqualTo("[[" + files + "]]");
+      Files.writeString(outside.resolve("f" + files++), "1\n");
+      admin.run(sql.endsWith("metadata") ? "refresh o" : sql);
+      assertThat(admin.rows("select sum(a) from o")).as(sql).isEqualTo("[[" + files + "]]");
+    }
+  }
+
+  @Test
+  void likeMatchesTheTextOfADate() {
+    admin.run(
+        "create table ld (a int) partitioned by (d date)",
+        "alter table ld add partition (d = '2024-01-01') partition (d = '2025-01-01')",
+        "alter table ld drop partition (d not like '2025%')");
+    assertThat(admin.rows("show partitions ld where d like '2025%'")).isEqualTo("[[d=2025-01-01]]");
+    assertThat(admin.error("alter table ld drop if exists partition (d < now() or d is null)"))
+        .contains("cannot be converted");
+  }
+
+  @Test
+  void impalasConditionsKeepThePartitionOfNull() {
+    admin.run(
+        "create table np (a int) partitioned by (d string)",
+        "insert into np values (1, '2024'), (2, '2025'), (3, '2026'), (4, '2027'), (5, null)",
+        "alter table np drop partition (d not like '202_' or d not between '2024' and '2026')");
+    assertThat(admin.rows("select a from np order by a")).isEqualTo("[[1], [2], [3], [5]]");
+    impala.run(
+        "alter table np drop partition (d > '2025')",
+        "alter table np drop partition (d != '2024')");
+    assertThat(admin.rows("select a from np order by a")).isEqualTo("[[1], [5]]");
+    impala.run("alter table np drop partition (d = null)");
+    assertThat(admin.rows("select a from np")).isEqualTo("[[1]]");
+  }
+
+  @Test
   void conditionsAndExpressionsSelectPartitions() {
     createSales("p");
     admin.run(
@@ -196,7 +243,13 @@ final class ImpalaStatementsTest {
     assertThat(admin.rows("show create view cv")).contains("CREATE VIEW `cv`");
     assertThat(impala.rows("show databases 'def*|x'")).isEqualTo("[[default, home]]");
     assertThat(impala.rows("show tables in default 'c|cv*'")).isEqualTo("[[c], [cv]]");
-    assertThat(warnings("show tables 'c*'")).contains("no wildcards");
+    for (String pattern : List.of("cv*|x", "x|*v", "c.*", "C_|x")) {
+      assertThat(admin.rows("show views '" + pattern + "'")).as(pattern).isEqualTo("[[cv]]");
+    }
+    assertThat(admin.rows("show tables like 'c|cv*'")).isEqualTo("[[c], [cv]]");
+    assertThat(admin.rows("show databases like 'def*'")).isEqualTo("[[default]]");
+    assertThat(admin.rows("show table extended like 'cv*'")).contains("tableName:cv");
+    assertThat(admin.rows("show functions like '*'")).isEqualTo("[[*]]");
     assertThat(admin.rows("show analytic functions in _impala_builtins like 'row_n*'"))
         .contains("row_number");
   }
@@ -287,6 +340,10 @@ final class ImpalaStatementsTest {
     assertThat(admin.error("alter table n drop partition (y > 0)")).contains("protected");
     admin.run("create database nd", "create table nd.t (a int)", "alter table nd.t enable no_drop");
     assertThat(admin.error("drop database nd cascade")).contains("protected");
+    admin.run(
+        "create materialized view nd.m as select id from n", "alter table nd.m enable no_drop");
+    assertThat(admin.error("drop materialized view nd.m")).contains("protected");
+    admin.run("alter table nd.m disable no_drop", "drop materialized view nd.m");
     assertThat(admin.error("alter table n enable offline")).contains("NOT_SUPPORTED", "REVOKE");
     admin.run("alter table n disable offline", "alter table n disable no_drop", "drop table n");
   }

@@ -23,6 +23,7 @@ import io.nyala.planner.rule.RepeatableRows;
 import io.nyala.semantics.type.TypeCoercion;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.Materialization;
+import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
@@ -77,7 +78,7 @@ final class MaterializedViewAnalyzer {
         analyzeCreateTable.apply(
             toCreateTableAsSelect(create),
             analysisContext.forViewDefinition(replacements, definition.properties()));
-    analysisContext.accessTracker().requireNoRowFilterOrMaskOnViewSources();
+    requireSameRowsForAllUsers();
     Materialization.Sources sources = analysisContext.accessTracker().sources();
     if (sources.tables().isEmpty()) {
       throw SemanticErrors.withoutLocation(
@@ -101,6 +102,19 @@ final class MaterializedViewAnalyzer {
         table.withRoot(distributeAndSort(create, table.root(), columns)),
         sources,
         distributionAndSortParameters(create));
+  }
+
+  /** Rows that are computed for each user would show what the user of the last rebuild may see. */
+  private void requireSameRowsForAllUsers() {
+    AccessTracker accesses = analysisContext.accessTracker();
+    accesses.requireNoRowFilterOrMaskOnViewSources();
+    if (accesses.sources().tables().stream()
+        .flatMap(name -> analysisContext.plannerContext().catalog().table(name).stream())
+        .anyMatch(table -> table.has(TableCapability.COMPUTED_ROWS))) {
+      throw SemanticErrors.withoutLocation(
+          ErrorCode.NOT_SUPPORTED,
+          "A materialized view cannot read information_schema, whose rows depend on the user. Use a view, or CREATE TABLE AS");
+    }
   }
 
   /** Returns the table parameters in which Hive records DISTRIBUTED ON and SORTED ON. */
@@ -227,7 +241,7 @@ final class MaterializedViewAnalyzer {
     query
         .fields()
         .forEach(field -> field.sourceTableColumns().forEach(ColumnUse::markAffectsResult));
-    analysisContext.accessTracker().requireNoRowFilterOrMaskOnViewSources();
+    requireSameRowsForAllUsers();
     CallBuilder calls = new CallBuilder(analysisContext);
     List<RexNode> row = new ArrayList<>();
     List<OutputColumn> output = new ArrayList<>();

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The format of the tables that the server provides itself. They can only be read. */
-public record SystemFormat(SystemTables tables, SplitPlanner splitPlanner) implements TableFormat {
+public final class SystemFormat implements TableFormat {
   private static final TableTraits TRAITS =
       new TableTraits(
           "system",
@@ -32,6 +32,16 @@ public record SystemFormat(SystemTables tables, SplitPlanner splitPlanner) imple
           Stream.concat(TRAITS.capabilities().stream(), Stream.of(TableCapability.COMPUTED_ROWS))
               .collect(Collectors.toSet()),
           List.of());
+
+  private final SystemTables tables;
+  private final SplitPlanner splitPlanner;
+  private final ComputedRowMemory memory =
+      new ComputedRowMemory(Runtime.getRuntime().maxMemory() / 8);
+
+  public SystemFormat(SystemTables tables, SplitPlanner splitPlanner) {
+    this.tables = tables;
+    this.splitPlanner = splitPlanner;
+  }
 
   @Override
   public String name() {
@@ -53,6 +63,6 @@ public record SystemFormat(SystemTables tables, SplitPlanner splitPlanner) imple
 
   @Override
   public TableReads reads() {
-    return query -> new SystemScans(query, splitPlanner, tables);
+    return query -> new SystemScans(query, splitPlanner, tables, memory);
   }
 }

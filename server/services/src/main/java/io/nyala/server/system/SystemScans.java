@@ -34,10 +34,16 @@ import java.util.stream.Stream;
  */
 final class SystemScans extends PinnedPlainTables {
   private final SystemTables tables;
+  private final ComputedRowMemory memory;
 
-  SystemScans(QuerySnapshot query, SplitPlanner splitPlanner, SystemTables tables) {
+  SystemScans(
+      QuerySnapshot query,
+      SplitPlanner splitPlanner,
+      SystemTables tables,
+      ComputedRowMemory memory) {
     super(query, splitPlanner);
     this.tables = tables;
+    this.memory = memory;
   }
 
   /** Other processes may append to the files while they are read. */
@@ -79,7 +85,8 @@ final class SystemScans extends PinnedPlainTables {
           lines ->
               byName
                   .jsonLines()
-                  .read(query.user(), columnsOf(scan), new NameConditions(scan), lines));
+                  .read(query.user(), columnsOf(scan), new NameConditions(scan), lines),
+          bytes -> memory.reserve(query, scan.table().name(), bytes));
     } else if (rows instanceof RowStorage.InFilesAndMemory mixed) {
       addFilesAndLines(query.partitions(scan.table(), scan.partitions()), mixed, splits);
     } else {

@@ -146,6 +146,8 @@ final class TableListings {
           && names.size() <= MAX_CHANGED_TABLES
           && names.stream().allMatch(name -> NAME_WITHOUT_WILDCARDS.matcher(name).matches())) {
         updated = load(database, String.join("|", names));
+        // The answer to a pattern can have further tables, which must not be listed twice.
+        updated.removeIf(table -> !names.contains(table.name().table()));
         cachedTables.stream()
             .filter(table -> !names.contains(table.name().table()))
             .forEach(updated::add);

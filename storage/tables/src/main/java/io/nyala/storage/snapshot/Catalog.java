@@ -58,7 +58,7 @@ public record Catalog(
     metastore.invalidate(table.name());
     reads.apply(table).invalidate(table);
     if (!table.location().isEmpty()) {
-      listings.invalidate(table.location());
+      listings.invalidate(table.name(), table.location());
     }
   }
 

@@ -18,7 +18,9 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.LocatedFileStatus;
@@ -59,6 +61,11 @@ public final class FileListings {
   private static final long MIN_DIRECTORY_AGE_MILLIS = 2_000;
 
   /**
+   * How long after the freshness period a table's invalidation is kept. Then revalidation suffices.
+   */
+  private static final long INVALIDATION_MEMORY_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  /**
    * Key of a listing.
    *
    * @param user empty for the service's own user
@@ -80,6 +87,9 @@ public final class FileListings {
   private volatile long revalidateBeforeNanos = System.nanoTime();
 
   private final MetadataCache<ListingKey, Listing> listings;
+
+  /** When tables were last invalidated, as {@link System#nanoTime} values. */
+  private final Map<TableName, Long> invalidatedNanos = new ConcurrentHashMap<>();
 
   public FileListings(HdfsAccess hdfs, StorageConfig config) {
     CatalogCacheConfig limits = config.catalogCache();
@@ -170,6 +180,19 @@ public final class FileListings {
     transactionalListings.clear();
   }
 
+  /**
+   * Makes the readers of a table list its directories again. This includes partitions outside the
+   * table's location, and listings that are being loaded at this moment.
+   */
+  void invalidate(TableName table, String location) {
+    long now = System.nanoTime();
+    invalidatedNanos
+        .values()
+        .removeIf(nanos -> now - nanos > freshnessPeriodNanos + INVALIDATION_MEMORY_NANOS);
+    invalidatedNanos.put(table, now);
+    invalidate(location);
+  }
+
   /** Removes the listings at and below a location. Does nothing if the location is empty. */
   public void invalidate(String location) {
     invalidate(Set.of(location));
@@ -238,7 +261,9 @@ public final class FileListings {
     ListingKey key = new ListingKey(user, location);
     String version = pendingCommits.version(table, location);
     Listing listing = listings.get(key);
+    Long invalidated = invalidatedNanos.get(table);
     if (listing == null
+        || (invalidated != null && listing.loadedOrRevalidatedNanos() - invalidated < 0)
         || !listing.commitVersion().equals(version)
         || !isFreshOrPassesRevalidation(listing, key)) {
       listing = load(hdfs.asUser(user), table, location, pendingCommits, enoughFiles);

@@ -89,6 +89,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
 
   private boolean sharesCommitListing;
   private boolean pinsFiles = true;
+  private volatile boolean hasEnded;
   private final Map<TableName, Predicate<PartitionId>> partitionRestrictions = new HashMap<>();
 
   /** The directories that were listed in part. */
@@ -465,7 +466,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
    *     catalog
    */
   public void advanceToLatestCommit(Collection<TableSnapshot> targets) {
-    endReadTransaction();
+    closeReadTransaction();
     readTransaction = null;
     visibleWrites.clear();
     versionedFiles.clear();
@@ -749,6 +750,16 @@ public final class QuerySnapshot implements CatalogSnapshot {
    * does not delete the files that the query sees in transactional tables.
    */
   public void endReadTransaction() {
+    hasEnded = true;
+    closeReadTransaction();
+  }
+
+  /** Returns whether the query has ended. Any thread may call this method. */
+  public boolean hasEnded() {
+    return hasEnded;
+  }
+
+  private void closeReadTransaction() {
     ReaderTransactions.ReadSnapshot open = readTransaction;
     if (open != null) {
       open.close();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Creates splits that contain their rows, as lines of text, instead of referring to a file. Used
@@ -23,10 +24,7 @@ final class InlineRowSplits {
   /** A split is complete as soon as it contains at least this many characters. */
   private static final int TARGET_SPLIT_CHARACTERS = 1 << 20;
 
-  /**
-   * Largest total number of characters in the splits of one scan. The limit exists because all
-   * these splits may be sent to one task in a single message.
-   */
+  /** Largest total number of characters in the uncompressed splits of one scan. */
   private static final int MAX_SCAN_CHARACTERS = 32 << 20;
 
   private InlineRowSplits() {}
@@ -63,37 +61,30 @@ final class InlineRowSplits {
 
   /**
    * Appends splits for rows that {@code producer} passes to its argument. Full splits are
-   * compressed at once, and the size limit applies to their compressed text.
+   * compressed at once.
    *
-   * @throws NyalaException MEMORY_LIMIT if the rows exceed the size limit
+   * @param reserve receives the bytes of each full split; it throws to end the scan
    */
   static void addCompressedSplits(
       TableName table,
       PartitionSnapshot partition,
       Consumer<Consumer<String>> producer,
+      LongConsumer reserve,
       List<Split> splits) {
     StringBuilder text = new StringBuilder();
-    long[] totalCharacters = {0};
     producer.accept(
         line -> {
           if (text.append(line).append('\n').length() < TARGET_SPLIT_CHARACTERS) {
             return;
           }
           Split split = createSplit(table, partition, splits.size(), text, true);
-          splits.add(split);
-          totalCharacters[0] +=
+          reserve.accept(
               split
                   .storage()
                   .serdeProperties()
                   .getOrDefault(HdfsBatchSourceFactory.INLINE_LINES_PROPERTY, "")
-                  .length();
-          if (totalCharacters[0] > MAX_SCAN_CHARACTERS) {
-            throw new NyalaException(
-                ErrorCode.MEMORY_LIMIT,
-                "The rows of "
-                    + table
-                    + " are too many for one scan. Select fewer columns, or add a condition on table_schema");
-          }
+                  .length());
+          splits.add(split);
         });
     if (!text.isEmpty()) {
       splits.add(createSplit(table, partition, splits.size(), text, false));
@@ -109,12 +100,10 @@ final class InlineRowSplits {
       boolean compresses) {
     StorageFormat format = partition.storage();
     Map<String, String> properties = new HashMap<>(format.serdeProperties());
-    properties.put(
-        HdfsBatchSourceFactory.INLINE_LINES_PROPERTY,
-        compresses ? CompressedLines.compress(text.toString()) : text.toString());
-    if (compresses) {
-      properties.put(CompressedLines.MARK_PROPERTY, "true");
-    }
+    properties.putAll(
+        compresses
+            ? CompressedLines.toProperties(text.toString())
+            : Map.of(HdfsBatchSourceFactory.INLINE_LINES_PROPERTY, text.toString()));
     long length = text.length();
     text.setLength(0);
     return new Split(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -172,9 +173,14 @@ public final class SplitPlanner {
       InlineRowSplits.addSplits(table.name(), partition, lines, splits);
     }
 
-    /** Like {@link #addLines}, for many lines that {@code producer} passes to its argument. */
-    public void addManyLines(PartitionSnapshot partition, Consumer<Consumer<String>> producer) {
-      InlineRowSplits.addCompressedSplits(table.name(), partition, producer, splits);
+    /**
+     * Like {@link #addLines}, for many lines that {@code producer} passes to its argument.
+     *
+     * @param reserve receives the bytes of heap that further splits take; it throws to end the scan
+     */
+    public void addManyLines(
+        PartitionSnapshot partition, Consumer<Consumer<String>> producer, LongConsumer reserve) {
+      InlineRowSplits.addCompressedSplits(table.name(), partition, producer, reserve, splits);
     }
 
     public PlannedSplits finish(int partitionCount, int bucketPrunedFileCount) {

@@ -12,6 +12,7 @@ import io.nyala.planner.parser.MaterializedViewStatement.ShowMaterializedViews;
 import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
+import io.nyala.server.ddl.task.ProtectMode;
 import io.nyala.server.ddl.task.ShowPattern;
 import io.nyala.server.ddl.task.TableChangeCompiler;
 import io.nyala.server.ddl.task.TextRows;
@@ -134,6 +135,7 @@ public record MaterializedViewStatements(
               + (view.get().isView() ? "view" : "base table")
               + " with DROP MATERIALIZED VIEW");
     }
+    ProtectMode.requireDroppable(context, view.get());
     return changeCompiler.compileLockedDefinitionChange(
         context, view.get(), () -> editor.asUser(context.hdfsUser(name)).dropTable(name, false));
   }

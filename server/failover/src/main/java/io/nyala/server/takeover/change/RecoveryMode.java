@@ -68,6 +68,8 @@ enum RecoveryMode {
           AccessStatement.DropRole.class,
           AccessStatement.DropRestriction.class,
           DefinitionStatement.TruncateTable.class,
+          ImpalaStatement.TruncateIfExists.class,
+          ImpalaStatement.AddMissingColumns.class,
           DefinitionStatement.CreateTableAsSelect.class,
           DefinitionStatement.CreateTableLike.class,
           DefinitionStatement.DropTable.class,
@@ -104,6 +106,9 @@ enum RecoveryMode {
 
   /** Returns the mode of a parsed statement. */
   static RecoveryMode of(Object statement) {
+    if (statement instanceof ImpalaStatement.WithWarning warned) {
+      return of(warned.statement());
+    }
     if (statement instanceof AlterStatement.AlterTable alter) {
       return of(alter);
     }
