@@ -270,14 +270,12 @@ final class ChangeTakeoverTest {
         "create view $tv as select 7 | create_table | select * from $tv | [[7]]",
         "drop table $t | drop_table_with_environment_context | show tables like '$t' | []"
       })
-  void aDefinitionChangesOnce(String text, String call, String check, String expected)
-      throws Exception {
+  void aDefinitionChangesOnce(String text, String call, String ask, String rows) throws Exception {
     for (String moment : new String[] {"before ", "after "}) {
       run(CREATE.get("partitioned"));
-      TOperationHandle operation = beginAndFreeze(text, moment + call);
-      assertThat(answer(operation)).as(moment).isEqualTo("0 rows");
+      assertThat(answer(beginAndFreeze(text, moment + call))).as(moment).isEqualTo("0 rows");
       pair.thaw(false);
-      assertThat(run(check)).isEqualTo(sql(expected));
+      assertThat(run(ask)).isEqualTo(sql(rows));
       assertSuccess(client.close());
       openSession();
     }

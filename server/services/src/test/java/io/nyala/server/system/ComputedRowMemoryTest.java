@@ -1,11 +1,11 @@
 package io.nyala.server.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.catalog.TableName;
 import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
-import java.lang.ref.Reference;
 import org.junit.jupiter.api.Test;
 
 final class ComputedRowMemoryTest {
@@ -25,6 +25,6 @@ final class ComputedRowMemoryTest {
     memory.reserve(first, TABLE, 40);
     first.endReadTransaction();
     memory.reserve(catalog.openSnapshot(), TABLE, 100);
-    Reference.reachabilityFence(first);
+    assertThat(first.hasEnded()).isTrue();
   }
 }
