@@ -94,6 +94,14 @@ final class ScriptReader {
       }
       if (file.toString().endsWith(".sh")) {
         ShellScript.constantsOf(text).forEach(variables::setDefault);
+        for (int line : ShellScript.unrecognizedCalls(text)) {
+          steps.add(
+              Step.unreadable(
+                  Place.of(file.toString()),
+                  "A shell script calls an SQL client, but its SQL was not found",
+                  "Put the statements into a file, or assess the server's log",
+                  "The call is in line " + line));
+        }
         text = ShellScript.sqlOf(text);
       }
       split(file, withoutHashComments(text));

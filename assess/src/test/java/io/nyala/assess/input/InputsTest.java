@@ -119,6 +119,27 @@ class InputsTest {
   }
 
   @Test
+  void callWithUnrecognizedSqlIsNotJudged() throws IOException {
+    String unknown = "0  [A shell script calls an SQL client, but its SQL was not found]";
+    for (String call :
+        List.of(
+            "hive -e \"$1\"",
+            "cat a | /usr/bin/beeline -u x",
+            "n=$(impala-shell \\\n -q \"$(make)\")",
+            "$HIVE <a")) {
+      assertThat(steps(write("job.sh", call))).as(call).containsExactly(unknown);
+    }
+    assertThat(steps(write("job.sh", "hive -e 'show tables'\nbeeline \\\n -e 'drop table t'")))
+        .containsExactly(unknown, "3 drop table t");
+    assertThat(
+            steps(
+                write(
+                    "job.sh",
+                    "# a; hive -e x\nbeeline -u x \\\n -f a.sql\nls /user/hive\nsudo -u hive ls")))
+        .isEmpty();
+  }
+
+  @Test
   void binaryFileIsReported() throws IOException {
     assertThat(steps(write("a.sql", "PK\u0003\u0004\0\0\0\0 some bytes of an archive")))
         .containsExactly("0  [A file cannot be read]");
