@@ -89,7 +89,7 @@ public final class PolicyEnforcement implements AutoCloseable {
             subqueryRules);
     PolicySource source =
         new RestPolicySource(
-            configuration.get(SecurityKeys.POLICY_ADMIN_URL),
+            admin,
             configuration.get(SecurityKeys.POLICY_SERVICE),
             login,
             "nyala@" + login.principal(),

@@ -142,6 +142,10 @@ public final class PolicyAdminClient {
     return urls.current();
   }
 
+  PolicyAdminUrls urls() {
+    return urls;
+  }
+
   boolean hasSeveralServers() {
     return urls.inOrder().size() > 1;
   }

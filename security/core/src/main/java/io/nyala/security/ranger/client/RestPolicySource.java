@@ -127,8 +127,32 @@ public final class RestPolicySource implements PolicySource {
       String pluginId,
       Optional<SSLContext> sslContext,
       Runnable onQuestionsPending) {
+    this(PolicyAdminUrls.parse(url), serviceName, login, pluginId, sslContext, onQuestionsPending);
+  }
+
+  /**
+   * Downloads from the servers of {@code admin}, whose requests then begin at the server that a
+   * download has reached. That client cannot itself tell a refusal from a server that refuses all.
+   */
+  public RestPolicySource(
+      PolicyAdminClient admin,
+      String serviceName,
+      KerberosLogin login,
+      String pluginId,
+      Optional<SSLContext> sslContext,
+      Runnable onQuestionsPending) {
+    this(admin.urls(), serviceName, login, pluginId, sslContext, onQuestionsPending);
+  }
+
+  private RestPolicySource(
+      PolicyAdminUrls urls,
+      String serviceName,
+      KerberosLogin login,
+      String pluginId,
+      Optional<SSLContext> sslContext,
+      Runnable onQuestionsPending) {
     this.client = PolicyAdminClient.newHttpClient(sslContext);
-    this.urls = PolicyAdminUrls.parse(url);
+    this.urls = urls;
     this.baseUri = urls.current();
     this.serviceName = serviceName;
     this.login = login;

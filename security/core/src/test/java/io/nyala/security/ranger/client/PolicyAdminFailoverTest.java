@@ -99,13 +99,23 @@ class PolicyAdminFailoverTest {
                 "nyala/localhost@" + TestKdc.REALM, kdc.keytab("nyala/localhost"))) {
       assertThat(kdc.keytab("HTTP/localhost")).exists();
       RestPolicySource source =
-          new RestPolicySource(urls, "hive", login, "test", Optional.empty(), () -> {});
+          new RestPolicySource(client, "hive", login, "test", Optional.empty(), () -> {});
       assertThat(source.fetch(-1, -1)).isPresent();
       assertThat(second.cookies).isEmpty();
 
       first.status = 503;
       assertThat(source.fetch(3, -1)).isPresent();
       assertThat(second.cookies).containsOnly("RANGERADMINSESSIONID=" + second.url());
+
+      for (int refusal : List.of(401, 404)) {
+        Admin broken = refusal == 401 ? second : first;
+        Admin working = refusal == 401 ? first : second;
+        broken.status = refusal;
+        working.status = 200;
+        assertThat(source.fetch(3, -1)).isPresent();
+        client.change("POST", "/policy", Map.of());
+        assertThat(working.changes).hasSize(1);
+      }
 
       first.status = 200;
       second.server.stop(0);
