@@ -5,6 +5,7 @@ import io.nyala.spi.error.NyalaException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -123,6 +124,11 @@ public interface CatalogSnapshot {
    */
   default Optional<String> readAvroSchema(TableName table, String url) {
     return Optional.empty();
+  }
+
+  /** Returns the former names under which columns are also found in files, in lower case. */
+  default Map<String, List<String>> columnAliases(TableSnapshot table) {
+    return Map.of();
   }
 
   /** Returns the constraints and defaults that apply to rows inserted into the table. */

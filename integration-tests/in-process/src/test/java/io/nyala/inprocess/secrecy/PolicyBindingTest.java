@@ -86,7 +86,7 @@ final class PolicyBindingTest {
         filter("default/owned", filterItem("{OWNER}", ""), filterItem("{USER}", "id = 1")),
         denial("default/blind/ssn", "{OWNER}"),
         mask(
-            "default/masked,masked_view,masked_ice,masked_parts,masked_json,masked_json_parts/ssn",
+            "default/masked,masked_view,masked_ice,masked_parts,masked_json,masked_json_parts,masked_parquet,masked_empty,masked_avro,masked_url/ssn",
             maskItem("bob", "MASK_NULL")),
         filter("default/filtered,filtered_ice,filtered_view", filterItem("bob", "id = 1")),
         filter("default/filtered_avro", filterItem("bob", "length(name) < 2")),
@@ -257,6 +257,53 @@ final class PolicyBindingTest {
       }
     }
     assertThat(accepted).hasSize(3).containsOnly(kept + other.formatted(""));
+  }
+
+  @Test
+  void droppingAColumnLeavesAMaskOnItsOwnColumn() {
+    create("masked_parquet", "stored as parquet");
+    run(
+        "alter table masked_parquet drop name",
+        "alter table masked_parquet add column name string",
+        "create external table masked_empty (id int, name string, ssn string)");
+    assertThat(rows(reader, "masked_parquet")).isEqualTo("[[1, null, a], [2, null, b]]");
+    for (String change : List.of("masked_parquet drop ssn", "masked_empty drop name")) {
+      assertThat(owner.ask("alter table " + change).error()).contains("of policy");
+    }
+  }
+
+  @Test
+  void anAvroAliasCannotRenameAMaskedColumn() {
+    create("masked_avro", "stored as avro");
+    String set =
+        "alter table masked_avro set tblproperties ('avro.schema.literal' = '{\"type\":\"record\",\"name\":\"r\",\"fields\":[{\"name\":\"x\",\"type\":\"string\"%s}]}')";
+    for (int round = 0; round < 2; round++) {
+      for (String key : List.of("aliases", "\\\\u0061liases")) {
+        assertThat(owner.ask(set.formatted(",\"" + key + "\":[\"ssn\"]")).error())
+            .contains("of policy");
+      }
+      run(set.formatted(""));
+    }
+  }
+
+  @Test
+  void anAliasInAChangedSchemaFileShowsNoMaskedValue() throws Exception {
+    String schema =
+        "{'type':'record','name':'r','fields':[{'name':'id','type':'int'},{'name':'%s','type':'string'%s}]}"
+            .replace('\'', '"');
+    Path file = Files.writeString(directory.resolve("changing.avsc"), schema.formatted("ssn", ""));
+    run(
+        "create external table masked_url stored as avro tblproperties ('avro.schema.url' = 'file:"
+            + file
+            + "')",
+        "insert into masked_url values (1, 'x')");
+    assertThat(rows(reader, "masked_url")).isEqualTo("[[1, null]]");
+    Files.writeString(file, schema.formatted("tax_id", ",\"aliases\":[\"ssn\"]"));
+    run("refresh masked_url");
+    assertThat(rows(reader, "masked_url")).contains("would free a column from a policy");
+    Files.writeString(file, schema.formatted("ssn", ",\"aliases\":[\"older\"]"));
+    run("refresh masked_url");
+    assertThat(rows(reader, "masked_url")).isEqualTo("[[1, null]]");
   }
 
   @Test

@@ -219,6 +219,34 @@ final class ImpalaStatementsTest {
   }
 
   @Test
+  void tagsStayWithTheirColumnsWhenAnotherIsDropped() {
+    admin.run(
+        "create table tagged (a int, b int, c int, d int) partitioned by (p int) stored as parquet tblproperties ('nyala.tags.b' = 'PII')",
+        "insert into tagged values (1, 2, 3, 4, 5)",
+        "alter table tagged drop a");
+    assertThat(admin.rows("show tblproperties tagged"))
+        .containsOnlyOnce("PII")
+        .contains("nyala.tags.b");
+    assertThat(admin.error("alter table tagged drop b")).contains("b because it has policy tags");
+    assertThat(cells(admin, "describe tagged partition (p = 5)", 0)).startsWith("b, c, d, p");
+    assertThat(admin.rows("select * from tagged")).isEqualTo("[[2, 3, 4, 5]]");
+  }
+
+  @Test
+  void aMissingTableIsReportedOnlyToThoseWhoMaySeeIt() {
+    LocalServer.Client stranger = server.client("stranger", new TestAccessControl());
+    assertThat(stranger.ask("set nyala.sql.dialect=impala").error()).isEmpty();
+    for (String verb : List.of("refresh ", "invalidate metadata ", "compute stats ")) {
+      assertThat(impala.error(verb + "missing")).contains("Table not found");
+      assertThat(stranger.ask(verb + "missing").error())
+          .startsWith("ACCESS_DENIED")
+          .isEqualTo(stranger.ask(verb + "sales").error().replace("sales", "missing"));
+    }
+    assertThat(warnings("refresh missing")).contains("does not exist: default.missing");
+    assertThat(warnings("refresh sales")).doesNotContain("does not exist");
+  }
+
+  @Test
   void columnsAndCommentsChange() {
     admin.run(
         "create table c (a int) partitioned by (p int)",

@@ -95,6 +95,11 @@ public final class FilesAsTable {
     }
 
     @Override
+    public Map<String, List<String>> columnAliases(TableSnapshot requestedTable) {
+      return isThisTable(requestedTable.name()) ? Map.of() : delegate.columnAliases(requestedTable);
+    }
+
+    @Override
     public IcebergLayout icebergLayout(TableSnapshot requestedTable) {
       return delegate.icebergLayout(requestedTable);
     }

@@ -107,8 +107,8 @@ public final class AvroMessageCodec implements RecordDecoder {
       return "its Avro schema is not a record";
     }
     for (ScanColumn column : columns) {
-      Schema.Field field = AvroTypes.findField(schema, column.name());
-      if (field != null && !AvroTypes.isConvertibleInSomeBranches(field.schema(), column.type())) {
+      Schema.Field field = rowDecoder.findField(schema, column);
+      if (field != null && !rowDecoder.isConvertibleInSomeBranches(field.schema(), column.type())) {
         return conversionProblem(column);
       }
     }

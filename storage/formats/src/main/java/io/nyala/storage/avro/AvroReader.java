@@ -170,19 +170,20 @@ public final class AvroReader implements FileReader {
               + schema);
     }
     for (ScanColumn column : columns) {
-      Schema.Field field = AvroTypes.findField(schema, column.name());
-      if (field == null || AvroTypes.isConvertible(field.schema(), column.type())) {
+      Schema.Field field = decoder.findField(schema, column);
+      if (field == null || decoder.isConvertible(field.schema(), column.type())) {
         continue;
       }
-      if (!AvroTypes.isConvertibleInSomeBranches(field.schema(), column.type())) {
-        throw conversionError(column, schema, split);
+      if (!decoder.isConvertibleInSomeBranches(field.schema(), column.type())) {
+        throw conversionError(column, schema, split, decoder);
       }
-      decoder.enableUnionBranchCheck(failed -> conversionError(failed, schema, split));
+      decoder.enableUnionBranchCheck(failed -> conversionError(failed, schema, split, decoder));
     }
   }
 
-  private static NyalaException conversionError(ScanColumn column, Schema row, Split split) {
-    Schema.Field field = requireNonNull(AvroTypes.findField(row, column.name()));
+  private static NyalaException conversionError(
+      ScanColumn column, Schema row, Split split, RowDecoder decoder) {
+    Schema.Field field = requireNonNull(decoder.findField(row, column));
     return new NyalaException(
         ErrorCode.NOT_SUPPORTED,
         "Column "

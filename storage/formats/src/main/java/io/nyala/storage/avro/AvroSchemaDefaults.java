@@ -1,5 +1,7 @@
 package io.nyala.storage.avro;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.StructType;
 import io.nyala.storage.avro.schema.AvroTableSchema;
@@ -10,6 +12,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.JsonProperties;
 import org.apache.avro.Schema;
@@ -23,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Provides the default values that the table's Avro schema ({@code avro.schema.literal}) declares.
  * A field default is used if a file lacks the field. An enum default is used if a file contains a
- * symbol that is missing from the enum in the table's schema. Immutable.
+ * symbol that is missing from the enum in the table's schema. Also resolves the aliases of fields.
+ * Immutable.
  */
 final class AvroSchemaDefaults {
   /** The records of the table's schema, keyed by the corresponding SQL struct type. */
@@ -98,6 +102,36 @@ final class AvroSchemaDefaults {
   }
 
   /**
+   * Returns the field of a file's record that holds a field of a struct: the one of the same name,
+   * or else that of an alias. As in Hive, aliases apply only if the records' names match.
+   */
+  Schema.@Nullable Field findFileField(Schema fileRecord, StructType type, String name) {
+    Schema.Field found = AvroTypes.findField(fileRecord, name);
+    Schema record = recordsByStructType.get(type);
+    if (found != null
+        || record == null
+        || !(record.getFullName().equals(fileRecord.getFullName())
+            || record.getAliases().contains(fileRecord.getFullName()))) {
+      return found;
+    }
+    Schema.Field wanted = AvroTypes.findField(record, name);
+    for (String alias : wanted == null ? Set.<String>of() : wanted.aliases()) {
+      Schema.Field old = fileRecord.getField(alias);
+      // No column may show the values of another, whose policies could differ.
+      if (old != null
+          && AvroTypes.findField(record, alias) == null
+          && record.getFields().stream()
+              .noneMatch(
+                  other ->
+                      other.pos() > requireNonNull(wanted).pos()
+                          && other.aliases().contains(alias))) {
+        return old;
+      }
+    }
+    return null;
+  }
+
+  /**
    * Returns the UTF-8 string for each symbol of an enum in the file. If the table's enum lacks a
    * symbol and declares a default, the default replaces that symbol. See "Schema Resolution" in
    * Avro's specification.
@@ -121,7 +155,7 @@ final class AvroSchemaDefaults {
     if (field == null
         || !field.hasDefaultValue()
         || field.defaultVal() == JsonProperties.NULL_VALUE
-        || !AvroTypes.isConvertible(field.schema(), tableField.type())) {
+        || !AvroTypes.isConvertible(field.schema(), tableField.type(), this)) {
       return null;
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -18,8 +18,8 @@ final class AvroTypes {
   private AvroTypes() {}
 
   /** Returns whether every value of the Avro schema can be converted to the SQL type or to NULL. */
-  static boolean isConvertible(Schema fileSchema, DataType sqlType) {
-    return isConvertible(fileSchema, sqlType, true);
+  static boolean isConvertible(Schema fileSchema, DataType sqlType, AvroSchemaDefaults table) {
+    return isConvertible(fileSchema, sqlType, table, true);
   }
 
   /**
@@ -27,18 +27,20 @@ final class AvroTypes {
    * union, one convertible branch is enough, because Avro resolves unions value by value ("Schema
    * Resolution" in its specification).
    */
-  static boolean isConvertibleInSomeBranches(Schema fileSchema, DataType sqlType) {
-    return isConvertible(fileSchema, sqlType, false);
+  static boolean isConvertibleInSomeBranches(
+      Schema fileSchema, DataType sqlType, AvroSchemaDefaults table) {
+    return isConvertible(fileSchema, sqlType, table, false);
   }
 
   private static boolean isConvertible(
-      Schema fileSchema, DataType sqlType, boolean requireAllBranches) {
+      Schema fileSchema, DataType sqlType, AvroSchemaDefaults table, boolean requireAllBranches) {
     return switch (fileSchema.getType()) {
       case UNION -> {
         if (sqlType instanceof UnionType union) {
-          yield isUnionConvertible(fileSchema, union, requireAllBranches);
+          yield isUnionConvertible(fileSchema, union, table, requireAllBranches);
         }
-        Predicate<Schema> fits = branch -> isConvertible(branch, sqlType, requireAllBranches);
+        Predicate<Schema> fits =
+            branch -> isConvertible(branch, sqlType, table, requireAllBranches);
         yield requireAllBranches
             ? fileSchema.getTypes().stream().allMatch(fits)
             : fileSchema.getTypes().stream().anyMatch(fits);
@@ -59,15 +61,18 @@ final class AvroTypes {
       case ARRAY ->
           sqlType.kind() == TypeKind.ARRAY
               && isConvertible(
-                  fileSchema.getElementType(), sqlType.children().get(0), requireAllBranches);
+                  fileSchema.getElementType(),
+                  sqlType.children().get(0),
+                  table,
+                  requireAllBranches);
       case MAP ->
           sqlType.kind() == TypeKind.MAP
               && sqlType.children().get(0).isCharacter()
               && isConvertible(
-                  fileSchema.getValueType(), sqlType.children().get(1), requireAllBranches);
+                  fileSchema.getValueType(), sqlType.children().get(1), table, requireAllBranches);
       case RECORD ->
           sqlType instanceof StructType struct
-              && isRecordConvertible(fileSchema, struct, requireAllBranches);
+              && isRecordConvertible(fileSchema, struct, table, requireAllBranches);
     };
   }
 
@@ -76,14 +81,14 @@ final class AvroTypes {
    * the members of the UNIONTYPE, in order.
    */
   private static boolean isUnionConvertible(
-      Schema fileSchema, UnionType sqlType, boolean requireAllBranches) {
+      Schema fileSchema, UnionType sqlType, AvroSchemaDefaults table, boolean requireAllBranches) {
     List<Schema> branches =
         fileSchema.getTypes().stream()
             .filter(branch -> branch.getType() != Schema.Type.NULL)
             .toList();
     boolean fits = branches.size() == sqlType.members().size();
     for (int i = 0; fits && i < branches.size(); i++) {
-      fits = isConvertible(branches.get(i), sqlType.members().get(i), requireAllBranches);
+      fits = isConvertible(branches.get(i), sqlType.members().get(i), table, requireAllBranches);
     }
     return fits;
   }
@@ -106,10 +111,11 @@ final class AvroTypes {
   }
 
   private static boolean isRecordConvertible(
-      Schema fileSchema, StructType sqlType, boolean requireAllBranches) {
+      Schema fileSchema, StructType sqlType, AvroSchemaDefaults table, boolean requireAllBranches) {
     for (StructType.Field field : sqlType.fields()) {
-      Schema.Field found = findField(fileSchema, field.name());
-      if (found != null && !isConvertible(found.schema(), field.type(), requireAllBranches)) {
+      Schema.Field found = table.findFileField(fileSchema, sqlType, field.name());
+      if (found != null
+          && !isConvertible(found.schema(), field.type(), table, requireAllBranches)) {
         return false;
       }
     }

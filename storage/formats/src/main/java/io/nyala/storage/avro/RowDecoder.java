@@ -71,7 +71,7 @@ final class RowDecoder implements DatumReader<Object> {
 
   /** Caches whether a branch of an Avro union can be converted to an SQL type. */
   private final SchemaTypeCache<Boolean> isBranchConvertibleCache =
-      new SchemaTypeCache<>(AvroTypes::isConvertibleInSomeBranches);
+      new SchemaTypeCache<>(this::isConvertibleInSomeBranches);
 
   /**
    * Creates the error to throw when a value uses a union branch that cannot be converted to the
@@ -109,6 +109,19 @@ final class RowDecoder implements DatumReader<Object> {
     this.fieldMappings =
         new SchemaTypeCache<>(
             (avroSchema, type) -> FieldMapping.of(avroSchema, (StructType) type, defaults));
+  }
+
+  /** Returns the field of a file's row that holds a column. */
+  Schema.@Nullable Field findField(Schema row, ScanColumn column) {
+    return defaults.findFileField(row, rowType, column.name());
+  }
+
+  boolean isConvertible(Schema fileSchema, DataType type) {
+    return AvroTypes.isConvertible(fileSchema, type, defaults);
+  }
+
+  boolean isConvertibleInSomeBranches(Schema fileSchema, DataType type) {
+    return AvroTypes.isConvertibleInSomeBranches(fileSchema, type, defaults);
   }
 
   /**
@@ -248,7 +261,8 @@ final class RowDecoder implements DatumReader<Object> {
       IntStream.Builder missing = IntStream.builder();
       List<AvroSchemaDefaults.@Nullable EncodedValue> values = new ArrayList<>();
       for (int i = 0; i < type.fields().size(); i++) {
-        Schema.Field field = AvroTypes.findField(avroSchema, type.fields().get(i).name());
+        Schema.Field field =
+            tableDefaults.findFileField(avroSchema, type, type.fields().get(i).name());
         if (field == null) {
           missing.add(i);
           values.add(tableDefaults.defaultValueOf(type, type.fields().get(i)));

@@ -52,6 +52,17 @@ public class PinnedPlainTables implements PinnedTables {
   }
 
   @Override
+  public Map<String, List<String>> columnAliases(TableSnapshot table) {
+    return schemaAtUrl(table)
+        .or(
+            () ->
+                AvroTableSchema.findSchemaLiteral(
+                    table.parameters(), table.storage().serdeProperties()))
+        .map(AvroTableSchema::columnAliases)
+        .orElse(Map.of());
+  }
+
+  @Override
   public InsertRules insertRules(TableSnapshot table, InsertRules stored) {
     return SparkTableFiles.withDefaults(table, stored);
   }

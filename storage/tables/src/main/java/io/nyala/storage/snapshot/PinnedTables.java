@@ -11,6 +11,7 @@ import io.nyala.spi.catalog.VersionedTable;
 import io.nyala.storage.partition.DataFile;
 import io.nyala.storage.split.SplitPlanner.PlannedSplits;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -38,6 +39,11 @@ public interface PinnedTables {
   /** Returns the statistics that the format keeps; empty if those of the metastore apply. */
   default Optional<TableStatistics> statistics(TableSnapshot table) {
     return Optional.empty();
+  }
+
+  /** See {@link QuerySnapshot#columnAliases}. */
+  default Map<String, List<String>> columnAliases(TableSnapshot table) {
+    return Map.of();
   }
 
   /** Adds the format's own defaults and constraints to those from the metastore. */

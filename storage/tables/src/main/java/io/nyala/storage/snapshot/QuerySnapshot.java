@@ -286,6 +286,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   @Override
+  public Map<String, List<String>> columnAliases(TableSnapshot table) {
+    return pinnedKindOf(table).columnAliases(table);
+  }
+
+  @Override
   public InsertRules insertRules(TableSnapshot table) {
     return pinnedKindOf(table).insertRules(table, pinnedTable(table).insertRules());
   }

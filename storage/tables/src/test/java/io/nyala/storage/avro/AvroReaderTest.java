@@ -347,6 +347,28 @@ class AvroReaderTest {
   }
 
   @Test
+  void aRenamedFieldIsFoundByItsAlias() throws IOException {
+    String record = "{'type': 'record', 'name': 'p', 'fields': [%s]}";
+    String old = "{'name': 'a', 'type': 'int'}";
+    String renamed = "{'name': 'b', 'type': 'long', 'aliases': ['z', 'a']}";
+    Path file = fileOf(record.formatted(old), "{'a': 1}");
+    assertThat(readAs(file, record.formatted(renamed))).isEqualTo("[[[1]]]");
+    assertThat(readAs(file, record.formatted(old + "," + renamed))).isEqualTo("[[[1, null]]]");
+    assertThatThrownBy(() -> readAs(file, record.formatted(renamed.replace("long", "boolean"))))
+        .hasMessageContaining("conversion is not supported");
+    String schema =
+        recordOf("'long', 'aliases': ['v']").replace("\"name\": \"v\"", "\"name\": \"w\"");
+    StorageFormat format = FileFormat.AVRO.toStorageFormat(Map.of("avro.schema.literal", schema));
+    assertThat(
+            read(
+                config(),
+                scan(AvroTableSchema.columns(schema), Map.of()),
+                whole(fileOf("'int'", "7"), format),
+                100))
+        .hasToString("[[7]]");
+  }
+
+  @Test
   void aSymbolThatTheTablesEnumLacksBecomesItsDefault() throws IOException {
     String written = "{'type': 'enum', 'name': 'e', 'symbols': ['A', 'C']}";
     String wanted = "{'type': 'enum', 'name': 'e', 'symbols': ['U', 'A'], 'default': 'U'}";

@@ -17,6 +17,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableCapability;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.catalog.TableVersion;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
@@ -29,13 +30,16 @@ import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.PolicySubqueryRules;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.TablePolicy;
+import io.nyala.spi.security.TableProtection;
 import io.nyala.spi.security.UserIdentity;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Resolves a table or view name to a relational tree of the rows that the user may see. Access is
@@ -298,11 +302,43 @@ public final class TableExpander {
     return SemanticErrors.at(ErrorCode.TABLE_NOT_FOUND, name.location(), message);
   }
 
+  /** A schema file can change without a statement, so each query checks the aliases in it. */
+  private void requireAliasesKeepPolicies(TableSnapshot table) {
+    Map<String, List<String>> aliases =
+        analysisContext.plannerContext().catalog().columnAliases(table);
+    if (aliases.isEmpty()) {
+      return;
+    }
+    TableProtection protection =
+        analysisContext
+            .plannerContext()
+            .accessControl()
+            .protectionOf(new TableObject(table.name().database(), table.name().table()));
+    TableTags tags = new TableTags(table.parameters());
+    Function<String, List<TableProtection.Rule>> rulesOf =
+        name -> protection.rulesOf(name, tags.effectiveTagsOfColumn(name));
+    aliases.forEach(
+        (column, names) -> {
+          if (names.stream()
+              .anyMatch(
+                  alias ->
+                      TableProtection.findLostRule(rulesOf.apply(alias), rulesOf.apply(column))
+                          .isPresent())) {
+            throw new NyalaException(
+                ErrorCode.ACCESS_DENIED,
+                "Cannot read "
+                    + table.name()
+                    + ": an alias in its Avro schema would free a column from a policy. Remove the alias, or ask an administrator of policies to add the column's new name");
+          }
+        });
+  }
+
   private void requireSupportedStorage(TableSnapshot table, QualifiedName name) {
     if (table.isView()) {
       return;
     }
     analysisContext.plannerContext().catalog().requireReadable(table);
+    requireAliasesKeepPolicies(table);
     if (!table.has(TableCapability.HIVE_PARTITIONS) && !table.isPartitioned()) {
       return;
     }

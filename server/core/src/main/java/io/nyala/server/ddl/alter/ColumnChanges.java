@@ -80,14 +80,7 @@ public final class ColumnChanges {
       List<PartitionKey> partition,
       ReplaceColumns replace) {
     if (replace.isDropColumn()) {
-      AvroSchemaColumns.requireNoSchemaProperty(table);
-      return new ColumnChanges(editor.withoutTypeComparison(), changeCompiler, constraintStatements)
-          .compileSetColumns(
-              context,
-              table,
-              TableClauses.toColumns(replace.columns()),
-              replace.cascade(),
-              Optional.empty());
+      return compileDropColumn(context, table, replace);
     }
     return compileColumnEdit(
         context,
@@ -96,6 +89,26 @@ public final class ColumnChanges {
         currentColumns -> replaceColumns(table, currentColumns, replace.columns()),
         replace.cascade(),
         Optional.empty());
+  }
+
+  /** The remaining columns keep their values, and therefore their tags and policies. */
+  private CompiledStatement compileDropColumn(
+      StatementContext context, TableSnapshot table, ReplaceColumns replace) {
+    AvroSchemaColumns.requireNoSchemaProperty(table);
+    List<Column> columns = TableClauses.toColumns(replace.columns());
+    for (Column old : table.columns()) {
+      if (TableClauses.findColumn(columns, old.name()).isEmpty()) {
+        requireNoTags(context.accessControl().tagPolicies(), table, old.name());
+        new PolicyPreservation(context, table).checkColumnDrop(old.name());
+      }
+    }
+    return changeCompiler.compileDefinitionChange(
+        context,
+        table,
+        () ->
+            editor
+                .withoutTypeComparison()
+                .setColumns(table.name(), context.user(), columns, replace.cascade()));
   }
 
   CompiledStatement compileChangeColumn(
@@ -290,14 +303,7 @@ public final class ColumnChanges {
     Map<String, Set<String>> tagsByColumn = new HashMap<>();
     TableTags storedTags = new TableTags(table.parameters());
     for (int i = columns.size(); i < table.columns().size(); i++) {
-      String dropped = table.columns().get(i).name();
-      if (!policies.tagsOfColumn(table, dropped).isEmpty()) {
-        throw DdlErrors.failed(
-            "Cannot drop column "
-                + dropped
-                + " because it has policy tags. Its values would stay in the data files, and the"
-                + " next column added to the table would expose them");
-      }
+      requireNoTags(policies, table, table.columns().get(i).name());
     }
     for (int i = 0; i < Math.min(columns.size(), table.columns().size()); i++) {
       String oldName = table.columns().get(i).name();
@@ -311,6 +317,16 @@ public final class ColumnChanges {
       }
     }
     return tagsByColumn;
+  }
+
+  private static void requireNoTags(TagPolicies policies, TableSnapshot table, String dropped) {
+    if (!policies.tagsOfColumn(table, dropped).isEmpty()) {
+      throw DdlErrors.failed(
+          "Cannot drop column "
+              + dropped
+              + " because it has policy tags. Its values would stay in the data files, and the"
+              + " next column added to the table would expose them");
+    }
   }
 
   /** Returns the columns after ADD COLUMNS. Throws if a new column's name is taken. */

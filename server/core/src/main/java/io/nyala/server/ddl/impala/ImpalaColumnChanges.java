@@ -17,6 +17,7 @@ import io.nyala.planner.parser.ImpalaStatement.AddMissingColumns;
 import io.nyala.planner.parser.ImpalaStatement.DropColumn;
 import io.nyala.planner.parser.ImpalaStatement.SetColumnComment;
 import io.nyala.planner.parser.Location;
+import io.nyala.server.ddl.table.PolicyPreservation;
 import io.nyala.server.ddl.table.TableClauses;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.ddl.task.DdlErrors;
@@ -33,6 +34,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -107,7 +109,8 @@ record ImpalaColumnChanges(StatementRegistry registry) {
                 List.of(),
                 new ReplaceColumns(remaining, table.isPartitioned(), true)));
     if (!table.has(FILE_MANIFESTS)) {
-      requireNoShift(scope, table, column, stored.indexOf(column) == stored.size() - 1);
+      requireNoShift(
+          scope, table, column, stored.subList(stored.indexOf(column) + 1, stored.size()));
     }
     return compiled;
   }
@@ -129,7 +132,8 @@ record ImpalaColumnChanges(StatementRegistry registry) {
 
   /** Refuses a drop after which the stored values would appear in other columns. */
   private static void requireNoShift(
-      StatementScope scope, TableSnapshot table, Column column, boolean isLast) {
+      StatementScope scope, TableSnapshot table, Column column, List<Column> later) {
+    boolean isLast = later.isEmpty();
     List<PartitionSnapshot> partitions =
         table.has(FILES) ? scope.snapshot().partitions(table) : List.of();
     List<PartitionSnapshot> positional =
@@ -150,6 +154,9 @@ record ImpalaColumnChanges(StatementRegistry registry) {
           .listener()
           .warn(
               "DROP COLUMN leaves the stored values. They are matched to columns by position, so they would appear in the next column that is added. Rewrite the rows before you add a column");
+    } else if (!positional.isEmpty() || !matchesByName(table.storage(), table)) {
+      // Files with the old layout can come back, for example with ADD PARTITION.
+      new PolicyPreservation(scope.context(), table).checkColumnShift(later);
     } else if (!isLast && table.storage().kind() == StorageFormat.Kind.PARQUET) {
       scope
           .listener()
@@ -160,15 +167,12 @@ record ImpalaColumnChanges(StatementRegistry registry) {
 
   /** ORC is not listed: old files have names such as _col0, and are always read by position. */
   private static boolean matchesByName(StorageFormat storage, TableSnapshot table) {
+    Map<String, String> properties =
+        storage.withTableParameters(table.parameters()).serdeProperties();
     return switch (StorageFormats.kindOfFiles(storage)) {
-      case AVRO, JSON -> true;
-      case PARQUET ->
-          !"true"
-              .equalsIgnoreCase(
-                  storage
-                      .withTableParameters(table.parameters())
-                      .serdeProperties()
-                      .get("parquet.column.index.access"));
+      case AVRO -> true;
+      case JSON -> !properties.containsKey("paths");
+      case PARQUET -> !"true".equalsIgnoreCase(properties.get("parquet.column.index.access"));
       default -> false;
     };
   }

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,9 +144,21 @@ public final class PolicyPreservation {
       if (i < columns.size()) {
         checkColumnChange(old, columns.get(i), addedTags);
       } else {
-        requireIndependentOfName(
-            old.name(), "drop " + describe(old.name()) + ", whose values stay in the files");
+        checkColumnDrop(old.name());
       }
+    }
+  }
+
+  /** Checks the removal of a column whose values stay in the files. */
+  public void checkColumnDrop(String column) {
+    requireIndependentOfName(
+        column, "drop " + describe(column) + ", whose values stay in the files");
+  }
+
+  /** Checks columns that get another position in a format that matches values by position. */
+  public void checkColumnShift(List<Column> columns) {
+    for (Column column : columns) {
+      requireIndependentOfName(column.name(), "change the position of " + describe(column.name()));
     }
   }
 
@@ -233,11 +246,18 @@ public final class PolicyPreservation {
       return;
     }
     Optional<List<Column>> avroColumns = AvroSchemaChange.columnsByName(context, table, statement);
-    if (avroColumns.isEmpty() || changesLayout(table, statement)) {
+    Optional<Set<String>> aliases = AvroSchemaChange.affectedAliases(context, table, statement);
+    if (avroColumns.isEmpty()
+        || !aliases.map(Set::isEmpty).orElse(false)
+        || changesLayout(table, statement)) {
       PolicyPreservation preservation = new PolicyPreservation(context, table);
-      for (Column column : table.columns()) {
+      // An alias can name a protected column that an earlier schema has removed.
+      for (String name :
+          Stream.concat(
+                  table.columns().stream().map(Column::name), aliases.orElse(Set.of()).stream())
+              .toList()) {
         preservation.requireIndependentOfName(
-            column.name(),
+            name,
             "change how the stored values of " + table.name() + " are assigned to its columns");
       }
     } else if (!avroColumns.get().equals(table.columns())) {
@@ -288,11 +308,7 @@ public final class PolicyPreservation {
   private static boolean changesLayout(Map<String, String> current, Map<String, String> assigned) {
     return assigned.entrySet().stream()
         .filter(entry -> !entry.getValue().equals(current.get(entry.getKey())))
-        .anyMatch(
-            entry ->
-                isLayoutProperty(entry.getKey())
-                    || (entry.getKey().equals("avro.schema.literal")
-                        && entry.getValue().contains("\"aliases\"")));
+        .anyMatch(entry -> isLayoutProperty(entry.getKey()));
   }
 
   private static boolean isLayoutProperty(String key) {
@@ -314,7 +330,7 @@ public final class PolicyPreservation {
   private void requireIndependentOfName(String column, String action) {
     requireUnread(column, action);
     requireKept(
-        rulesByColumn.get(column),
+        rulesOf(protection, column, table.parameters()),
         rulesOf(protection, ANY_COLUMN, table.parameters()),
         action,
         SUSPEND_POLICY);

@@ -47,6 +47,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
+import io.nyala.spi.session.SqlDialect;
 import io.nyala.spi.source.SortProperty;
 import io.nyala.storage.commit.TableCreationRollback;
 import io.nyala.storage.commit.TableMarks;
@@ -153,7 +154,7 @@ public final class TableStatements {
         .form("INVALIDATE METADATA table", "invalidate metadata u")
         .allowUnderImpersonation()
         .requiresOnTable(REFRESH, RefreshTable::table)
-        .handle(this::compileRefresh);
+        .handleInScope(this::compileRefresh);
   }
 
   /** Compiles CREATE TABLE and validates the expressions of its constraints. */
@@ -760,8 +761,18 @@ public final class TableStatements {
             });
   }
 
-  private CompiledStatement compileRefresh(StatementContext context, RefreshTable refresh) {
-    TableName name = context.resolve(refresh.table());
+  private CompiledStatement compileRefresh(StatementScope scope, RefreshTable refresh) {
+    TableName name = scope.context().resolve(refresh.table());
+    if (catalog.metastore().table(name).isEmpty()) {
+      // Another program may have just created the table.
+      catalog.metastore().invalidate(name);
+      if (catalog.metastore().table(name).isEmpty() && scope.snapshot().table(name).isEmpty()) {
+        if (scope.context().session().settings().dialect() == SqlDialect.IMPALA) {
+          throw HiveErrors.tableNotFound(name);
+        }
+        scope.listener().warn("Nothing was refreshed, because the table does not exist: " + name);
+      }
+    }
     return CatalogStatementFactory.action(() -> catalog.invalidate(name));
   }
 }

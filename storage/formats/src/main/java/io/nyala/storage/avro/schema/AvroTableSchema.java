@@ -11,12 +11,15 @@ import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.DataType.UnionType;
 import io.nyala.spi.type.DataType.VarcharType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.NameValidator;
@@ -121,6 +124,56 @@ public final class AvroTableSchema {
    */
   public static Schema parse(String literal) {
     return new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false).parse(literal);
+  }
+
+  /** Returns the aliases of all fields and types in lower case; none if the text is no schema. */
+  public static Set<String> aliases(String literal) {
+    Set<String> aliases = new TreeSet<>();
+    try {
+      collectAliases(parse(literal), new HashSet<>(), aliases);
+    } catch (AvroRuntimeException e) {
+      return Set.of();
+    }
+    return aliases;
+  }
+
+  /** Returns the aliases of each column in lower case, except for the names of other columns. */
+  public static Map<String, List<String>> columnAliases(String literal) {
+    Map<String, List<String>> aliases = new HashMap<>();
+    try {
+      Schema record = parse(literal);
+      for (Schema.Field field : record.getFields()) {
+        aliases.put(
+            field.name().toLowerCase(Locale.ROOT),
+            field.aliases().stream()
+                .filter(alias -> record.getField(alias) == null)
+                .map(alias -> alias.toLowerCase(Locale.ROOT))
+                .toList());
+      }
+    } catch (AvroRuntimeException e) {
+      return Map.of();
+    }
+    aliases.values().removeIf(List::isEmpty);
+    return aliases;
+  }
+
+  private static void collectAliases(Schema schema, Set<String> seenRecords, Set<String> aliases) {
+    Consumer<String> add = alias -> aliases.add(alias.toLowerCase(Locale.ROOT));
+    switch (schema.getType()) {
+      case ARRAY -> collectAliases(schema.getElementType(), seenRecords, aliases);
+      case MAP -> collectAliases(schema.getValueType(), seenRecords, aliases);
+      case UNION -> schema.getTypes().forEach(type -> collectAliases(type, seenRecords, aliases));
+      case ENUM -> schema.getAliases().forEach(add);
+      case RECORD -> {
+        if (seenRecords.add(schema.getFullName())) {
+          for (Schema.Field field : schema.getFields()) {
+            field.aliases().forEach(add);
+            collectAliases(field.schema(), seenRecords, aliases);
+          }
+        }
+      }
+      default -> {}
+    }
   }
 
   /** Returns the name of a field, which becomes part of a column's name or type. */
