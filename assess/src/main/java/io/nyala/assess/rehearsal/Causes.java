@@ -43,10 +43,11 @@ public final class Causes {
       Pattern.compile(
           "(?i)\\b(?:table|view|function|from|join|into|exists)\\s++`?(?:\\w++`?\\.`?)?(?!table\\b|if\\b)(\\w++)");
 
-  /** Warnings about the moment, and not about the statement. */
+  /** Warnings about the moment or about tuning, and not about what the statement does. */
   private static final Pattern PASSING_WARNING =
       Pattern.compile(
-          "^(Policies that name the database|The statement (was delayed|waits|has waited))|\\bqueue of\\b");
+          "^(Policies that name the database|The statement (was delayed|waits|has waited))|\\bqueue of\\b"
+              + "|^The value of hive\\.(merge\\.\\w++|server2\\.logging\\.operation\\.level) has no effect");
 
   /** Codes from this number on are failures of resources and of other services. */
   private static final int FIRST_SERVICE_CODE = 50_100;
@@ -77,7 +78,8 @@ public final class Causes {
               MISSING_JAR,
               JAR_REMEDY),
           new Obstacle(
-              "No files matching|Invalid path|^(Cannot \\w++ \\S++ )?File \\S++ does not exist",
+              "No files matching|Invalid path|^(Cannot \\w++ \\S++ )?File \\S++ does not exist"
+                  + "|directories have no file|has no file _metadata|of avro\\.schema\\.url does not exist",
               "A file that the statement reads is missing",
               "Assess the statement when its input exists"),
           new Obstacle(
