@@ -161,7 +161,7 @@ class AlterReaderTest {
       strings = {
         "alter table t archive partition (p=1)",
         "alter table t unarchive partition (p=1)",
-        "create table t like s row format delimited fields terminated by ','",
+        "create table t like s row format serde 'a.B'",
         "truncate table t columns (a)",
         "msck repair table t add partitions (p > 1)"
       })
