@@ -241,7 +241,7 @@ class QueryAnalysisTest {
         "select l from u | NOT_SUPPORTED | SemanticException Line 1:7 Not supported: column 'l' of type array<int>",
         "select * from u | NOT_SUPPORTED | SemanticException Line 1:7 Not supported: column 'l' of type array<int>",
         "select date '2020-02-30' | SEMANTIC_ERROR | SemanticException Line 1:7 Unable to convert date literal",
-        "select cast(1 as timestamp) | ARGUMENT_TYPE | SemanticException [Error 10014]: Line 1:7 Wrong arguments",
+        "select cast(array(1) as timestamp) | ARGUMENT_TYPE | SemanticException [Error 10014]: Line 1:7 Wrong arguments",
         "select a from t union all select a, x from u | SEMANTIC_ERROR | SemanticException Line 1:",
         "select 1 from t, t | AMBIGUOUS_ALIAS | SemanticException [Error 10008]: Line 1:17 Ambiguous table alias 't'",
         "select (select a, b from t) | SEMANTIC_ERROR | SemanticException Line 1:7 Invalid SubQuery expression",

@@ -63,11 +63,17 @@ class LocationAccessTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"open/x", "/../open", "file:///open", "/open/\u0000"})
+  @ValueSource(strings = {"/../open", "file:///open", "/open/\u0000"})
   void noPolicyIsAskedAboutWhatIsNoPlace(String location) {
     assertThatThrownBy(() -> context.authorizeLocation(location))
         .hasMessageContaining("cannot be used");
     assertThat(policies.asked).isEmpty();
+  }
+
+  @Test
+  void aRelativePathIsCheckedInTheHomeDirectory() {
+    assertThatThrownBy(() -> context.authorizeLocation("open/x"))
+        .hasMessageContaining("Permission denied: hdfs://cluster/user/alice/open/x");
   }
 
   @Test
