@@ -40,6 +40,7 @@ public record PoolRequest(
   private static final List<String> POOL_SETTINGS =
       List.of(
           ImpalaOptions.REQUEST_POOL,
+          "REQUEST_POOL", // as released versions have stored it in sessions
           "hivevar:wmpool",
           "tez.queue.name",
           "mapreduce.job.queuename",
