@@ -85,7 +85,7 @@ final class IcebergBranchesTest {
     }
     SQL.run("create table plain (id int, v int, p int)");
     assertThat(SQL.error("insert into default.plain.branch_b values (1, 1, 1)"))
-        .contains("Only Iceberg tables");
+        .contains("Only Iceberg and Delta Lake tables");
     assertThat(SQL.error("truncate table " + table + ".branch_b")).contains("three parts");
     assertThat(SQL.error("drop table " + table + ".branch_b")).contains("three parts");
     assertThat(rowsOf(table)).isEqualTo(FIRST_ROWS);

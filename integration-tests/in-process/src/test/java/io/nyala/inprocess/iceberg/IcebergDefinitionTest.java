@@ -182,7 +182,8 @@ final class IcebergDefinitionTest {
   void renamedTableKeepsItsDirectoryToItself() {
     createFilled("moved", "orc");
     run("alter table moved rename to arrived");
-    assertThat(SQL.error("create table moved (a int)")).contains("used by another Iceberg table");
+    assertThat(SQL.error("create table moved (a int)"))
+        .contains("used by an Iceberg or Delta Lake table");
     run("create table moved (a int) stored by iceberg");
     run("drop table moved");
     assertThat(run("select count(*) from arrived")).containsExactly("[3]");

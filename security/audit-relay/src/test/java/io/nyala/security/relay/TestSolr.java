@@ -57,7 +57,7 @@ final class TestSolr implements AutoCloseable {
     Files.writeString(conf.resolve("schema.xml"), SCHEMA);
     Files.writeString(
         home.resolve("zoo.cfg"),
-        "tickTime=200\nadmin.enableServer=false\nclientPortAddress=127.0.0.1\nclientPort="
+        "tickTime=1000\nadmin.enableServer=false\nclientPortAddress=127.0.0.1\nclientPort="
             + zooKeeperPort);
     launch();
     await("admin/collections?action=CREATE&name=ranger_audits&numShards=1&collection.configName=a");
@@ -89,7 +89,7 @@ final class TestSolr implements AutoCloseable {
                     "-Dsolr.jetty.host=127.0.0.1",
                     "-Dhost=127.0.0.1",
                     "-DzkRun=" + zooKeeper(),
-                    "-DzkClientTimeout=4000",
+                    "-DzkClientTimeout=15000",
                     "-Dbootstrap_confdir="
                         + System.getProperty("nyala.test.solr.conf", home + "/conf"),
                     "-Dcollection.configName=a",
@@ -118,7 +118,7 @@ final class TestSolr implements AutoCloseable {
   }
 
   private JsonNode await(String path) throws Exception {
-    long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+    long deadline = System.nanoTime() + Duration.ofMinutes(5).toNanos();
     while (true) {
       try {
         return new ObjectMapper()
