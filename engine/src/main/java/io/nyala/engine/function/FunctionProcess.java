@@ -114,6 +114,9 @@ final class FunctionProcess {
     } catch (NyalaException e) {
       worker.kill(e);
       throw e;
+    } catch (RuntimeException e) {
+      worker.kill(userFunctionError("The worker process failed to start", e));
+      throw e;
     } catch (IOException e) {
       worker.kill(
           userFunctionError("The worker process was stopped because it failed to start", e));

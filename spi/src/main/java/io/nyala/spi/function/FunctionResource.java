@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * A jar, file or archive of a user-defined function. The digest identifies the expected content of
- * the jar: a process rejects the jar if the file at the URI has a different digest.
+ * the resource: a process rejects it if the file at the URI has a different digest.
  *
- * @param uri the jar's complete URI, including scheme and authority
+ * @param uri the complete URI, including scheme and authority
  * @param digest SHA-256 of the file, 64 lower-case hex digits
  * @param name the name of a file or archive in the function's working directory
  */

@@ -656,6 +656,10 @@ final class DeltaTablesTest {
         lab.admin.ask("show create table entry").rows().stream()
             .map(row -> String.valueOf(row.get(0)))
             .collect(Collectors.joining("\n"));
+    lab.run("set nyala.sql.dialect=impala");
+    var inImpala = lab.admin.ask("show create table entry").rows();
+    lab.run("reset nyala.sql.dialect");
+    assertThat(inImpala).containsExactly(List.of(shown));
     lab.run(shown.replace("`entry`", "again").replace("file:", "file:" + directory));
     assertThat(lab.rows("select sum(id) from again")).isEqualTo("[[9]]");
 

@@ -10,8 +10,6 @@ import io.nyala.planner.parser.DefinitionStatement.DropTable;
 import io.nyala.planner.parser.InspectionStatement.ShowCreateTable;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.ddl.inspect.CreateTableText;
-import io.nyala.server.ddl.task.CatalogStatementFactory;
-import io.nyala.server.ddl.task.TextRows;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.KindHandlers;
 import io.nyala.server.statement.StatementContext;
@@ -68,20 +66,20 @@ public final class DeltaStatements {
         statement.table().database().map(database -> quoteName(database) + ".").orElse("")
             + quoteName(statement.table().table());
     Map<String, String> tags = new TableTags(table.parameters()).tagParameters();
-    return CatalogStatementFactory.rows(
-        TextRows.stringSchema("createtab_stmt"),
-        rows -> {
-          rows.add("CREATE EXTERNAL TABLE " + name + "(");
-          CreateTableText.columnLines(table.columns()).forEach(rows::add);
+    return CreateTableText.statement(
+        context,
+        output -> {
+          output.accept("CREATE EXTERNAL TABLE " + name + "(");
+          CreateTableText.columnLines(table.columns()).forEach(output);
           if (table.parameters().containsKey("comment")) {
-            rows.add("COMMENT " + quoteLiteral(table.parameters().get("comment")));
+            output.accept("COMMENT " + quoteLiteral(table.parameters().get("comment")));
           }
-          rows.add("STORED BY DELTA");
-          rows.add("LOCATION");
-          rows.add("  " + quoteLiteral(table.location()));
+          output.accept("STORED BY DELTA");
+          output.accept("LOCATION");
+          output.accept("  " + quoteLiteral(table.location()));
           if (!tags.isEmpty()) {
-            rows.add("TBLPROPERTIES (");
-            CreateTableText.propertyLines(tags, ")").forEach(rows::add);
+            output.accept("TBLPROPERTIES (");
+            CreateTableText.propertyLines(tags, ")").forEach(output);
           }
         });
   }
