@@ -84,11 +84,11 @@
     <metastore.datasketches-hive.version>1.1.0-incubating</metastore.datasketches-hive.version>
     <metastore.datasketches.version>1.3.0-incubating</metastore.datasketches.version>
     <metastore.derby.version>10.14.2.0</metastore.derby.version>
-    <metastore.gson.version>2.13.2</metastore.gson.version>
     <metastore.httpclient.version>4.5.14</metastore.httpclient.version>
     <metastore.javolution.version>5.5.1</metastore.javolution.version>
     <metastore.jdo.version>3.2.0-release</metastore.jdo.version>
     <metastore.libthrift.version>0.16.0</metastore.libthrift.version>
+    <metastore.protobuf.version>3.25.9</metastore.protobuf.version>
     <metastore.spring.version>5.3.21</metastore.spring.version>
     <metrics.version>3.2.6</metrics.version>
     <beeline.version>3.1.3</beeline.version>
@@ -146,7 +146,12 @@
     <prometheus.version>1.10.0</prometheus.version>
     <caffeine.version>3.3.1</caffeine.version>
     <guava.version>33.8.0-jre</guava.version>
-    <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <arrow.version>20.0.0</arrow.version>
+    <!-- a client for tests; the last one that is published -->
+    <arrow.driver.version>18.3.0</arrow.driver.version>
+    <grpc.version>1.86.0</grpc.version>
+    <gson.version>2.13.2</gson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <log4j.version>2.26.1</log4j.version>
     <commons-io.version>2.22.0</commons-io.version>
@@ -160,6 +165,9 @@
     <postgresql.version>42.7.15</postgresql.version>
     <picocli.version>4.7.7</picocli.version>
     <fastcsv.version>4.4.0</fastcsv.version>
+    <icu.version>79.1</icu.version>
+    <juniversalchardet.version>2.5.2</juniversalchardet.version>
+    <xz.version>1.13</xz.version>
     <poi.version>6.0.0</poi.version>
     <hikari.version>7.1.0</hikari.version>
     <tpch.version>1.2</tpch.version>
@@ -187,7 +195,7 @@
     <!-- Test JVMs live for minutes. The optimizing compiler (C2) would take more CPU time than it saves.
          Without C2 the code cache shrinks to 48 MB, and a JVM that fills it compiles its methods again and again. -->
     <nyala.test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</nyala.test.jvm>
-    <nyala.test.argLine>-Xmx1g -Djava.net.preferIPv4Stack=true ${nyala.test.jvm} ${nyala.test.pages}</nyala.test.argLine>
+    <nyala.test.argLine>-Xmx1g -Djava.net.preferIPv4Stack=true --add-opens=java.base/java.nio=ALL-UNNAMED ${nyala.test.jvm} ${nyala.test.pages}</nyala.test.argLine>
     <!-- set by the profile "linux" -->
     <nyala.test.pages/>
     <!-- The same for the processes of sandboxes. Derby need not sync its log: no test kills the metastore. -->
@@ -204,6 +212,7 @@
     <dependencies>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
 
       <!-- our own modules -->
@@ -441,6 +450,25 @@
       <dependency><groupId>org.webjars.npm</groupId><artifactId>style-mod</artifactId><version>4.1.3</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>w3c-keyname</artifactId><version>2.2.8</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
 
+      <!-- Arrow Flight SQL -->
+      <dependency>
+        <groupId>org.apache.arrow</groupId><artifactId>flight-sql</artifactId><version>${arrow.version}</version>
+        <exclusions>
+          <!-- annotations, and the options of a demo program -->
+          <exclusion><groupId>org.immutables</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>javax.annotation</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.google.android</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>commons-cli</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
+      <dependency>
+        <!-- one jar with all that it needs inside -->
+        <groupId>org.apache.arrow</groupId><artifactId>flight-sql-jdbc-driver</artifactId><version>${arrow.driver.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <!-- HTTP -->
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
       <dependency><groupId>org.eclipse.jetty.ee11</groupId><artifactId>jetty-ee11-servlet</artifactId><version>${jetty.version}</version></dependency>

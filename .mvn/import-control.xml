@@ -64,5 +64,9 @@
     <disallow pkg="org.apache.orc"/>
     <!-- the catalog and its editors make the calls -->
     <disallow class="io.nyala.storage.metastore.client.MetastoreClient"/>
+    <!-- gRPC runs on Netty -->
+    <subpackage name="flight">
+      <allow pkg="io.netty"/>
+    </subpackage>
   </subpackage>
 </import-control>

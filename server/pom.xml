@@ -18,6 +18,7 @@
     <module>failover</module>
     <module>services</module>
     <module>endpoints</module>
+    <module>flight</module>
     <module>coordinator</module>
   </modules>
   <dependencies>

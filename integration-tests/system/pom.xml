@@ -36,6 +36,7 @@
     <!-- the protocol itself, for clients that no driver would be -->
     <dependency><groupId>org.apache.hive</groupId><artifactId>hive-service-rpc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.thrift</groupId><artifactId>libthrift</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-sql-jdbc-driver</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

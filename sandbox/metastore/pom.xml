@@ -63,7 +63,7 @@
     </dependency>
     <!-- the Thrift server's own classes name it -->
     <dependency><groupId>org.apache.httpcomponents</groupId><artifactId>httpclient</artifactId><version>${metastore.httpclient.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${metastore.gson.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version><scope>runtime</scope></dependency>
     <!-- for the sandbox only: no release for this Java version has all security fixes -->
     <dependency><groupId>org.apache.derby</groupId><artifactId>derby</artifactId><version>${metastore.derby.version}</version></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>runtime</scope></dependency>
@@ -73,7 +73,7 @@
     <dependency><groupId>javolution</groupId><artifactId>javolution</artifactId><version>${metastore.javolution.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.antlr</groupId><artifactId>antlr4-runtime</artifactId><version>${metastore.antlr4.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${metastore.protobuf.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>commons-logging</groupId><artifactId>commons-logging</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><scope>runtime</scope></dependency>

@@ -11,6 +11,7 @@
   <name>Nyala :: Server :: Coordinator</name>
   <dependencies>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-endpoints</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-flight</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-kinds</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-storage</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-policy-admin</artifactId><scope>test</scope></dependency>
@@ -28,6 +29,8 @@
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-failover</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-services</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-endpoints</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-server-flight</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-sql-jdbc-driver</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -33,6 +33,11 @@ public final class ReadOptions {
   public @Nullable TransferFormat format;
 
   @Option(
+      names = "--no-guess",
+      description = "Guess nothing: line 1 is the header, and every other row is data.")
+  public boolean guessesNothing;
+
+  @Option(
       names = "--encoding",
       paramLabel = "<name>",
       description = "Encoding of text, such as UTF-8, windows-1252 or Shift_JIS.")
