@@ -55,16 +55,19 @@ public record ImportResult(List<String> columns, List<String> rows, String outpu
             answers == null ? null : new BufferedReader(new StringReader(answers)),
             new ProgressBar(null));
     try (ImportFiles files = new ImportFiles(readOptions)) {
-      paths.forEach(path -> files.add(path, dialogue));
-      ImportPlan plan =
-          new ImportPlan(files, table, new ImportPlan.ColumnChoices(Map.of(), Set.of()));
-      List<Column> columns = plan.columns();
-      List<String> rows = new ArrayList<>();
-      plan.read(row -> rows.add(format(columns, row)));
-      return new ImportResult(
-          columns.stream().map(column -> column.name() + " " + column.type()).toList(),
-          rows,
-          output.toString());
+      return dialogue.collectQuestions(
+          () -> {
+            paths.forEach(path -> files.add(path, dialogue));
+            ImportPlan plan =
+                new ImportPlan(files, table, new ImportPlan.ColumnChoices(Map.of(), Set.of()));
+            List<Column> columns = plan.columns();
+            List<String> rows = new ArrayList<>();
+            plan.read(row -> rows.add(format(columns, row)));
+            return new ImportResult(
+                columns.stream().map(column -> column.name() + " " + column.type()).toList(),
+                rows,
+                output.toString());
+          });
     }
   }
 

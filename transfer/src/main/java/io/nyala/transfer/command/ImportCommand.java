@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Loads CSV, TSV, JSON, JSON Lines, Excel, Parquet, ORC or Avro files into a table. The files may be compressed with gzip. The command examines all rows to propose columns and types, shows the first rows, and then loads either all rows or none.",
       "If a file is ambiguous, the command asks you. Without a terminal, it fails with an"
-          + " error that names the option to add.",
+          + " error that lists all open questions and the options to add.",
       ""
     },
     footer = {"", "Example: nyala import sales.xlsx --table shop.sales --principal etl"})
@@ -145,36 +145,53 @@ final class ImportCommand implements Callable<Integer> {
                 + (overwrites ? "overwrite" : "append to")
                 + " it, or name a new table");
       }
-      paths.forEach(path -> files.add(path, console));
-      ImportPlan plan = new ImportPlan(files, existing, choices);
-      noteColumnsMissingFromFiles(existing, plan.columns());
-      RowPreview preview = new RowPreview(plan.columns(), previewRows);
-      Consumer<@Nullable Object[]> rowChecker =
-          rowChecker(
-              plan,
-              preview,
-              loader == null || existing.isEmpty()
-                  ? TargetLimits.ofNewTable(storedAs)
-                  : loader.readStorageLimits());
-      if (isDryRun || loader == null) {
-        plan.read(rowChecker);
-        preview.lines().forEach(console::print);
+      TargetLimits limits =
+          loader == null || existing.isEmpty()
+              ? TargetLimits.ofNewTable(storedAs)
+              : loader.readStorageLimits();
+      Path converted = isDryRun ? null : files.newScratchPath();
+      CheckedRows checked =
+          console.collectQuestions(() -> checkRows(files, existing, choices, limits, converted));
+      checked.preview().lines().forEach(console::print);
+      String rows = Printable.countWithNoun(checked.preview().rowCount(), "row");
+      if (converted == null || loader == null) {
         console.print(
-            Printable.countWithNoun(preview.rowCount(), "row")
-                + " for the table "
-                + name
-                + ". This was a dry run: nothing was imported.");
+            rows + " for the table " + name + ". This was a dry run: nothing was imported.");
         return CommandLine.ExitCode.OK;
       }
-      Path converted = files.newScratchPath();
-      writeOrcFile(plan, converted, rowChecker);
-      preview.lines().forEach(console::print);
-      String rows = Printable.countWithNoun(preview.rowCount(), "row");
       confirm(name, rows, existing.isEmpty());
-      loader.upload(converted, plan.columns(), console.progress());
+      loader.upload(converted, checked.columns(), console.progress());
       console.print(commit(loader, name, rows, existing));
     }
     return CommandLine.ExitCode.OK;
+  }
+
+  /** The result of reading all files. */
+  private record CheckedRows(List<Column> columns, RowPreview preview) {}
+
+  /**
+   * Reads and checks all rows. Every question of an import is asked here.
+   *
+   * @param converted the ORC file to write; null for a dry run
+   */
+  private CheckedRows checkRows(
+      ImportFiles files,
+      List<Column> existing,
+      ImportPlan.ColumnChoices choices,
+      TargetLimits limits,
+      @Nullable Path converted)
+      throws IOException {
+    paths.forEach(path -> files.add(path, console));
+    ImportPlan plan = new ImportPlan(files, existing, choices);
+    noteColumnsMissingFromFiles(existing, plan.columns());
+    RowPreview preview = new RowPreview(plan.columns(), previewRows);
+    Consumer<@Nullable Object[]> rowChecker = rowChecker(plan, preview, limits);
+    if (converted == null) {
+      plan.read(rowChecker);
+    } else {
+      writeOrcFile(plan, converted, rowChecker);
+    }
+    return new CheckedRows(plan.columns(), preview);
   }
 
   /**

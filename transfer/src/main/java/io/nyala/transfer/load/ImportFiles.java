@@ -80,9 +80,9 @@ public final class ImportFiles implements Closeable {
     try {
       step.run();
     } catch (CommandException e) {
-      throw e;
+      console.deferIfQuestionIsOpen(e);
     } catch (AccessDeniedException e) {
-      throw console.error("You have no permission to read the file");
+      console.deferIfQuestionIsOpen(console.error("You have no permission to read the file"));
     } catch (IOException | RuntimeException e) {
       String reason =
           e instanceof EOFException
@@ -94,7 +94,7 @@ public final class ImportFiles implements Closeable {
                   + reason
                   + ". Check that it is complete, or give its --format");
       error.initCause(e);
-      throw error;
+      console.deferIfQuestionIsOpen(error);
     }
   }
 

@@ -12,6 +12,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +51,37 @@ class TransferMainTest {
             "2024-01-31  \\u001b[2Jhi",
             "2024-02-01  NULL",
             "2 rows for the table cafe_sales. This was a dry run: nothing was imported.");
+  }
+
+  @Test
+  void aScriptGetsAllQuestionsAndTheOptionsThatAnswerThem() throws IOException {
+    Path first =
+        Files.writeString(
+            directory.resolve("a.csv"), "day,n\n01/02/2024,1\n03/04/2024,2\n05/06/2024,7\n");
+    Path second = Files.writeString(directory.resolve("b.csv"), "day,n\n01/02/31,1\n");
+    List<String> arguments =
+        new ArrayList<>(List.of("import", first.toString(), second.toString(), "--dry-run"));
+    assertThat(run(arguments.toArray(String[]::new))).isEqualTo(1);
+    List<String> lines = output.toString().lines().toList();
+    assertThat(lines.get(0)).startsWith("nyala: 3 questions are open");
+    assertThat(lines.get(1)).contains("a.csv", "'01/02/2024' in line 2", "--date-order");
+    assertThat(lines.get(3)).contains("b.csv", "'01/02/31' in line 2", "--first-year");
+    arguments.addAll(List.of(lines.get(lines.size() - 1).strip().split(" ")));
+    assertThat(run(arguments.toArray(String[]::new))).as(output::toString).isZero();
+  }
+
+  @Test
+  void anErrorAfterAQuestionSaysWhetherItDependsOnTheAnswer() throws IOException {
+    Path first =
+        Files.writeString(
+            directory.resolve("a.csv"), "a,b;c\n1,2;3\n" + "1,2;3\n".repeat(300) + "4,5,6;7\n");
+    Path second = directory.resolve("b.csv");
+    assertThat(run("import", first.toString(), second.toString(), "--dry-run")).isEqualTo(1);
+    assertThat(output.toString())
+        .contains(
+            "another answer may avoid it: " + first,
+            "There is also an error: " + second,
+            "  --separator");
   }
 
   @Test

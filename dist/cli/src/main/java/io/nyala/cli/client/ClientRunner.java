@@ -7,6 +7,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import picocli.CommandLine;
@@ -45,7 +46,7 @@ public final class ClientRunner {
     }
   }
 
-  /** Runs a command and returns its exit status. Each error is reported in a single line. */
+  /** Runs a command and returns its exit status. An error is reported without a stack trace. */
   public int run(ConsolePrompter dialogue, PrintWriter out, PrintWriter err, String... arguments) {
     CommandLine root = new CommandLine(this);
     addCommands.accept(root, dialogue);
@@ -69,7 +70,12 @@ public final class ClientRunner {
         .setExecutionExceptionHandler(
             (exception, command, parsed) -> {
               dialogue.progress().clear();
-              err.println("nyala: " + Printable.escaped(messageOf(exception)));
+              List<String> lines =
+                  exception instanceof CommandException error
+                      ? error.lines()
+                      : List.of(messageOf(exception));
+              err.print("nyala: ");
+              lines.forEach(line -> err.println(Printable.escaped(line)));
               return CommandLine.ExitCode.SOFTWARE;
             })
         .execute(arguments);

@@ -8,13 +8,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The console of the command-line tools. Prints notes and errors, and asks the user a question if
- * an imported file is ambiguous. Without a terminal, it cannot ask, and throws an error instead.
- * The error lists the command-line options that resolve the ambiguity.
+ * an imported file is ambiguous. Without a terminal, it cannot ask, and fails instead. The error
+ * lists the command-line options that resolve the ambiguity; see {@link #collectQuestions}.
  */
 public final class ConsolePrompter {
   /**
@@ -24,10 +25,18 @@ public final class ConsolePrompter {
    */
   public record Choice<T>(String meaning, String option, T value) {}
 
+  /** Work that may ask questions. */
+  public interface Work<T> {
+    T run() throws IOException;
+  }
+
   private final PrintWriter out;
   private final @Nullable BufferedReader terminal;
   private final ProgressBar progress;
   private final String fileNamePrefix;
+
+  /** Is shared with the consoles of all files; holds null outside {@link #collectQuestions}. */
+  private final AtomicReference<@Nullable OpenQuestions> openQuestions;
 
   /**
    * The notes printed so far. A file is read several times, and this set keeps its notes from being
@@ -41,14 +50,16 @@ public final class ConsolePrompter {
    * @param terminal reads the user's answers; null if the program has no terminal
    */
   public ConsolePrompter(PrintWriter out, @Nullable BufferedReader terminal, ProgressBar progress) {
-    this(out, terminal, progress, "");
+    this(out, terminal, progress, "", new AtomicReference<>());
   }
 
   private ConsolePrompter(
       PrintWriter out,
       @Nullable BufferedReader terminal,
       ProgressBar progress,
-      String fileNamePrefix) {
+      String fileNamePrefix,
+      AtomicReference<@Nullable OpenQuestions> openQuestions) {
+    this.openQuestions = openQuestions;
     this.out = out;
     this.terminal = terminal;
     this.progress = progress;
@@ -57,7 +68,47 @@ public final class ConsolePrompter {
 
   /** Returns a console whose messages begin with the name of a file. */
   public ConsolePrompter forFile(String fileName) {
-    return new ConsolePrompter(out, terminal, progress, fileNamePrefix + fileName + ": ");
+    String prefix = fileNamePrefix + fileName + ": ";
+    OpenQuestions open = openQuestions.get();
+    if (open != null) {
+      open.addFile(prefix, fileNamePrefix);
+    }
+    return new ConsolePrompter(out, terminal, progress, prefix, openQuestions);
+  }
+
+  /**
+   * Runs work so that a script learns all its questions at once. Without a terminal, {@link #ask}
+   * records each question and returns the first answer. The work must therefore have no lasting
+   * effect.
+   *
+   * @throws CommandException if a question is open at the end, or the work fails
+   */
+  public <T> T collectQuestions(Work<T> work) throws IOException {
+    OpenQuestions open = new OpenQuestions();
+    openQuestions.set(open);
+    try {
+      T result = work.run();
+      if (open.isEmpty()) {
+        return result;
+      }
+    } catch (CommandException e) {
+      deferIfQuestionIsOpen(e);
+    } finally {
+      openQuestions.set(null);
+    }
+    throw open.toError();
+  }
+
+  /**
+   * Throws the error, unless a question is open. In that case the error is reported with the
+   * questions, and the caller can go on to find the questions of other files.
+   */
+  public void deferIfQuestionIsOpen(CommandException error) {
+    OpenQuestions open = openQuestions.get();
+    if (open == null || open.isEmpty()) {
+      throw error;
+    }
+    open.addError(error);
   }
 
   public ProgressBar progress() {
@@ -71,9 +122,13 @@ public final class ConsolePrompter {
     out.flush();
   }
 
-  /** Prints a note with the file name as its prefix, unless the same note was printed before. */
+  /**
+   * Prints a note with the file name as its prefix, unless the same note was printed before. A note
+   * is left out while a question about its file is open, because another answer may make it untrue.
+   */
   public void note(String text) {
-    if (printedNotes.add(text)) {
+    OpenQuestions open = openQuestions.get();
+    if (printedNotes.add(text) && (open == null || !open.concerns(fileNamePrefix))) {
       print("Note: " + fileNamePrefix + text);
     }
   }
@@ -86,16 +141,23 @@ public final class ConsolePrompter {
   /**
    * Returns the value of the answer that the user chooses.
    *
-   * @throws CommandException if there is no terminal, or its input ends
+   * @param choices the answers, the likeliest first; see {@link #collectQuestions}
+   * @throws CommandException if the question can be neither asked nor recorded
    */
   public <T> T ask(String problem, List<Choice<T>> choices) {
     if (terminal == null) {
-      throw error(
+      String question =
           problem
               + ". Add "
               + choices.stream()
                   .map(choice -> choice.option() + " (" + choice.meaning() + ")")
-                  .collect(Collectors.joining(" or ")));
+                  .collect(Collectors.joining(" or "));
+      OpenQuestions open = openQuestions.get();
+      if (open == null || choices.isEmpty()) {
+        throw error(question);
+      }
+      open.add(fileNamePrefix, question, choices.get(0).option());
+      return choices.get(0).value();
     }
     print(fileNamePrefix + problem + ".");
     for (int i = 0; i < choices.size(); i++) {

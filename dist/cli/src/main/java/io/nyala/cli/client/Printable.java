@@ -53,4 +53,9 @@ public final class Printable {
   public static String countWithNoun(long count, String noun) {
     return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
   }
+
+  /** Returns the whole text as one argument for a shell, in single quotes. */
+  public static String shellWord(String text) {
+    return "'" + text.replace("'", "'\\''") + "'";
+  }
 }
