@@ -1,22 +1,16 @@
 package io.nyala.transfer.read;
 
-import de.siegmar.fastcsv.reader.CsvParseException;
-import de.siegmar.fastcsv.reader.CsvReader;
 import io.nyala.cli.client.CommandException;
 import io.nyala.transfer.TransferFormat;
-import io.nyala.transfer.value.Cell;
-import io.nyala.transfer.value.FormulaGuard;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Reader;
-import java.io.StringReader;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.util.ArrayList;
-import java.util.List;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the rows of a CSV or TSV file. Detects the encoding and the separator unless options give
@@ -29,28 +23,25 @@ public final class CsvGrid implements CellGrid {
   private static final Pattern SEPARATOR_LINE =
       Pattern.compile("(?i)\"?sep=([^\"\r\n])\"?\\1*(\r\n|\r|\n)");
 
-  /** Ctrl-Z, with which DOS programs mark the end of a file. */
-  private static final String END_OF_FILE = "\032";
-
   private final InputFile file;
-  private final ReadOptions options;
+
   private final Charset encoding;
   private final CsvDialect dialect;
 
-  /** The length of the line with {@code sep=}; 0 if there is none. */
+  /** The length in UTF-8 of the line with {@code sep=}; 0 if there is none. */
   private final int separatorLineLength;
 
-  /** Whether the file quotes all fields. Quotes then do not indicate that a value is text. */
-  private final boolean quotesEverything;
+  private final CsvCellRules cellRules;
 
   public CsvGrid(InputFile file, TransferFormat format, ReadOptions options) throws IOException {
     this.file = file;
-    this.options = options;
+
     this.encoding = EncodingDetector.detect(file, options.encoding);
     String sample = readSample(file, encoding);
     Matcher separatorLine = SEPARATOR_LINE.matcher(sample);
-    this.separatorLineLength = separatorLine.lookingAt() ? separatorLine.end() : 0;
-    sample = sample.substring(separatorLineLength);
+    String declaration = separatorLine.lookingAt() ? separatorLine.group() : "";
+    this.separatorLineLength = declaration.getBytes(StandardCharsets.UTF_8).length;
+    sample = sample.substring(declaration.length());
     char separator;
     if (options.separator != null) {
       separator = options.separator;
@@ -62,7 +53,8 @@ public final class CsvGrid implements CellGrid {
           SeparatorDetector.detect(sample, expected, !options.hasNoQuotes, file.fileConsole());
     }
     this.dialect = SeparatorDetector.detectDialect(sample, separator, !options.hasNoQuotes);
-    this.quotesEverything = quotesEverything(sample, dialect);
+    this.cellRules =
+        new CsvCellRules(options, file.fileConsole(), quotesEverything(sample, dialect));
   }
 
   private static String readSample(InputFile file, Charset encoding) throws IOException {
@@ -77,15 +69,16 @@ public final class CsvGrid implements CellGrid {
   }
 
   private static boolean quotesEverything(String sample, CsvDialect dialect) throws IOException {
-    try (CsvReader<CsvDialect.Fields> rows = dialect.newParser(new StringReader(sample), false)) {
-      for (CsvDialect.Fields row : rows) {
-        for (int i = 0; i < row.texts().size(); i++) {
-          if (!row.areQuoted().get(i) && !row.texts().get(i).isBlank()) {
+    try {
+      CsvTokenizer rows = dialect.tokenize(sample);
+      for (CsvRow row = rows.next(); row != null; row = rows.next()) {
+        for (int i = 0; i < row.size(); i++) {
+          if (!row.isQuoted(i) && !row.text(i).isBlank()) {
             return false;
           }
         }
       }
-    } catch (CsvParseException e) {
+    } catch (CsvTokenizer.SyntaxException e) {
       // Ignored here. The same error is reported later, with its line number, when the whole file
       // is read.
     }
@@ -99,74 +92,30 @@ public final class CsvGrid implements CellGrid {
 
   @Override
   public void read(Predicate<RawRow> visitor) throws IOException {
-    int linesBefore = separatorLineLength > 0 ? 1 : 0;
-    long nextLine = 1L + linesBefore;
-    try (Reader text = file.openText(encoding)) {
-      long unused = text.skip(separatorLineLength);
+    try (InputStream in = Utf8Stream.open(file, encoding)) {
+      in.skipNBytes(separatorLineLength);
+      CsvTokenizer rows = new CsvTokenizer(dialect, in, separatorLineLength > 0 ? 2 : 1, false);
       boolean followsBlank = false;
-      for (CsvDialect.Fields fields : dialect.newParser(text, true)) {
-        long line = fields.line() + linesBefore;
-        nextLine = line + 1;
-        List<@Nullable Cell> cells = new ArrayList<>(fields.texts().size());
-        for (int i = 0; i < fields.texts().size(); i++) {
-          String field = fields.texts().get(i);
-          if (fields.areQuoted().get(i)) {
-            nextLine += countLineBreaks(field);
-            cells.add(quotedCell(field));
-          } else {
-            cells.add(unquotedCell(field));
-          }
-        }
-        RawRow row = new RawRow(line, cells, followsBlank);
+      for (CsvRow fields = rows.next(); fields != null; fields = rows.next()) {
+        RawRow row = new RawRow(fields.line(), new CsvCells(fields, cellRules), followsBlank);
         followsBlank = row.firstFilledColumn() < 0;
         if (!followsBlank && !visitor.test(row)) {
           return;
         }
       }
-    } catch (CsvParseException e) {
-      throw syntaxError(nextLine, e);
+    } catch (CsvTokenizer.SyntaxException e) {
+      throw syntaxError(e);
     }
   }
 
-  private static int countLineBreaks(String text) {
-    return text.indexOf('\n') < 0 && text.indexOf('\r') < 0
-        ? 0
-        : (int) (text + ".").lines().count() - 1;
-  }
-
-  private CommandException syntaxError(long line, CsvParseException e) {
-    Throwable cause = e.getCause() == null ? e : e.getCause();
+  private CommandException syntaxError(CsvTokenizer.SyntaxException e) {
     return file.fileConsole()
         .error(
             "The row in line "
-                + line
+                + e.line()
                 + " is not valid CSV: "
-                + cause.getMessage()
+                + e.getMessage()
                 + ". A quote inside a quoted field must be doubled. Correct the file, or "
                 + "add --no-quotes if it does not quote fields");
-  }
-
-  private @Nullable Cell unquotedCell(String field) {
-    String stripped = field.strip();
-    if (stripped.equals("\\N")) {
-      return Cell.NULL;
-    }
-    String text = options.keepsSpaces ? field : stripped;
-    return text.isEmpty() || text.equals(END_OF_FILE) ? null : Cell.withoutTypeHint(text);
-  }
-
-  private @Nullable Cell quotedCell(String field) {
-    String text = options.keepsApostrophes ? field : FormulaGuard.removeApostrophe(field);
-    if (text.length() < field.length()) {
-      file.fileConsole()
-          .note(
-              "The leading apostrophe in text such as '=1+2 is removed; it only keeps"
-                  + " spreadsheets from running the text as a formula. Use --no-formula-guard to"
-                  + " keep it");
-    }
-    if (quotesEverything) {
-      return text.isEmpty() ? null : new Cell(Cell.Kind.QUOTED, text);
-    }
-    return new Cell(dialect.needsQuotes(text) ? Cell.Kind.QUOTED : Cell.Kind.TEXT, text);
   }
 }

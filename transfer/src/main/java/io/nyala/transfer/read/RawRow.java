@@ -2,6 +2,7 @@ package io.nyala.transfer.read;
 
 import io.nyala.cli.client.Printable;
 import io.nyala.transfer.value.Cell;
+import io.nyala.transfer.value.PlainCell;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -21,11 +22,27 @@ public record RawRow(long line, List<@Nullable Cell> cells, boolean followsBlank
     return column < cells.size() ? cells.get(column) : null;
   }
 
+  /**
+   * Points {@code cell} at the bytes of a cell, without creating objects. Returns false if the
+   * caller must use {@link #cell} instead.
+   */
+  public boolean findPlainCell(int column, PlainCell cell) {
+    return cells instanceof CsvCells csv
+        && column < csv.size()
+        && csv.rules.findPlainCell(csv.row, column, cell);
+  }
+
+  /** Returns whether {@link #cell} returns null, but is cheaper. */
+  public boolean isEmpty(int column) {
+    return column >= cells.size()
+        || (cells instanceof CsvCells csv ? csv.isEmpty(column) : cells.get(column) == null);
+  }
+
   /** Returns the number of cells that are not empty. */
   public int filledCellCount() {
     int count = 0;
-    for (Cell cell : cells) {
-      count += cell == null ? 0 : 1;
+    for (int i = 0; i < cells.size(); i++) {
+      count += isEmpty(i) ? 0 : 1;
     }
     return count;
   }
@@ -33,7 +50,7 @@ public record RawRow(long line, List<@Nullable Cell> cells, boolean followsBlank
   /** Returns the first column that is not empty; -1 if there is none. */
   public int firstFilledColumn() {
     for (int i = 0; i < cells.size(); i++) {
-      if (cells.get(i) != null) {
+      if (!isEmpty(i)) {
         return i;
       }
     }
@@ -43,7 +60,7 @@ public record RawRow(long line, List<@Nullable Cell> cells, boolean followsBlank
   /** Returns the number of columns up to the last one that is not empty. */
   public int usedWidth() {
     int width = cells.size();
-    while (width > 0 && cells.get(width - 1) == null) {
+    while (width > 0 && isEmpty(width - 1)) {
       width--;
     }
     return width;

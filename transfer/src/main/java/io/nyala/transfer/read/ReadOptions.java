@@ -133,7 +133,7 @@ public final class ReadOptions {
         return '\t';
       }
       if (text.equals("none")) {
-        return CsvDialect.NO_SEPARATOR;
+        return CsvDialect.NONE;
       }
       if (text.length() != 1 || "\"\r\n".contains(text)) {
         throw new CommandLine.TypeConversionException(

@@ -1,14 +1,10 @@
 package io.nyala.transfer.read;
 
-import de.siegmar.fastcsv.reader.CsvParseException;
-import de.siegmar.fastcsv.reader.CsvReader;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.Printable;
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -75,7 +71,7 @@ final class SeparatorDetector {
         hasQuotes
             && separator > ' '
             && Pattern.compile(at + " +\"|\" +(" + at + "|[\r\n])").matcher(sample).find();
-    return new CsvDialect(separator, hasQuotes, hasSpaces);
+    return new CsvDialect(separator, hasQuotes ? '"' : CsvDialect.NONE, CsvDialect.NONE, hasSpaces);
   }
 
   private static SeparatorScore scoreSeparator(String sample, CsvDialect dialect)
@@ -83,17 +79,17 @@ final class SeparatorDetector {
     Map<Integer, Integer> rowsByFieldCount = new HashMap<>();
     int filledRows = 0;
     boolean splitsFirstRow = false;
-    try (CsvReader<CsvDialect.Fields> rows = dialect.newParser(new StringReader(sample), false)) {
-      for (Iterator<CsvDialect.Fields> all = rows.iterator();
-          all.hasNext() && filledRows < SAMPLE_ROWS; ) {
-        List<String> fields = all.next().texts();
+    try {
+      CsvTokenizer rows = dialect.tokenize(sample);
+      for (CsvRow row = rows.next(); row != null && filledRows < SAMPLE_ROWS; row = rows.next()) {
+        List<String> fields = row.texts();
         if (fields.size() > 1) {
           splitsFirstRow |= filledRows == 0;
           rowsByFieldCount.merge(fields.size(), 1, Integer::sum);
         }
         filledRows += fields.stream().allMatch(String::isBlank) ? 0 : 1;
       }
-    } catch (CsvParseException e) {
+    } catch (CsvTokenizer.SyntaxException e) {
       // Score the rows before the error. The error is reported later if this separator is chosen.
     }
     SeparatorScore best = new SeparatorScore(dialect.separator(), 0, 0);

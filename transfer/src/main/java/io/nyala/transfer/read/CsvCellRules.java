@@ -1,0 +1,104 @@
+package io.nyala.transfer.read;
+
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.transfer.value.Cell;
+import io.nyala.transfer.value.FormulaGuard;
+import io.nyala.transfer.value.PlainCell;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the fields of a CSV file into cells. */
+final class CsvCellRules {
+  /** Ctrl-Z, with which DOS programs mark the end of a file. */
+  private static final String END_OF_FILE = "\032";
+
+  private final ReadOptions options;
+  private final ConsolePrompter console;
+
+  /** Whether the file quotes all fields. Quotes then do not indicate that a value is text. */
+  private final boolean quotesEverything;
+
+  private final boolean stripsSpaces;
+
+  CsvCellRules(ReadOptions options, ConsolePrompter console, boolean quotesEverything) {
+    this.options = options;
+    this.console = console;
+    this.quotesEverything = quotesEverything;
+    this.stripsSpaces = !options.keepsSpaces;
+  }
+
+  /** Returns the cell of a field; null if the field is empty. */
+  @Nullable Cell toCell(CsvRow row, int field) {
+    return row.isQuoted(field)
+        ? quotedCell(row.text(field), quotedKind(row, field))
+        : unquotedCell(row.text(field), row.isEscaped(field));
+  }
+
+  private @Nullable Cell unquotedCell(String field, boolean isEscaped) {
+    String stripped = field.strip();
+    if (stripped.equals("\\N") && !isEscaped) {
+      return Cell.NULL;
+    }
+    String text = stripsSpaces ? stripped : field;
+    return text.isEmpty() || text.equals(END_OF_FILE) ? null : Cell.withoutTypeHint(text);
+  }
+
+  private @Nullable Cell quotedCell(String field, Cell.Kind kind) {
+    String text = options.keepsApostrophes ? field : FormulaGuard.removeApostrophe(field);
+    if (text.length() < field.length()) {
+      console.note(
+          "The leading apostrophe in text such as '=1+2 is removed; it only keeps"
+              + " spreadsheets from running the text as a formula. Use --no-formula-guard to"
+              + " keep it");
+    }
+    return quotesEverything && text.isEmpty() ? null : new Cell(kind, text);
+  }
+
+  private Cell.Kind quotedKind(CsvRow row, int field) {
+    return quotesEverything || row.needsQuotes(field) ? Cell.Kind.QUOTED : Cell.Kind.TEXT;
+  }
+
+  /**
+   * Points {@code cell} at a field without creating objects. Returns false if a rule of {@link
+   * #toCell} may change the field's text.
+   */
+  boolean findPlainCell(CsvRow row, int field, PlainCell cell) {
+    byte[] data = row.data();
+    int start = row.start(field);
+    int end = row.end(field);
+    if (row.isQuoted(field)) {
+      cell.set(start == end && quotesEverything ? null : quotedKind(row, field), data, start, end);
+      return start == end || (data[start] != '\'' && data[start] != '=');
+    }
+    while (stripsSpaces && start < end && data[start] == ' ') {
+      start++;
+    }
+    while (stripsSpaces && start < end && data[end - 1] == ' ') {
+      end--;
+    }
+    if (end - start == 2
+        && data[start] == '\\'
+        && data[start + 1] == 'N'
+        && !row.isEscaped(field)) {
+      cell.set(Cell.Kind.NULL, data, start, start);
+      return true;
+    }
+    cell.set(start == end ? null : Cell.Kind.BARE, data, start, end);
+    return start == end
+        || (data[start] != '='
+            && !mayBeSpace(data, start)
+            && !mayBeSpace(data, (data[end - 1] < 0 && end - start >= 3) ? end - 3 : end - 1));
+  }
+
+  /**
+   * Returns whether a control character or white space may begin at a position. Outside ASCII, Java
+   * strips only U+1680, U+3000, and characters from U+2000 to U+205F.
+   */
+  private static boolean mayBeSpace(byte[] data, int at) {
+    return switch (data[at] & 0xff) {
+      case 0xE1 -> data[at + 1] == (byte) 0x9A;
+      case 0xE2 -> data[at + 1] == (byte) 0x80 || data[at + 1] == (byte) 0x81;
+      case 0xE3 -> data[at + 1] == (byte) 0x80 && data[at + 2] == (byte) 0x80;
+      default -> (data[at] & 0xff) <= ' ';
+    };
+  }
+}

@@ -1,0 +1,34 @@
+package io.nyala.transfer.value;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A reusable view of a cell whose text is a range of UTF-8 bytes. It lets an import handle the
+ * ordinary cells of a large CSV file without creating a {@link Cell} for each.
+ */
+public final class PlainCell {
+  /** Null if the cell is empty. */
+  public Cell.@Nullable Kind kind;
+
+  public byte[] data = {};
+  public int start;
+  public int end;
+
+  public void set(Cell.@Nullable Kind newKind, byte[] newData, int newStart, int newEnd) {
+    kind = newKind;
+    data = newData;
+    start = newStart;
+    end = newEnd;
+  }
+
+  public int length() {
+    return end - start;
+  }
+
+  /** Returns the cell; null if it is empty. */
+  public @Nullable Cell toCell() {
+    return kind == null ? null : new Cell(kind, new String(data, start, length(), UTF_8));
+  }
+}
