@@ -26,12 +26,21 @@ public enum TransferFormat {
     this.extensionPattern = String.join("|", extensionPattern);
   }
 
-  /** Returns the format that belongs to the file's extension. A final {@code .gz} is ignored. */
+  /** Returns the format of the file's extension. The extension of a compression is ignored. */
   public static Optional<TransferFormat> fromFileName(Path file) {
-    String name = lowerCaseName(file);
+    return fromFileName(String.valueOf(file.getFileName()));
+  }
+
+  /** Returns the format of a name, which need not be a valid path on this machine. */
+  public static Optional<TransferFormat> fromFileName(String fileName) {
+    String name = withoutCompressionExtension(fileName).toLowerCase(Locale.ROOT);
     return Arrays.stream(values())
-        .filter(format -> name.matches("(?s).*\\.(" + format.extensionPattern + ")(\\.gz)?"))
+        .filter(format -> name.matches("(?s).*\\.(" + format.extensionPattern + ")"))
         .findFirst();
+  }
+
+  public static String withoutCompressionExtension(String fileName) {
+    return fileName.replaceFirst("(?i)\\.(gz|gzip|bz2|xz|zstd?|deflate|zip)$", "");
   }
 
   public static boolean hasGzipExtension(Path file) {

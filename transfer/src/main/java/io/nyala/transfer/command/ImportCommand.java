@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     abbreviateSynopsis = true,
     description = {
-      "Loads CSV, TSV, JSON, JSON Lines, Excel, Parquet, ORC or Avro files into a table. The files may be compressed with gzip. The command examines all rows to propose columns and types, shows the first rows, and then loads either all rows or none.",
+      "Loads CSV, TSV, JSON, JSON Lines, Excel, Parquet, ORC or Avro files into a table. The files may be compressed (gzip, bz2, xz, zstd) or in a zip or tar archive. The command examines all rows to propose columns and types, shows the first rows, and then loads either all rows or none.",
       "If a file is ambiguous, the command asks you. Without a terminal, it fails with an"
           + " error that lists all open questions and the options to add.",
       ""
@@ -199,7 +199,9 @@ final class ImportCommand implements Callable<Integer> {
    * table name cannot contain.
    */
   static String tableNameOf(Path file) {
-    String stem = String.valueOf(file.getFileName()).replaceFirst("(?i)(\\.[a-z]+)?(\\.gz)?$", "");
+    String stem =
+        TransferFormat.withoutCompressionExtension(String.valueOf(file.getFileName()))
+            .replaceFirst("(?i)\\.[a-z]+$", "");
     String letters =
         Normalizer.normalize(ColumnNames.normalize(stem).replace("ß", "ss"), Normalizer.Form.NFD)
             .replaceAll("\\W", "");

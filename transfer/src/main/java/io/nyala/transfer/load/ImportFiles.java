@@ -4,6 +4,7 @@ import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.transfer.ScratchDirectory;
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.archive.Unpacker;
 import io.nyala.transfer.columnar.ColumnarFile;
 import io.nyala.transfer.detect.GridTable;
 import io.nyala.transfer.read.CellTable;
@@ -28,6 +29,7 @@ import java.util.Objects;
 public final class ImportFiles implements Closeable {
   private final ScratchDirectory scratch;
   private final ReadOptions options;
+  private final Unpacker unpacker;
   private final List<IncomingFile> files = new ArrayList<>();
   private final List<XlsxWorkbook> workbooks = new ArrayList<>();
 
@@ -39,6 +41,7 @@ public final class ImportFiles implements Closeable {
   public ImportFiles(ReadOptions options) throws IOException {
     this.options = options;
     this.scratch = ScratchDirectory.create();
+    this.unpacker = new Unpacker(scratch, options.archives, options.guessesNothing);
   }
 
   /**
@@ -47,14 +50,20 @@ public final class ImportFiles implements Closeable {
    */
   public void add(Path path, ConsolePrompter general) {
     ConsolePrompter console = general.forFile(path.toString());
-    runReadStep(console, () -> files.add(open(new InputFile(path, console), console)));
+    runReadStep(console, () -> unpacker.unpack(path, console).forEach(this::addUnpacked));
+  }
+
+  private void addUnpacked(Unpacker.NamedFile file) {
+    ConsolePrompter console = file.console();
+    runReadStep(
+        console, () -> files.add(open(new InputFile(file.path(), file.name(), console), console)));
   }
 
   private IncomingFile open(InputFile file, ConsolePrompter console) throws IOException {
-    TransferFormat format = options.format != null ? options.format : file.detectFormat();
+    TransferFormat format = file.detectFormat(options);
     if (format.hasSchema()) {
       return new FileWithSchema(
-          new ColumnarFile(file.uncompressedFile(scratch), format, console), console);
+          new ColumnarFile(file.uncompressedFile(), format, console), console);
     }
     CellTable table =
         switch (format) {
@@ -67,7 +76,7 @@ public final class ImportFiles implements Closeable {
   }
 
   private XlsxWorkbook openWorkbook(InputFile file) throws IOException {
-    XlsxWorkbook workbook = new XlsxWorkbook(file.uncompressedFile(scratch), file.fileConsole());
+    XlsxWorkbook workbook = new XlsxWorkbook(file.uncompressedFile(), file.fileConsole());
     workbooks.add(workbook);
     return workbook;
   }
@@ -99,6 +108,7 @@ public final class ImportFiles implements Closeable {
   }
 
   List<IncomingFile> sources() {
+    unpacker.requireAllMembersFound();
     return files;
   }
 

@@ -71,7 +71,7 @@ final class EncodingDetector {
    * the encoding. UTF-16 without such a mark is recognized by the zero bytes in its ASCII
    * characters.
    */
-  private static @Nullable Charset detectUnicodeEncoding(byte[] head) {
+  static @Nullable Charset detectUnicodeEncoding(byte[] head) {
     String start = new String(head, StandardCharsets.ISO_8859_1);
     if (start.startsWith("\377\376\0\0") || start.startsWith("\0\0\376\377")) {
       return Charset.forName("UTF-32");

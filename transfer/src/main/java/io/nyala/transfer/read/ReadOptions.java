@@ -1,6 +1,7 @@
 package io.nyala.transfer.read;
 
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.archive.ArchiveOptions;
 import io.nyala.transfer.value.DateOrder;
 import io.nyala.transfer.value.DecimalMark;
 import java.nio.charset.Charset;
@@ -124,6 +125,8 @@ public final class ReadOptions {
       paramLabel = "<year>",
       description = "First year of the 100-year range in which two-digit years are read.")
   public @Nullable Integer centuryWindowStart;
+
+  @CommandLine.Mixin public ArchiveOptions archives = new ArchiveOptions();
 
   /** Reads the value of {@code --separator}. */
   public static final class SeparatorConverter implements CommandLine.ITypeConverter<Character> {

@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.poi.EncryptedDocumentException;
+import org.apache.poi.hssf.OldExcelFormatException;
 import org.apache.poi.hssf.usermodel.HSSFCell;
 import org.apache.poi.hssf.usermodel.HSSFRow;
 import org.apache.poi.hssf.usermodel.HSSFSheet;
 import org.apache.poi.hssf.usermodel.HSSFWorkbook;
+import org.apache.poi.poifs.filesystem.POIFSFileSystem;
 import org.apache.poi.ss.usermodel.CellType;
 import org.apache.poi.ss.usermodel.FormulaError;
 import org.jspecify.annotations.Nullable;
@@ -38,18 +41,36 @@ public final class XlsGrid implements CellGrid {
     Map<String, CellGrid> sheets = new LinkedHashMap<>();
     Set<String> hidden = new HashSet<>();
     try (InputStream in = file.open();
-        HSSFWorkbook workbook = new HSSFWorkbook(in)) {
+        POIFSFileSystem container = new POIFSFileSystem(in);
+        HSSFWorkbook workbook = openWorkbook(container, file)) {
       for (int i = 0; i < workbook.getNumberOfSheets(); i++) {
         sheets.put(workbook.getSheetName(i), new XlsGrid(workbook.getSheetAt(i)));
         if (workbook.isSheetHidden(i) || workbook.isSheetVeryHidden(i)) {
           hidden.add(workbook.getSheetName(i));
         }
       }
+    } catch (OldExcelFormatException e) {
+      throw file.fileConsole()
+          .error("The workbook has the format of Excel 95 or older. Save it as xlsx or CSV");
     } catch (EncryptedDocumentException e) {
       throw file.fileConsole()
           .error("The workbook is protected by a password. Save it without a password");
     }
     return SheetCells.chooseSheet(sheets, hidden, options.sheet, file.fileConsole());
+  }
+
+  /** Other documents of Microsoft Office, and encrypted xlsx files, have the container of xls. */
+  private static HSSFWorkbook openWorkbook(POIFSFileSystem container, InputFile file)
+      throws IOException {
+    if (container.getRoot().hasEntryCaseInsensitive("EncryptedPackage")) {
+      throw new EncryptedDocumentException("The workbook is encrypted");
+    }
+    if (Stream.of("Workbook", "Book").noneMatch(container.getRoot()::hasEntryCaseInsensitive)) {
+      throw file.fileConsole()
+          .error(
+              "The file is an Office document, but not a workbook. Save its table as xlsx or CSV");
+    }
+    return new HSSFWorkbook(container);
   }
 
   @Override

@@ -56,8 +56,10 @@ public final class XlsxWorkbook implements Closeable {
   public XlsxWorkbook(Path file, ConsolePrompter console) throws IOException {
     this.console = console;
     // By default, POI rejects a ZIP entry that is compressed to less than 1% as a decompression
-    // bomb. Sheets with many repeated values legitimately compress that well.
-    ZipSecureFile.setMinInflateRatio(0.001);
+    // bomb. Sheets with many repeated values legitimately compress that well, and the Unpacker has
+    // already checked the size against the user's limit.
+    ZipSecureFile.setMinInflateRatio(0);
+    ZipSecureFile.setMaxEntrySize(Long.MAX_VALUE);
     try {
       this.zipPackage = OPCPackage.open(file.toFile(), PackageAccess.READ);
     } catch (OpenXML4JException e) {
