@@ -16,7 +16,8 @@ public final class ProcessCpu {
 
   // Indexes in /proc/<pid>/stat, counted from the first field after the command name.
   private static final int USER_TIME_FIELD = 11;
-  private static final int SYSTEM_TIME_FIELD = 12;
+
+  private static final int CHILDREN_USER_TIME_FIELD = 13;
 
   private ProcessCpu() {}
 
@@ -61,6 +62,12 @@ public final class ProcessCpu {
     return ticks * NANOS_PER_TICK;
   }
 
+  /** Returns the CPU nanoseconds of the processes that this JVM has started and that have ended. */
+  public static long endedChildrenNanos() throws IOException {
+    return readCpuTicks(Files.readString(Path.of("/proc/self/stat")), CHILDREN_USER_TIME_FIELD)
+        * NANOS_PER_TICK;
+  }
+
   private static long readCpuTicks(Path thread, JvmThreadGroup group) {
     try {
       String stat = Files.readString(thread);
@@ -72,7 +79,12 @@ public final class ProcessCpu {
   }
 
   private static long readCpuTicks(String stat) {
+    return readCpuTicks(stat, USER_TIME_FIELD);
+  }
+
+  /** Adds a user time and the system time in the next field. */
+  private static long readCpuTicks(String stat, int userTimeField) {
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-    return Long.parseLong(fields[USER_TIME_FIELD]) + Long.parseLong(fields[SYSTEM_TIME_FIELD]);
+    return Long.parseLong(fields[userTimeField]) + Long.parseLong(fields[userTimeField + 1]);
   }
 }
