@@ -62,7 +62,12 @@ public record ImportResult(List<String> columns, List<String> rows, String outpu
                 new ImportPlan(files, table, new ImportPlan.ColumnChoices(Map.of(), Set.of()));
             List<Column> columns = plan.columns();
             List<String> rows = new ArrayList<>();
-            plan.read(row -> rows.add(format(columns, row)));
+            plan.read(
+                batch -> {
+                  for (int i = 0; i < batch.size(); i++) {
+                    rows.add(format(columns, batch.row(i)));
+                  }
+                });
             return new ImportResult(
                 columns.stream().map(column -> column.name() + " " + column.type()).toList(),
                 rows,

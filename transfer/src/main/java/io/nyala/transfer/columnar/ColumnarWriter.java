@@ -87,6 +87,11 @@ public final class ColumnarWriter implements RowWriter {
     }
   }
 
+  /** Appends rows without the checks for Avro. Must not follow the writing of single rows. */
+  public void write(RowBatch rows) throws IOException {
+    write(rows.vectors().stream().map(ColumnView::of).toArray(ColumnView[]::new), rows.size());
+  }
+
   /**
    * Adds the estimated size of a value to {@code batchBytes}. Throws if the value is a timestamp
    * that an Avro file would truncate.
@@ -124,9 +129,13 @@ public final class ColumnarWriter implements RowWriter {
       }
       vectors[i] = ColumnView.of(Literals.toVector(type, values));
     }
-    writer.write(vectors, IntStream.range(0, batch.size()).toArray(), batch.size());
+    write(vectors, batch.size());
     batch.clear();
     batchBytes = 0;
+  }
+
+  private void write(ColumnView[] vectors, int rowCount) throws IOException {
+    writer.write(vectors, IntStream.range(0, rowCount).toArray(), rowCount);
     if (writer.bufferBytes() > WRITER_FLUSH_THRESHOLD_BYTES) {
       writer.flush();
     }

@@ -11,6 +11,7 @@ import io.nyala.spi.type.TypeKind;
 import io.nyala.spi.type.TypeNameParser;
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.columnar.ColumnarWriter;
+import io.nyala.transfer.columnar.RowBatch;
 import io.nyala.transfer.load.ColumnNames;
 import io.nyala.transfer.load.ImportFiles;
 import io.nyala.transfer.load.ImportPlan;
@@ -18,7 +19,6 @@ import io.nyala.transfer.load.RowPreview;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.server.TableLoader;
 import io.nyala.transfer.server.TargetLimits;
-import io.nyala.transfer.value.RowWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -185,7 +185,7 @@ final class ImportCommand implements Callable<Integer> {
     ImportPlan plan = new ImportPlan(files, existing, choices);
     noteColumnsMissingFromFiles(existing, plan.columns());
     RowPreview preview = new RowPreview(plan.columns(), previewRows);
-    Consumer<@Nullable Object[]> rowChecker = rowChecker(plan, preview, limits);
+    Consumer<RowBatch> rowChecker = rowChecker(preview, limits);
     if (converted == null) {
       plan.read(rowChecker);
     } else {
@@ -241,12 +241,10 @@ final class ImportCommand implements Callable<Integer> {
    * Returns a visitor that checks that the target table can store each row, and then adds the row
    * to the preview.
    */
-  private static Consumer<@Nullable Object[]> rowChecker(
-      ImportPlan plan, RowPreview preview, TargetLimits limits) {
-    List<Column> columns = plan.columns();
-    return row -> {
-      limits.check(columns, row);
-      preview.add(row);
+  private static Consumer<RowBatch> rowChecker(RowPreview preview, TargetLimits limits) {
+    return rows -> {
+      limits.check(rows);
+      preview.add(rows);
     };
   }
 
@@ -254,14 +252,14 @@ final class ImportCommand implements Callable<Integer> {
    * Checks all rows and writes them to a temporary ORC file. An invalid value is thus found before
    * anything is sent to the server.
    */
-  private static void writeOrcFile(
-      ImportPlan plan, Path file, Consumer<@Nullable Object[]> rowChecker) throws IOException {
-    try (RowWriter writer = new ColumnarWriter(file, TransferFormat.ORC, plan.columns())) {
+  private static void writeOrcFile(ImportPlan plan, Path file, Consumer<RowBatch> rowChecker)
+      throws IOException {
+    try (ColumnarWriter writer = new ColumnarWriter(file, TransferFormat.ORC, plan.columns())) {
       plan.read(
-          row -> {
-            rowChecker.accept(row);
+          rows -> {
+            rowChecker.accept(rows);
             try {
-              writer.write(row);
+              writer.write(rows);
             } catch (IOException e) {
               throw new CommandException(
                   "Cannot write the temporary file "

@@ -3,6 +3,7 @@ package io.nyala.transfer.detect;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
+import io.nyala.transfer.plain.PlainCell;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
@@ -72,6 +73,11 @@ public final class TableProfile {
             && options.nullTexts.contains(cell.strippedText())
         ? null
         : cell;
+  }
+
+  /** Like {@link RawRow#findPlainCell}, but also declines a cell that an option may make NULL. */
+  public boolean findPlainCell(RawRow row, int column, PlainCell cell) {
+    return options.nullTexts.isEmpty() && row.findPlainCell(column, cell);
   }
 
   private ColumnProfile column(int index) {

@@ -5,6 +5,7 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.type.DataType;
 import io.nyala.transfer.columnar.ColumnarFile;
+import io.nyala.transfer.columnar.RowBatcher;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.CellConverter;
 import io.nyala.transfer.value.ValueText;
@@ -14,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,23 +62,22 @@ final class FileWithSchema implements IncomingFile {
   }
 
   @Override
-  public void read(
-      List<ColumnMapping> mappings, int rowLength, Consumer<@Nullable Object[]> visitor)
-      throws IOException {
+  public void read(List<ColumnMapping> mappings, RowBatcher target) throws IOException {
     rowNumber = 0;
     file.read(
         values -> {
           rowNumber++;
-          @Nullable Object[] row = new Object[rowLength];
+
           for (ColumnMapping mapping : mappings) {
             Object value = values[mapping.source()];
             DataType type = types.get(mapping.source());
-            row[mapping.target()] =
+            target.set(
+                mapping.target(),
                 value == null || type.equals(mapping.type())
                     ? value
-                    : convertValue(value, type, mapping);
+                    : convertValue(value, type, mapping));
           }
-          visitor.accept(row);
+          target.endRow();
         });
   }
 

@@ -6,6 +6,8 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
+import io.nyala.transfer.columnar.RowBatch;
+import io.nyala.transfer.columnar.RowBatcher;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -15,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the target columns of an import and their types, and maps the columns of each file to
@@ -187,7 +189,7 @@ public final class ImportPlan {
   }
 
   /** Converts the rows of all files and passes them to the visitor. May ask the user. */
-  public void read(Consumer<@Nullable Object[]> visitor) {
+  public void read(Consumer<RowBatch> visitor) {
     List<String> names = List.copyOf(columns.keySet());
     for (IncomingFile source : sources) {
       List<IncomingFile.ColumnMapping> mappings = new ArrayList<>();
@@ -200,8 +202,16 @@ public final class ImportPlan {
                   index, target, columns.get(name).type(), choices.types().containsKey(name)));
         }
       }
+      Set<String> present = Set.copyOf(source.columnNames());
+      int[] missing =
+          IntStream.range(0, names.size()).filter(i -> !present.contains(names.get(i))).toArray();
+      RowBatcher batcher = new RowBatcher(columns(), missing, visitor);
       ImportFiles.runReadStep(
-          source.fileConsole(), () -> source.read(mappings, names.size(), visitor));
+          source.fileConsole(),
+          () -> {
+            source.read(mappings, batcher);
+            batcher.flush();
+          });
     }
   }
 }

@@ -4,13 +4,13 @@ import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.Printable;
 import io.nyala.spi.type.DataType;
+import io.nyala.transfer.columnar.RowBatcher;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.CellConverter;
 import io.nyala.transfer.value.Notation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One file of an import, after its schema has been read or inferred. */
@@ -39,9 +39,8 @@ interface IncomingFile {
   /** Returns whether DOUBLE keeps all digits of a column whose proposed type is numeric. */
   boolean fitsDouble(int column);
 
-  /** Passes each row to the visitor, as a new array of the given length. May ask the user. */
-  void read(List<ColumnMapping> mappings, int rowLength, Consumer<@Nullable Object[]> visitor)
-      throws IOException;
+  /** Adds each row to {@code target}, with a value for each mapping. May ask the user. */
+  void read(List<ColumnMapping> mappings, RowBatcher target) throws IOException;
 
   /** Converts a cell, or fails with a message that says where the cell is in the file. */
   default @Nullable Object convert(

@@ -2,6 +2,7 @@ package io.nyala.transfer.load;
 
 import io.nyala.cli.client.Printable;
 import io.nyala.spi.catalog.Column;
+import io.nyala.transfer.columnar.RowBatch;
 import io.nyala.transfer.value.ValueText;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,8 +28,9 @@ public final class RowPreview {
     lines.add(columns.stream().map(column -> column.type().hiveName()).toList());
   }
 
-  public void add(@Nullable Object[] row) {
-    if (rowCount++ < maxRows) {
+  public void add(RowBatch batch) {
+    for (int position = 0; position < batch.size() && rowCount + position < maxRows; position++) {
+      @Nullable Object[] row = batch.row(position);
       List<String> line = new ArrayList<>();
       for (int i = 0; i < row.length; i++) {
         String text = row[i] == null ? "NULL" : ValueText.of(columns.get(i).type(), row[i]);
@@ -36,6 +38,7 @@ public final class RowPreview {
       }
       lines.add(line);
     }
+    rowCount += batch.size();
   }
 
   public long rowCount() {

@@ -3,8 +3,12 @@ package io.nyala.transfer.load;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.Printable;
 import io.nyala.spi.type.DataType;
+import io.nyala.transfer.columnar.RowBatcher;
 import io.nyala.transfer.detect.TableProfile;
+import io.nyala.transfer.plain.PlainCell;
+import io.nyala.transfer.plain.PlainConverter;
 import io.nyala.transfer.read.CellTable;
+import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.Notation;
@@ -12,8 +16,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An imported CSV, JSON or Excel file. Such a file declares no column types, so the types are
@@ -89,34 +91,57 @@ final class SchemalessFile implements IncomingFile {
   }
 
   @Override
-  public void read(
-      List<ColumnMapping> mappings, int rowLength, Consumer<@Nullable Object[]> visitor)
-      throws IOException {
-    List<Notation> notations = new ArrayList<>();
-    for (ColumnMapping mapping : mappings) {
+  public void read(List<ColumnMapping> mappings, RowBatcher target) throws IOException {
+    ColumnConversion[] conversions = new ColumnConversion[mappings.size()];
+    for (int i = 0; i < conversions.length; i++) {
+      ColumnMapping mapping = mappings.get(i);
       int column = mapping.source();
-      notations.add(
+      Notation notation =
           profile.chooseNotation(
               fileColumnIndexes.get(column),
               names.get(column),
               mapping.type(),
-              mapping.isTypeGiven()));
+              mapping.isTypeGiven());
+      conversions[i] = new ColumnConversion(mapping, notation, target);
     }
     long[] rowCount = {0};
     table.read(
         raw -> {
-          @Nullable Object[] row = new Object[rowLength];
-          for (int i = 0; i < mappings.size(); i++) {
-            ColumnMapping mapping = mappings.get(i);
-            Cell cell = profile.cellOrNull(raw, fileColumnIndexes.get(mapping.source()));
-            row[mapping.target()] = convert(cell, mapping, notations.get(i), "line", raw.line());
+          for (ColumnConversion conversion : conversions) {
+            conversion.add(raw);
           }
           rowCount[0]++;
-          visitor.accept(row);
+          target.endRow();
         });
     if (rowCount[0] != profile.rowCount()) {
       throw console.error(
           "The file changed while it was read. Import the file again when it is complete");
+    }
+  }
+
+  /** Converts the cells of one column. Plain cells take a short way. */
+  private final class ColumnConversion {
+    private final ColumnMapping mapping;
+    private final Notation notation;
+    private final RowBatcher target;
+    private final int fileColumn;
+    private final PlainConverter plainConverter;
+    private final PlainCell plain = new PlainCell();
+
+    ColumnConversion(ColumnMapping mapping, Notation notation, RowBatcher target) {
+      this.mapping = mapping;
+      this.notation = notation;
+      this.target = target;
+      this.fileColumn = fileColumnIndexes.get(mapping.source());
+      this.plainConverter = new PlainConverter(mapping.type(), notation);
+    }
+
+    void add(RawRow row) {
+      if (!profile.findPlainCell(row, fileColumn, plain)
+          || !plainConverter.convert(plain, target.builder(mapping.target()), target.position())) {
+        Cell cell = profile.cellOrNull(row, fileColumn);
+        target.set(mapping.target(), convert(cell, mapping, notation, "line", row.line()));
+      }
     }
   }
 }

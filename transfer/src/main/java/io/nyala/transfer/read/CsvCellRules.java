@@ -1,9 +1,9 @@
 package io.nyala.transfer.read;
 
 import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.transfer.plain.PlainCell;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.FormulaGuard;
-import io.nyala.transfer.value.PlainCell;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the fields of a CSV file into cells. */

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * because callers keep some rows.
  */
 final class CsvTokenizer {
-  static final int MAX_ROW_BYTES = 64 << 20;
+  /** Such a row still fits into the vectors of a batch. */
+  static final int MAX_ROW_BYTES = 24 << 20;
+
   static final int MAX_FIELDS = 100_000;
 
   private static final int BLOCK_BYTES = 1 << 16;

@@ -1,8 +1,8 @@
 package io.nyala.transfer.read;
 
 import io.nyala.cli.client.Printable;
+import io.nyala.transfer.plain.PlainCell;
 import io.nyala.transfer.value.Cell;
-import io.nyala.transfer.value.PlainCell;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;

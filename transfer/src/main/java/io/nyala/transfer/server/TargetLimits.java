@@ -6,9 +6,12 @@ import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.type.TimestampValue;
+import io.nyala.spi.vector.FlatVector;
+import io.nyala.spi.vector.TimestampVector;
 import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.text.check.TextStorabilityCheck;
+import io.nyala.transfer.columnar.RowBatch;
 import io.nyala.transfer.value.ValueText;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -128,20 +131,39 @@ public final class TargetLimits {
                 });
   }
 
-  /** Throws if the table would not store a value of the row unchanged. */
-  public void check(List<Column> columns, @Nullable Object[] row) {
-    for (int i = 0; i < row.length; i++) {
-      Column column = columns.get(i);
-      if (!partitionColumns.contains(column.name())) {
-        check(column, row[i], 0);
-      } else if (row[i] instanceof String text
-          && (text.isEmpty() || text.equals(PartitionNames.DEFAULT_PARTITION))) {
-        throw refusalError(
-            column,
-            text,
-            "would become NULL in a partition column. If that is intended, list the value with"
-                + " --null");
+  /** Throws if the table would not store a value of the rows unchanged. */
+  public void check(RowBatch rows) {
+    for (int i = 0; i < rows.columns().size(); i++) {
+      Column column = rows.columns().get(i);
+      FlatVector values = rows.vectors().get(i);
+      boolean isPartitionColumn = partitionColumns.contains(column.name());
+      boolean checksAll =
+          column.type().isNested()
+              || (column.type().isCharacter() && (isPartitionColumn || storableTextRules != null));
+      for (int row = 0; row < rows.size(); row++) {
+        if (checksAll || mayChange(values, row)) {
+          check(column, rows.value(row, i), isPartitionColumn);
+        }
       }
+    }
+  }
+
+  /** Returns whether a value that is neither text nor nested must be looked at. */
+  private boolean mayChange(FlatVector values, int row) {
+    return values instanceof TimestampVector times
+        && times.nanos()[row] % timestampPrecisionNanos != 0;
+  }
+
+  private void check(Column column, @Nullable Object value, boolean isPartitionColumn) {
+    if (!isPartitionColumn) {
+      check(column, value, 0);
+    } else if (value instanceof String text
+        && (text.isEmpty() || text.equals(PartitionNames.DEFAULT_PARTITION))) {
+      throw refusalError(
+          column,
+          text,
+          "would become NULL in a partition column. If that is intended, list the value with"
+              + " --null");
     }
   }
 

@@ -91,6 +91,6 @@ class CsvTokenizerTest {
     assertThatThrownBy(() -> rows(COMMAS, ",".repeat(CsvTokenizer.MAX_FIELDS)))
         .hasMessageContaining("more than 100000 fields");
     assertThatThrownBy(() -> rows(COMMAS, "\"" + "a".repeat(CsvTokenizer.MAX_ROW_BYTES)))
-        .hasMessage("a quote is not closed within 64 MiB");
+        .hasMessage("a quote is not closed within 24 MiB");
   }
 }

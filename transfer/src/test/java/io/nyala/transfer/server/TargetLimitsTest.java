@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.type.DataType;
 import io.nyala.transfer.ImportResult;
+import io.nyala.transfer.columnar.RowBatcher;
 import io.nyala.transfer.value.CellConverter;
 import java.time.LocalDateTime;
 import java.util.List;
@@ -35,7 +37,14 @@ class TargetLimitsTest {
   }
 
   private static void check(TargetLimits limits, Object... row) {
-    limits.check(COLUMNS, row);
+    List<Column> columns =
+        row[0] instanceof String ? COLUMNS : List.of(new Column("t", DataType.TIMESTAMP, ""));
+    RowBatcher batcher = new RowBatcher(columns, new int[0], limits::check);
+    for (int i = 0; i < row.length; i++) {
+      batcher.set(i, row[i]);
+    }
+    batcher.endRow();
+    batcher.flush();
   }
 
   @Test

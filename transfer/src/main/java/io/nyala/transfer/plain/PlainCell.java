@@ -1,7 +1,8 @@
-package io.nyala.transfer.value;
+package io.nyala.transfer.plain;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nyala.transfer.value.Cell;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,20 @@ public final class PlainCell {
 
   public int length() {
     return end - start;
+  }
+
+  /** Returns whether the text equals a word in lower case, ignoring the case of ASCII letters. */
+  boolean isWord(String word) {
+    if (length() != word.length()) {
+      return false;
+    }
+    for (int i = 0; i < word.length(); i++) {
+      byte b = data[start + i];
+      if ((b >= 'A' && b <= 'Z' ? b | 0x20 : b) != word.charAt(i)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the cell; null if it is empty. */
