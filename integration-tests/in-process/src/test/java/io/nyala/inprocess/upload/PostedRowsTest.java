@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.github.luben.zstd.Zstd;
 import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.authentication.HttpScheme;
@@ -13,6 +14,7 @@ import io.nyala.server.ingest.IngestConfig;
 import io.nyala.server.ingest.RowIngest;
 import io.nyala.server.ingest.rows.BatchBody;
 import io.nyala.server.ingest.rows.BatchFormat;
+import io.nyala.server.ingest.rows.BodyCompression;
 import io.nyala.server.ingest.rows.PostedRowValidator;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.thrift.TestEndpoint;
@@ -35,6 +37,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -413,12 +416,96 @@ final class PostedRowsTest {
     try (BatchBody body =
         new BatchBody(
             new ByteArrayInputStream(json.getBytes(UTF_8)),
-            false,
+            BodyCompression.NONE,
             format,
             99,
             Duration.ofHours(1))) {
       assertThatThrownBy(() -> rows.read(body)).hasMessageStartingWith(message);
     }
+  }
+
+  /** Posts to a table with two text columns, and returns the rows or the refusal. */
+  private static String postText(String parameters, String type, byte[] body, String... headers) {
+    sql("create table if not exists texts (id string, sold_on string) stored as orc");
+    List<String> all = new ArrayList<>(List.of(TYPE, type));
+    all.addAll(List.of(headers));
+    String answer = post("texts?" + parameters, body, all.toArray(String[]::new));
+    if (!answer.startsWith("200 ")) {
+      return answer;
+    }
+    List<String> rows =
+        sql("select concat(nvl(id, '-'), '=', nvl(sold_on, '-')) from texts order by 1");
+    sql("truncate table texts");
+    return String.join(" ", rows);
+  }
+
+  private static String postCsv(String parameters, String body) {
+    return postText(parameters, "text/csv", body.getBytes(UTF_8));
+  }
+
+  @Test
+  void adviceNamesTheDelimiter() {
+    assertThat(postCsv("", "id;sold_on\n1;a\n")).contains("delimiter=%3B").doesNotContain("ignore");
+    assertThat(postCsv("unknown=ignore", "id\tsold_on\n1\ta\n")).contains("delimiter=%09");
+    assertThat(postCsv("", "\"id\"|\"sold_on\"\n")).contains("delimiter=%7C");
+    assertThat(postCsv("header=false", "1\u0001a\n")).contains("delimiter=%01");
+    assertThat(postCsv("header=false&delimiter=%01&null=%5CN", "1\u0001\\N\n")).isEqualTo("1=-");
+  }
+
+  @Test
+  void aSimilarNameFillsItsColumnUnlessTheExactNameIsGiven() {
+    assertThat(postCsv("unknown=ignore", "Sold On,@id,ID\na,x,1\n")).isEqualTo("1=a");
+    String json =
+        "{\"@id\":1.10,\"soldOn\":[1]} {\"@id\":\"x\",\"id\":2} {\"_id\":3,\"sold-on\":\"c\"}";
+    assertThat(postText("unknown=ignore", JSON, json.getBytes(UTF_8)))
+        .isEqualTo("-=c 1.10=[1] 2=-");
+    assertThat(postText("", JSON, json.getBytes(UTF_8))).contains("no column '@id'");
+    assertThat(post("refused?unknown=ignore", "{\"r\":{\"@n\":\"x\"}}"))
+        .contains("'x' does not fit int");
+  }
+
+  @Test
+  void readsOtherLineEndsQuotesAndEscapes() {
+    assertThat(postCsv("", "id,sold_on\r1,\"a\rb\"\r,\r,,,\r\\N,\r2,c"))
+        .isEqualTo("-=- 1=a\rb 2=c");
+    assertThat(postCsv("", "id,sold_on\r1,a\r2\r")).contains("Line 3: ");
+    assertThat(postCsv("quote=%27&escape=%5C", "id,sold_on\n'a\\'b''x',c\\,d\\n\\x\"\n"))
+        .isEqualTo("a'b'x=c,d\n\\x\"");
+    assertThat(postCsv("quote=,", "id\n")).startsWith("400 ");
+  }
+
+  @Test
+  void aQuoteInTabSeparatedTextSwallowsNoRows() {
+    String body = "id\tsold_on\n1\t\"Heroes\n2\tLow\n3\t12\"\n";
+    assertThat(postCsv("delimiter=tab", body)).contains("Line 2: ", "quote=none");
+    assertThat(postCsv("delimiter=tab&quote=none", body)).isEqualTo("1=\"Heroes 2=Low 3=12\"");
+    assertThat(postCsv("delimiter=tab&quote=%22", body)).isEqualTo("1=Heroes\n2\tLow\n3\t12");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ISO-8859-1,ISO-8859-1,Köln", "cp949,MS949,똠방", "cp932,MS932,①髙", "utf-16,UTF-16,😀"})
+  void decodesTheDeclaredCharset(String name, String javaName, String text) {
+    byte[] body = ("id\n" + text + "\n").getBytes(Charset.forName(javaName));
+    assertThat(postText("", "text/csv; charset=" + name, body)).isEqualTo(text + "=-");
+    assertThat(postText("", "text/csv", body)).startsWith("400 ").contains("charset=");
+  }
+
+  @Test
+  void refusesUtf8ThatIsDeclaredAsLatin1() {
+    assertThat(postText("", "text/csv; charset=latin1", "id\nKöln".getBytes(UTF_8)))
+        .startsWith("400 ")
+        .contains("charset=UTF-8");
+  }
+
+  @Test
+  void readsAllOfZstdAndLimitsItsContent() {
+    byte[] body = Zstd.compress("{\"id\":1}".getBytes(UTF_8));
+    assertThat(postText("", JSON, body, "Content-Encoding", "zstd")).isEqualTo("1=-");
+    assertThat(postText("", JSON, Arrays.copyOf(body, body.length - 1), "Content-Encoding", "zstd"))
+        .startsWith("400 ")
+        .contains("zstd");
+    byte[] large = Zstd.compress(("{\"id\":1}" + " ".repeat(1 << 20)).repeat(6).getBytes(UTF_8));
+    assertThat(postText("", JSON, large, "Content-Encoding", "zstd")).startsWith("413 ");
   }
 
   @Test
@@ -512,7 +599,7 @@ final class PostedRowsTest {
             "application/x-www-form-urlencoded",
             "multipart/form-data",
             "",
-            "text/csv;charset=latin1")) {
+            "text/csv;charset=klingon")) {
       assertThat(post("refused", row, TYPE, type)).as(type).startsWith("415 ");
     }
   }

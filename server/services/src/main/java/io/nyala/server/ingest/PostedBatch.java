@@ -1,6 +1,7 @@
 package io.nyala.server.ingest;
 
 import io.nyala.server.ingest.rows.BatchFormat;
+import io.nyala.server.ingest.rows.BodyCompression;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.UserIdentity;
 import java.io.InputStream;
@@ -21,7 +22,7 @@ public record PostedBatch(
     BatchFormat format,
     Optional<String> key,
     boolean isKeyedByContent,
-    boolean isGzip,
+    BodyCompression compression,
     InputStream body) {
 
   /**

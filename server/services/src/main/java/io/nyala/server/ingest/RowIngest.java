@@ -136,7 +136,7 @@ public final class RowIngest {
     try (BatchBody body =
         new BatchBody(
             batch.body(),
-            batch.isGzip(),
+            batch.compression(),
             batch.format(),
             config.maxBytes(),
             config.readTimeout())) {

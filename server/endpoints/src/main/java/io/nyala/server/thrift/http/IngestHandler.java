@@ -9,6 +9,7 @@ import io.nyala.server.ingest.RowIngest;
 import io.nyala.server.ingest.rows.BatchBody;
 import io.nyala.server.ingest.rows.BatchFormat;
 import io.nyala.server.ingest.rows.BatchRefusal;
+import io.nyala.server.ingest.rows.BodyCompression;
 import io.nyala.server.operation.ClientErrors;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.error.NyalaException;
@@ -165,7 +166,7 @@ final class IngestHandler extends Handler.Abstract {
         format,
         key,
         isKeyedByContent,
-        isGzip(request),
+        BodyCompression.of(header(request, HttpHeader.CONTENT_ENCODING.asString()).orElse("")),
         body);
   }
 
@@ -185,20 +186,6 @@ final class IngestHandler extends Handler.Abstract {
       throw BatchRefusal.invalid("The header " + name + " occurs twice. Send it once");
     }
     return values.stream().findFirst();
-  }
-
-  private static boolean isGzip(Request request) {
-    String encoding = header(request, HttpHeader.CONTENT_ENCODING.asString()).orElse("");
-    return switch (encoding.toLowerCase(Locale.ROOT)) {
-      case "gzip", "x-gzip" -> true;
-      case "", "identity" -> false;
-      default ->
-          throw new BatchRefusal(
-              HttpStatus.UNSUPPORTED_MEDIA_TYPE_415,
-              "The Content-Encoding "
-                  + BatchRefusal.quote(encoding)
-                  + " is not supported. Use gzip");
-    };
   }
 
   /** Returns the query parameters by their names in lower case. Refuses unknown names. */
@@ -222,7 +209,7 @@ final class IngestHandler extends Handler.Abstract {
         throw BatchRefusal.invalid(
             "The parameter "
                 + BatchRefusal.quote(field.getName())
-                + " is unknown or repeated. Use header, delimiter, null, unknown, epoch,"
+                + " is unknown or repeated. Use header, delimiter, quote, escape, null, unknown, epoch,"
                 + " deduplicate or doAs");
       }
     }

@@ -3,7 +3,6 @@ package io.nyala.server.ingest.rows;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.spi.security.Sha256;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -12,14 +11,14 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.zip.ZipException;
+import java.util.Locale;
 import org.eclipse.jetty.http.HttpStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the body of an HTTP request that posts a batch of rows. Decompresses the body, decodes
- * UTF-8 strictly, drops a byte order mark, computes a digest, and enforces the limits on size and
- * time. Every problem becomes a {@link BatchRefusal}. Used by one thread.
+ * Reads the body of an HTTP request that posts a batch of rows. Decompresses the body, decodes it
+ * strictly, drops a byte order mark, computes a digest, and enforces the limits on size and time.
+ * Every problem becomes a {@link BatchRefusal}. Used by one thread.
  */
 public final class BatchBody extends Reader {
   /**
@@ -31,17 +30,19 @@ public final class BatchBody extends Reader {
   private static final int BUFFER_BYTES = 32 << 10;
 
   private final InputStream rawBody;
-  private final boolean isGzip;
+  private final BodyCompression compression;
+  private final BodyCharset charset;
   private final long maxBytes;
   private final long deadlineNanos;
   private final MessageDigest digest = Sha256.newDigest();
-  private final CharsetDecoder decoder = UTF_8.newDecoder();
+  private final CharsetDecoder decoder;
   private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES).flip();
   private final CharBuffer characters = CharBuffer.allocate(BUFFER_BYTES).flip();
   private @Nullable InputStream decompressedBody;
   private long decompressedByteCount;
   private long rowCharacters;
-  private long lineFeedCount;
+  private long lineEndCount;
+  private char previous;
   private boolean isAtStart = true;
   private boolean isAtEnd;
 
@@ -52,9 +53,15 @@ public final class BatchBody extends Reader {
    * @param maxBytes limits the body both before and after decompression
    */
   public BatchBody(
-      InputStream rawBody, boolean isGzip, BatchFormat format, long maxBytes, Duration timeout) {
+      InputStream rawBody,
+      BodyCompression compression,
+      BatchFormat format,
+      long maxBytes,
+      Duration timeout) {
     this.rawBody = rawBody;
-    this.isGzip = isGzip;
+    this.compression = compression;
+    this.charset = new BodyCharset(format.charset());
+    this.decoder = format.charset().newDecoder();
     this.maxBytes = maxBytes;
     this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     digest.update(format.canonicalText().getBytes(UTF_8));
@@ -88,7 +95,8 @@ public final class BatchBody extends Reader {
     int count = Math.min(length, characters.remaining());
     characters.get(target, offset, count);
     for (int i = offset; i < offset + count; i++) {
-      lineFeedCount += target[i] == '\n' ? 1 : 0;
+      lineEndCount += target[i] == '\r' || (target[i] == '\n' && previous != '\r') ? 1 : 0;
+      previous = target[i];
     }
     rowCharacters += count;
     if (rowCharacters > MAX_ROW_CHARACTERS) {
@@ -120,11 +128,10 @@ public final class BatchBody extends Reader {
       isAtEnd = count < 0;
     }
     if (isInvalid || (isAtEnd && bytes.hasRemaining())) {
-      throw BatchRefusal.invalid(
-              "the bytes are not UTF-8. Convert the text to UTF-8. If it is compressed, name the"
-                  + " compression in"
-                  + " Content-Encoding")
-          .atLine(lineFeedCount + 1);
+      throw charset.invalidBytesError().atLine(lineEndCount + 1);
+    }
+    if (isAtEnd) {
+      charset.requireDeclaredCharset();
     }
   }
 
@@ -132,20 +139,21 @@ public final class BatchBody extends Reader {
     int count;
     try {
       if (decompressedBody == null) {
-        InputStream limited = new LimitedRawBodyStream();
-        decompressedBody = isGzip ? new StrictGzip(limited) : limited;
+        decompressedBody = compression.decompress(new LimitedRawBodyStream());
       }
       count = decompressedBody.read(target, offset, length);
-    } catch (ZipException | EOFException e) {
+    } catch (IOException e) {
       throw new BatchRefusal(
           HttpStatus.BAD_REQUEST_400,
-          "The body is incomplete or is not valid gzip: " + e.getMessage());
-    } catch (IOException e) {
-      throw incompleteBodyError();
+          "The body is incomplete or is not valid "
+              + compression.name().toLowerCase(Locale.ROOT)
+              + ": "
+              + e.getMessage());
     }
     if (count > 0) {
       decompressedByteCount += count;
       digest.update(target, offset, count);
+      charset.add(target, offset, count);
     }
     if (decompressedByteCount > maxBytes) {
       throw tooLargeError(maxBytes);

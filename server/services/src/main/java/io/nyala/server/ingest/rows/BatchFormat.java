@@ -1,5 +1,7 @@
 package io.nyala.server.ingest.rows;
 
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,13 +22,14 @@ import org.eclipse.jetty.http.HttpStatus;
 public record BatchFormat(
     boolean isCsv,
     boolean hasHeader,
-    char delimiter,
+    CsvSyntax syntax,
+    Charset charset,
     String nullText,
     boolean ignoresUnknownFields,
     Optional<Integer> epochDigits) {
   /** The query parameters that {@link #of} reads. */
   public static final Set<String> PARAMETERS =
-      Set.of("header", "delimiter", "null", "unknown", "epoch");
+      Set.of("header", "delimiter", "quote", "escape", "null", "unknown", "epoch");
 
   // Never add text/plain or the media types of HTML forms. Any web page can make a browser post
   // these types to this server, and the browser would log its user in with Kerberos (cross-site
@@ -39,8 +42,9 @@ public record BatchFormat(
           "application/jsonl",
           "application/jsonlines",
           "application/x-jsonlines");
-  private static final Map<String, String> CSV_DELIMITERS =
-      Map.of("text/csv", ",", "text/tab-separated-values", "\t");
+  private static final Map<String, Character> CSV_DELIMITERS =
+      Map.of("text/csv", ',', "text/tab-separated-values", '\t');
+  private static final String CHARSET_PARAMETER = "charset=";
   private static final List<String> EPOCH_UNITS = List.of("seconds", "millis", "micros", "nanos");
 
   /**
@@ -54,21 +58,19 @@ public record BatchFormat(
             .map(part -> part.replace("\"", "").strip())
             .toList();
     boolean isCsv = CSV_DELIMITERS.containsKey(parts.get(0));
-    if ((!isCsv && !JSON_TYPES.contains(parts.get(0)))
-        || parts.stream().anyMatch(part -> part.matches("charset=(?!utf-?8$|us-ascii$).*"))) {
+    if (!isCsv && !JSON_TYPES.contains(parts.get(0))) {
       throw new BatchRefusal(
           HttpStatus.UNSUPPORTED_MEDIA_TYPE_415,
           "The Content-Type "
               + BatchRefusal.quote(contentType)
-              + " is not supported. Send application/x-ndjson, application/json or text/csv, in"
-              + " UTF-8");
+              + " is not supported. Send application/x-ndjson, application/json or text/csv");
     }
-    String delimiter =
-        parameters.getOrDefault("delimiter", CSV_DELIMITERS.getOrDefault(parts.get(0), ","));
-    if (delimiter.length() != 1 || "\"\r\n".contains(delimiter)) {
-      throw BatchRefusal.invalid(
-          "The parameter delimiter must be one character other than a quote or a line break");
-    }
+    Charset charset =
+        parts.stream()
+            .filter(part -> part.startsWith(CHARSET_PARAMETER))
+            .map(part -> BodyCharset.forName(part.substring(CHARSET_PARAMETER.length()).strip()))
+            .findFirst()
+            .orElse(StandardCharsets.UTF_8);
     // Without the query parameter, use "header=absent" in the Content-Type, as defined by RFC 4180.
     boolean hasHeader =
         indexOfParameterValue(parameters, "header", List.of("true", "false"))
@@ -77,7 +79,8 @@ public record BatchFormat(
     return new BatchFormat(
         isCsv,
         hasHeader,
-        delimiter.charAt(0),
+        CsvSyntax.of(CSV_DELIMITERS.getOrDefault(parts.get(0), ','), parameters),
+        charset,
         parameters.getOrDefault("null", ""),
         indexOfParameterValue(parameters, "unknown", List.of("refuse", "ignore")).orElse(0) == 1,
         indexOfParameterValue(parameters, "epoch", EPOCH_UNITS).map(index -> 3 * index));
@@ -103,14 +106,21 @@ public record BatchFormat(
    * a repeated batch. The text's format must therefore not change.
    */
   String canonicalText() {
-    return "%s %s %s %s %s %s:%s"
-        .formatted(
-            isCsv,
-            hasHeader,
-            delimiter,
-            ignoresUnknownFields,
-            epochDigits.orElse(-1),
-            nullText.length(),
-            nullText);
+    boolean isUsual =
+        syntax.quote() == '"'
+            && syntax.escape() == CsvSyntax.NONE
+            && charset.equals(StandardCharsets.UTF_8);
+    String unusual =
+        isUsual ? "" : syntax.quote() + " " + syntax.escape() + " " + charset.name() + " ";
+    return unusual
+        + "%s %s %s %s %s %s:%s"
+            .formatted(
+                isCsv,
+                hasHeader,
+                syntax.delimiter(),
+                ignoresUnknownFields,
+                epochDigits.orElse(-1),
+                nullText.length(),
+                nullText);
   }
 }

@@ -10,11 +10,9 @@ import io.nyala.spi.catalog.TableSnapshot;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.ZoneId;
+import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  * c1 and so on. Used by one thread.
  */
 public final class PostedRowValidator {
+  private static final String NO_SUCH_COLUMN = "table has no column";
+
   private final List<Column> columns;
   private final int firstPartitionColumnIndex;
-  private final Map<String, Integer> indexByName = new HashMap<>();
+  private final PostedNames names;
   private final String[] jsonFieldNames;
   private final BitSet notNullColumns = new BitSet();
   private final BitSet columnsWithDefault = new BitSet();
@@ -51,11 +51,12 @@ public final class PostedRowValidator {
     this.jsonFieldNames = new String[columns.size()];
     for (int i = 0; i < columns.size(); i++) {
       String name = columns.get(i).name();
-      indexByName.put(name.toLowerCase(Locale.ROOT), i);
+
       jsonFieldNames[i] = jsonFieldName(i);
       notNullColumns.set(i, rules.notNullColumns().contains(name));
       columnsWithDefault.set(i, rules.defaults().containsKey(name));
     }
+    this.names = new PostedNames(columns.stream().map(Column::name).toList());
     this.format = format;
     this.out = StrictValues.JSON.createGenerator(file).setRootValueSeparator(null);
     this.valueValidator =
@@ -134,20 +135,18 @@ public final class PostedRowValidator {
     }
     body.beginRow();
     beginRow();
-    while (in.nextToken() != JsonToken.END_OBJECT) {
-      int index = indexOf(in.currentName());
-      boolean isNull = in.nextToken() == JsonToken.VALUE_NULL;
-      if (index < 0) {
-        in.skipChildren();
-      } else if (beginValue(index, isNull)) {
-        try {
-          valueValidator.validateAndCopy(in, columns.get(index).type(), nestingLevel(index));
-        } catch (BatchRefusal e) {
-          throw withColumnName(index, e);
-        }
+    valueValidator.readMembers(in, names, NO_SUCH_COLUMN, this::addJson);
+    endRow();
+  }
+
+  private void addJson(int index, JsonParser in) throws IOException {
+    if (beginValue(index, in.hasToken(JsonToken.VALUE_NULL))) {
+      try {
+        valueValidator.validateAndCopy(in, columns.get(index).type(), nestingLevel(index));
+      } catch (BatchRefusal e) {
+        throw withColumnName(index, e);
       }
     }
-    endRow();
   }
 
   int columnCount() {
@@ -155,16 +154,35 @@ public final class PostedRowValidator {
   }
 
   /**
-   * Returns the position of a column; -1 if the table has no such column and the client has asked
-   * to ignore unknown fields.
+   * Returns the position of the column for each heading of CSV; -1 if the table has no such column
+   * and the client has asked to ignore unknown fields.
    */
-  int indexOf(String name) {
-    Integer index = indexByName.get(name.toLowerCase(Locale.ROOT));
-    if (index == null) {
-      valueValidator.refuseUnlessUnknownFieldsIgnored(name, "table has no column");
-      return -1;
+  int[] columnsOf(List<String> headings) {
+    int[] indexes = headings.stream().mapToInt(names::indexOf).toArray();
+    BitSet exact = new BitSet();
+    Arrays.stream(indexes).filter(index -> index >= 0).forEach(exact::set);
+    String delimiterAdvice = format.syntax().delimiterAdvice(String.join("", headings));
+    for (int i = 0; i < indexes.length; i++) {
+      int similar = names.indexOfSimilar(headings.get(i));
+      if (indexes[i] < 0 && similar >= 0 && !exact.get(similar)) {
+        indexes[i] = similar;
+      }
     }
-    return index;
+    if (!delimiterAdvice.isEmpty() && Arrays.stream(indexes).allMatch(index -> index < 0)) {
+      throw BatchRefusal.invalid(
+          "the "
+              + NO_SUCH_COLUMN
+              + " "
+              + BatchRefusal.quote(headings.get(0))
+              + ". "
+              + delimiterAdvice);
+    }
+    for (int i = 0; i < indexes.length; i++) {
+      if (indexes[i] < 0) {
+        valueValidator.refuseUnlessUnknownFieldsIgnored(headings.get(i), NO_SUCH_COLUMN);
+      }
+    }
+    return indexes;
   }
 
   void beginRow() throws IOException {

@@ -11,8 +11,11 @@ import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.TypeKind;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -46,6 +49,7 @@ final class StrictValues {
   private final TextTableRules textRules;
   private final PartitionValueRules partitionRules;
   private final boolean ignoresUnknownFields;
+  private final IdentityHashMap<StructType, PostedNames> namesByStruct = new IdentityHashMap<>();
 
   StrictValues(
       JsonGenerator out,
@@ -133,7 +137,9 @@ final class StrictValues {
         : BatchRefusal.invalid("the type " + type.hiveName() + " needs " + expected);
   }
 
-  /** Returns an object or array as text. Numbers are copied exactly as the client wrote them. */
+  /**
+   * Returns the current value as JSON text. Numbers are copied exactly as the client wrote them.
+   */
   private static String toJsonText(JsonParser in) throws IOException {
     StringWriter text = new StringWriter();
     try (JsonGenerator copy = JSON.createGenerator(text)) {
@@ -167,28 +173,73 @@ final class StrictValues {
   }
 
   private void copyStruct(JsonParser in, StructType type, int level) throws IOException {
+    PostedNames names =
+        namesByStruct.computeIfAbsent(
+            type,
+            struct ->
+                new PostedNames(struct.fields().stream().map(StructType.Field::name).toList()));
     BitSet given = new BitSet();
     out.writeStartObject();
+    readMembers(
+        in,
+        names,
+        "struct has no field",
+        (index, value) -> {
+          StructType.Field field = type.fields().get(index);
+          if (given.get(index)) {
+            throw duplicateNameError(field.name());
+          }
+          given.set(index);
+          out.writeFieldName(field.name());
+          validateAndCopy(value, field.type(), level);
+        });
+    out.writeEndObject();
+  }
+
+  /** Reads the value of a column or field, from the parser's current token to its last token. */
+  interface MemberReader {
+    void read(int index, JsonParser value) throws IOException;
+  }
+
+  private record SimilarMember(String name, int index, String json) {}
+
+  /**
+   * Reads the members of the current JSON object. A member whose name is only similar to a known
+   * name is read last, because it counts as unknown if the object also has the exact name.
+   *
+   * @param problem see {@link #refuseUnlessUnknownFieldsIgnored}
+   */
+  void readMembers(JsonParser in, PostedNames names, String problem, MemberReader reader)
+      throws IOException {
+    BitSet exact = new BitSet();
+    List<SimilarMember> similar = new ArrayList<>();
     while (in.nextToken() != JsonToken.END_OBJECT) {
       String name = in.currentName();
-      int index = type.fields().size() - 1;
-      while (index >= 0 && !type.fields().get(index).name().equalsIgnoreCase(name)) {
-        index--;
-      }
       in.nextToken();
-      if (index < 0) {
-        refuseUnlessUnknownFieldsIgnored(name, "struct has no field");
-        in.skipChildren();
+      int index = names.indexOf(name);
+      if (index >= 0) {
+        exact.set(index);
+        reader.read(index, in);
         continue;
       }
-      if (given.get(index)) {
-        throw duplicateNameError(name);
+      index = names.indexOfSimilar(name);
+      if (index >= 0) {
+        similar.add(new SimilarMember(name, index, toJsonText(in)));
+      } else {
+        refuseUnlessUnknownFieldsIgnored(name, problem);
+        in.skipChildren();
       }
-      given.set(index);
-      out.writeFieldName(type.fields().get(index).name());
-      validateAndCopy(in, type.fields().get(index).type(), level);
     }
-    out.writeEndObject();
+    for (SimilarMember member : similar) {
+      if (exact.get(member.index())) {
+        refuseUnlessUnknownFieldsIgnored(member.name(), problem);
+        continue;
+      }
+      try (JsonParser value = JSON.createParser(member.json())) {
+        value.nextToken();
+        reader.read(member.index(), value);
+      }
+    }
   }
 
   /**
