@@ -18,11 +18,14 @@ import io.nyala.server.upload.StatementUpload;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.storage.text.TextCompression;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -31,12 +34,15 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -398,5 +404,54 @@ final class LoadDataLocalTest {
                       .receive(upload, Duration.ofMillis(1), new CancellationToken()))
           .hasMessageContaining("nyala.upload.idle.timeout");
     }
+  }
+
+  private static byte[] compress(String name, byte[] content) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (OutputStream out = TextCompression.createCompressingStream(name, bytes)) {
+      out.write(content);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static void assertRefused(String table, String name, byte[] content, String cause)
+      throws IOException {
+    Files.write(files.resolve(name), content);
+    assertThatThrownBy(() -> run(load(name, "overwrite into table " + table)))
+        .as(name)
+        .hasMessageContainingAll("Wrong file format", name, cause, "nyala import");
+    Files.delete(files.resolve(name));
+  }
+
+  @Test
+  void aTextTableTakesOnlyTextThatItCanRead() throws SQLException, IOException {
+    run("create table readable (a int, b string)" + CSV);
+    run("create table readable_buckets (a int, b string) clustered by (a) into 2 buckets" + CSV);
+    byte[] text =
+        IntStream.range(0, 5000)
+            .mapToObj(i -> i + ",x\n")
+            .collect(Collectors.joining())
+            .getBytes(UTF_8);
+    byte[] zip = "PK\3\4\24\0\0\0".getBytes(UTF_8);
+    for (String extension : List.of(".gz", ".bz2", ".zst")) {
+      byte[] packed = compress(extension, text);
+      Files.write(files.resolve("whole" + extension), packed);
+      run(load("whole" + extension, "into table readable"));
+      Files.delete(files.resolve("whole" + extension));
+      for (int length : new int[] {packed.length / 2, packed.length - 1}) {
+        assertRefused("readable", "cut" + extension, Arrays.copyOf(packed, length), "incomplete");
+      }
+      assertRefused("readable", "packed.csv", packed, "ends with " + extension);
+      assertRefused("readable", "plain" + extension, text, "Remove " + extension);
+      assertRefused("readable", "inner" + extension, compress(extension, zip), "workbook");
+    }
+    assertRefused("readable", "book.xlsx", zip, "workbook");
+    assertRefused("readable_buckets", "book.xlsx", zip, "workbook");
+    assertRefused("readable", "marked.csv", "1,a\n".getBytes(StandardCharsets.UTF_16), "UTF-16");
+    assertRefused(
+        "readable", "unmarked.csv", "1,a\n".getBytes(StandardCharsets.UTF_16LE), "UTF-16");
+    assertRefused("readable", "rows.parquet", "PAR1\25\4\25PAR1".getBytes(UTF_8), "Parquet");
+    assertThat(run("select count(*) from readable")).containsExactly("15000");
+    assertThat(run("select count(*) from readable_buckets")).containsExactly("0");
   }
 }

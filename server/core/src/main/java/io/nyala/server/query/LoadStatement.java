@@ -302,6 +302,9 @@ final class LoadStatement {
   private void move(String partition, WriteRunner runner, Attempt attempt) {
     String queryId = context.access().queryId();
     CancellationToken cancellation = attempt.cancellation();
+    if (statement.local()) {
+      sourceFiles.checkUpload(sourceListing.files(), table.storage(), true, cancellation::check);
+    }
     List<String> files =
         statement.local()
             ? List.of()
@@ -434,6 +437,9 @@ final class LoadStatement {
             .format()
             .map(TableClauses::toStorageFormat)
             .orElseGet(() -> formats.of(table).writes().fileFormat(table, hdfsUser));
+    if (statement.local()) {
+      sourceFiles.checkUpload(sourceListing.files(), format, false, () -> {});
+    }
     sourceFiles.checkFormatAndCountRows(sourceListing.files(), format.inputFormat());
     Map<String, String> parameters =
         new HashMap<>(new TableTags(Map.of()).parametersWithAddedTags(tagsToAdd));

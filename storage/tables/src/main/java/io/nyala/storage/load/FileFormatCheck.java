@@ -73,6 +73,14 @@ final class FileFormatCheck {
    * -1 for other formats.
    */
   long checkAndCountRows(SourceFile file, String inputFormat) {
+    requireFormat(file, inputFormat, "");
+    return inputFormat.endsWith(MagicFormat.ORC.inputFormatSuffix)
+        ? readOrcRowCount(new Path(file.path()))
+        : -1;
+  }
+
+  /** Checks that a file has the given input format. The error message ends with the advice. */
+  void requireFormat(SourceFile file, String inputFormat, String advice) {
     Path path = new Path(file.path());
     MagicFormat actual = null;
     try (FSDataInputStream in = hdfs.fileSystem(path).open(path)) {
@@ -91,9 +99,8 @@ final class FileFormatCheck {
       }
     }
     if (actual != expected) {
-      throw wrongFormatError(path, expected, actual);
+      throw wrongFormatError(path, expected, actual, advice);
     }
-    return actual == MagicFormat.ORC ? readOrcRowCount(path) : -1;
   }
 
   private long readOrcRowCount(Path path) {
@@ -102,7 +109,7 @@ final class FileFormatCheck {
     try (Reader reader = OrcFile.createReader(path, options)) {
       return reader.getNumberOfRows();
     } catch (FileFormatException e) {
-      throw wrongFormatError(path, MagicFormat.ORC, null);
+      throw wrongFormatError(path, MagicFormat.ORC, null, "");
     } catch (IOException e) {
       throw HdfsAccess.storageError("read", path, e);
     }
@@ -111,7 +118,8 @@ final class FileFormatCheck {
   private static NyalaException wrongFormatError(
       Path path,
       @org.jspecify.annotations.Nullable MagicFormat expected,
-      @org.jspecify.annotations.Nullable MagicFormat actual) {
+      @org.jspecify.annotations.Nullable MagicFormat actual,
+      String advice) {
     return HiveErrors.moveTaskError(
         ErrorCode.WRONG_FILE_FORMAT,
         "Wrong file format. Please check the file's format. "
@@ -119,7 +127,8 @@ final class FileFormatCheck {
             + " is "
             + displayName(actual)
             + ", the table needs "
-            + displayName(expected));
+            + displayName(expected)
+            + advice);
   }
 
   private static String displayName(@org.jspecify.annotations.Nullable MagicFormat format) {

@@ -1,5 +1,6 @@
 package io.nyala.storage.load;
 
+import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -197,5 +198,36 @@ public final class SourceFiles {
     parallelCalls.forEach(
         files, file -> rows.put(file.path(), formatCheck.checkAndCountRows(file, inputFormat)));
     return rows;
+  }
+
+  /**
+   * Checks that a table of the given format can read the files of a client's upload.
+   *
+   * @param readsToEnd whether compressed text is decompressed to find damage. An INSERT that reads
+   *     the files finds such damage itself
+   * @throws NyalaException WRONG_FILE_FORMAT
+   */
+  public void checkUpload(
+      List<SourceFile> files,
+      StorageFormat format,
+      boolean readsToEnd,
+      Runnable cancellationCheck) {
+    boolean isText =
+        switch (format.kind()) {
+          case TEXT, CSV, JSON -> true;
+          default -> false;
+        };
+    UploadedTextCheck textCheck = new UploadedTextCheck(hdfs, cancellationCheck);
+    for (SourceFile file : files) {
+      cancellationCheck.run();
+      if (isText) {
+        textCheck.check(file, readsToEnd);
+      } else {
+        formatCheck.requireFormat(
+            file,
+            format.inputFormat(),
+            ". To convert the file, load it with " + UploadedTextCheck.IMPORT_COMMAND);
+      }
+    }
   }
 }
