@@ -181,6 +181,8 @@ public enum ErrorCode {
    * until ALTER LANDING sets its position.
    */
   LANDING_INTERRUPTED(ErrorKind.USER, "55000", 50061),
+  /** A value of a result cannot be sent in the client's format, such as Arrow. */
+  VALUE_NOT_REPRESENTABLE(ErrorKind.USER, "22000", 50070),
   MEMORY_LIMIT(ErrorKind.RESOURCE, "53200", 50101),
   /** A limit on shared capacity, such as the query queue or open sessions, was reached. */
   QUEUE_FULL(ErrorKind.RESOURCE, "53300", 50102),

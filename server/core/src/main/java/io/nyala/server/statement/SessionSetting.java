@@ -108,6 +108,11 @@ public enum SessionSetting {
       "true",
       "Whether SELECT * labels its result columns as table.column instead of column.",
       ValueKind.FLAG),
+  FLIGHT_TIMESTAMPS(
+      "nyala.flight.timestamps",
+      "micros",
+      "How Flight SQL sends timestamps and day-time intervals: micros (a value with finer digits is an error), nanos (a year outside 1678 to 2261 is an error), or truncated (microseconds; finer digits are dropped).",
+      ValueKind.TIMESTAMP_UNIT),
   QUOTED_IDENTIFIERS(
       "hive.support.quoted.identifiers",
       "column",
@@ -433,7 +438,8 @@ public enum SessionSetting {
           DIALECT,
           STRICT_MODE,
           DATE_FORMATTER,
-          DATE_RESOLVER ->
+          DATE_RESOLVER,
+          TIMESTAMP_UNIT ->
           "STRING";
     };
   }
@@ -527,7 +533,8 @@ public enum SessionSetting {
     /** A flag that may be in quotes, and may be 0 or 1. */
     IMPALA_FLAG,
     DATE_FORMATTER,
-    DATE_RESOLVER;
+    DATE_RESOLVER,
+    TIMESTAMP_UNIT;
 
     /**
      * Normalizes a value for comparison. The letter case is normalized only for the kinds that are
@@ -541,6 +548,7 @@ public enum SessionSetting {
             PARTITION_MODE,
             IDENTIFIER_QUOTING,
             PATH_VALIDATION,
+            TIMESTAMP_UNIT,
             FILE_FORMAT,
             MANAGED_FILE_FORMAT ->
             value.strip().toLowerCase(Locale.ROOT);
@@ -577,6 +585,7 @@ public enum SessionSetting {
         case STALENESS -> MaterializedViewStaleness.parseRewritingWindow(value).isPresent();
         case ZONE -> parseZone(value).isPresent();
         case DIALECT -> value.matches("hive|impala");
+        case TIMESTAMP_UNIT -> value.matches("micros|nanos|truncated");
         case DATE_FORMATTER -> value.matches("DATETIME|SIMPLE");
         case DATE_RESOLVER -> value.matches("STRICT|SMART|LENIENT");
         case PARTITION_MODE -> value.matches("(non?|un)?strict"); // as scripts spell it

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Describes SQL types for JDBC, with the same {@link Types} codes, precisions and sizes that
  * HiveServer2 reports.
  */
-final class JdbcTypes {
+public final class JdbcTypes {
   /**
    * One row of {@code DatabaseMetaData.getTypeInfo}.
    *
@@ -95,7 +95,7 @@ final class JdbcTypes {
    * case without parameters, such as {@code DECIMAL}. A complex type includes its element types,
    * such as {@code array<int>}.
    */
-  static String jdbcTypeName(DataType type) {
+  public static String jdbcTypeName(DataType type) {
     return switch (type.kind()) {
       case DECIMAL, VARCHAR, CHAR -> type.kind().name();
       case ARRAY, MAP, STRUCT, UNION, UNSUPPORTED -> type.hiveName();
@@ -106,7 +106,7 @@ final class JdbcTypes {
   /**
    * Returns the COLUMN_SIZE of a type for JDBC's {@code getColumns}; null if the type has no size.
    */
-  static @Nullable Integer columnSize(DataType type) {
+  public static @Nullable Integer columnSize(DataType type) {
     return switch (type.kind()) {
       case TINYINT -> 3;
       case SMALLINT -> 5;
@@ -134,7 +134,7 @@ final class JdbcTypes {
     };
   }
 
-  static @Nullable Integer decimalDigits(DataType type) {
+  public static @Nullable Integer decimalDigits(DataType type) {
     return switch (type.kind()) {
       case TINYINT, SMALLINT, INT, BIGINT, BOOLEAN -> 0;
       case FLOAT -> 7;

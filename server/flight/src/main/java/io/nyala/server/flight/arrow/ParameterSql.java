@@ -1,0 +1,150 @@
+package io.nyala.server.flight.arrow;
+
+import io.nyala.semantics.text.DateText;
+import io.nyala.semantics.value.BytesBuilder;
+import io.nyala.spi.expression.ByteString;
+import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.DataType.StructType;
+import io.nyala.spi.type.TimestampValue;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a parameter as a HiveQL expression. No value can end its literal, or start the
+ * substitution of a variable. Integers and NULL get no cast, so they also fit where the grammar
+ * wants a constant, such as after LIMIT.
+ */
+public final class ParameterSql {
+  private final StringBuilder sql = new StringBuilder();
+
+  private ParameterSql() {}
+
+  /** Takes a literal of {@link ArrowParameters}. */
+  public static String of(Literal literal) {
+    ParameterSql writer = new ParameterSql();
+    writer.append(literal.type(), literal.value());
+    return writer.sql.toString();
+  }
+
+  private void append(DataType type, @Nullable Object value) {
+    if (value == null) {
+      sql.append("NULL");
+      return;
+    }
+    switch (type.kind()) {
+      case BOOLEAN, TINYINT, SMALLINT, INT, BIGINT ->
+          sql.append(value.equals(Long.MIN_VALUE) ? "(-9223372036854775807 - 1)" : value);
+      case FLOAT -> appendCast(Float.toString(((Double) value).floatValue()), type);
+      case DOUBLE -> appendCast(value.toString(), type);
+      case DECIMAL -> appendCast(((BigDecimal) value).toPlainString(), type);
+      case STRING -> appendString((String) value);
+      case BINARY -> {
+        sql.append("unhex('");
+        HexFormat.of().formatHex(sql, ((ByteString) value).toByteArray()).append("')");
+      }
+      case DATE -> appendFormatted("DATE '%s'", out -> DateText.appendDate((Long) value, out));
+      case INTERVAL_YEAR_MONTH ->
+          appendFormatted(
+              "INTERVAL '%s' YEAR TO MONTH",
+              out -> DateText.appendYearMonthInterval((Long) value, out));
+      case TIMESTAMP, TIMESTAMPLOCALTZ, INTERVAL_DAY_TIME ->
+          appendTime(type, (TimestampValue) value);
+      case ARRAY -> appendArray(type.children().get(0), (List<?>) value);
+      case MAP -> appendMap(type.children(), (Map<?, ?>) value);
+      case STRUCT -> appendStruct((StructType) type, (List<?>) value);
+      default -> throw new IllegalArgumentException("No parameter has the type " + type);
+    }
+  }
+
+  private void appendCast(String text, DataType type) {
+    sql.append("CAST('").append(text).append("' AS ").append(type.hiveName()).append(')');
+  }
+
+  private void appendFormatted(String pattern, Consumer<BytesBuilder> formatter) {
+    BytesBuilder text = new BytesBuilder();
+    formatter.accept(text);
+    sql.append(pattern.formatted(new String(text.array(), 0, text.size(), StandardCharsets.UTF_8)));
+  }
+
+  private void appendTime(DataType type, TimestampValue time) {
+    if (type.equals(DataType.INTERVAL_DAY_TIME)) {
+      appendFormatted(
+          "INTERVAL '%s' DAY TO SECOND",
+          out -> DateText.appendDayTimeInterval(time.seconds(), time.nanos(), out));
+    } else {
+      appendFormatted(
+          type.equals(DataType.TIMESTAMP) ? "TIMESTAMP '%s'" : "TIMESTAMPLOCALTZ '%s UTC'",
+          out -> DateText.appendTimestamp(time.seconds(), time.nanos(), out));
+    }
+  }
+
+  private void appendString(String text) {
+    sql.append('\'');
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == '\'' || c == '\\') {
+        sql.append('\\').append(c);
+      } else if (c < ' ' || c == '$') {
+        // The server substitutes ${variables} even inside literals.
+        sql.append("\\u").append(HexFormat.of().toHexDigits(c));
+      } else {
+        sql.append(c);
+      }
+    }
+    sql.append('\'');
+  }
+
+  /** Gives a part of a nested value its exact type, because nested types are rarely converted. */
+  private void appendPart(DataType type, @Nullable Object value) {
+    boolean needsCast =
+        value == null
+            ? !type.isNested() && !type.equals(DataType.VOID)
+            : type.isInteger() && !type.equals(DataType.INT);
+    if (needsCast) {
+      sql.append("CAST(");
+      append(type, value);
+      sql.append(" AS ").append(type.hiveName()).append(')');
+    } else {
+      append(type, value);
+    }
+  }
+
+  private void appendArray(DataType elementType, List<?> elements) {
+    sql.append("array(");
+    for (int i = 0; i < elements.size(); i++) {
+      sql.append(i == 0 ? "" : ", ");
+      appendPart(elementType, elements.get(i));
+    }
+    sql.append(')');
+  }
+
+  private void appendMap(List<DataType> types, Map<?, ?> entries) {
+    sql.append("map(");
+    String separator = "";
+    for (Map.Entry<?, ?> entry : entries.entrySet()) {
+      sql.append(separator);
+      appendPart(types.get(0), entry.getKey());
+      sql.append(", ");
+      appendPart(types.get(1), entry.getValue());
+      separator = ", ";
+    }
+    sql.append(')');
+  }
+
+  private void appendStruct(StructType type, List<?> values) {
+    sql.append("named_struct(");
+    for (int i = 0; i < values.size(); i++) {
+      sql.append(i == 0 ? "" : ", ");
+      appendString(type.fields().get(i).name());
+      sql.append(", ");
+      appendPart(type.fields().get(i).type(), values.get(i));
+    }
+    sql.append(')');
+  }
+}
