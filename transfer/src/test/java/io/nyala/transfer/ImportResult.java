@@ -3,6 +3,7 @@ package io.nyala.transfer;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.ProgressBar;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeNameParser;
 import io.nyala.transfer.load.ImportFiles;
 import io.nyala.transfer.load.ImportPlan;
@@ -16,6 +17,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +34,18 @@ import picocli.CommandLine;
  * @param output the notes and questions
  */
 public record ImportResult(List<String> columns, List<String> rows, String output) {
+  private static final class TypeOption {
+    @CommandLine.Option(names = "--type")
+    Map<String, String> names = new HashMap<>();
+
+    Map<String, DataType> byColumn() {
+      return names.keySet().stream()
+          .collect(
+              Collectors.toMap(
+                  column -> column, column -> TypeNameParser.parse(names.get(column))));
+    }
+  }
+
   /** Imports a file into a new table, without a terminal. */
   public static ImportResult of(Path file, String... options) throws IOException {
     return of(List.of(file), List.of(), null, options);
@@ -47,7 +61,11 @@ public record ImportResult(List<String> columns, List<String> rows, String outpu
       List<Path> paths, List<Column> table, @Nullable String answers, String... options)
       throws IOException {
     ReadOptions readOptions = new ReadOptions();
-    new CommandLine(readOptions).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(options);
+    TypeOption types = new TypeOption();
+    new CommandLine(readOptions)
+        .addMixin("types", types)
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .parseArgs(options);
     StringWriter output = new StringWriter();
     ConsolePrompter dialogue =
         new ConsolePrompter(
@@ -59,7 +77,8 @@ public record ImportResult(List<String> columns, List<String> rows, String outpu
           () -> {
             paths.forEach(path -> files.add(path, dialogue));
             ImportPlan plan =
-                new ImportPlan(files, table, new ImportPlan.ColumnChoices(Map.of(), Set.of()));
+                new ImportPlan(
+                    files, table, new ImportPlan.ColumnChoices(types.byColumn(), Set.of()));
             List<Column> columns = plan.columns();
             List<String> rows = new ArrayList<>();
             plan.read(

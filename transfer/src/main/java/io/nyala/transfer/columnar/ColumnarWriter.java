@@ -43,6 +43,16 @@ public final class ColumnarWriter implements RowWriter {
 
   /** Creates the file, which must not exist. */
   public ColumnarWriter(Path file, TransferFormat format, List<Column> columns) throws IOException {
+    this(file, format, columns, false);
+  }
+
+  /** Creates the ORC file of an import, which holds every timestamp but only Nyala must read. */
+  public static ColumnarWriter forUpload(Path file, List<Column> columns) throws IOException {
+    return new ColumnarWriter(file, TransferFormat.ORC, columns, true);
+  }
+
+  private ColumnarWriter(Path file, TransferFormat format, List<Column> columns, boolean isUpload)
+      throws IOException {
     this.format = format;
     this.columns = columns;
     LocalStorage storage = LocalStorage.create();
@@ -58,11 +68,15 @@ public final class ColumnarWriter implements RowWriter {
     this.writer =
         switch (format) {
           case PARQUET ->
-              ParquetTableWriter.create(storage.fileSystem(), storage.config(), write, path);
-          case AVRO -> AvroFileWriter.create(storage.fileSystem(), write, path);
+              ParquetTableWriter.createForExport(
+                  storage.fileSystem(), storage.config(), write, path);
+          case AVRO -> AvroFileWriter.createForExport(storage.fileSystem(), write, path);
           default ->
-              OrcFileWriter.create(
-                  storage.fileSystem(), storage.hadoop(), storage.config(), write, path);
+              isUpload
+                  ? OrcFileWriter.createForUpload(
+                      storage.fileSystem(), storage.hadoop(), storage.config(), write, path)
+                  : OrcFileWriter.create(
+                      storage.fileSystem(), storage.hadoop(), storage.config(), write, path);
         };
   }
 

@@ -104,7 +104,8 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--type",
       paramLabel = "<column=type>",
-      description = "Type of a column, such as zip=string. May be repeated.")
+      description =
+          "Type of a column, such as zip=string, or day=date for 20240131. May be repeated.")
   private Map<String, String> typeNamesByColumn = new LinkedHashMap<>();
 
   @Option(
@@ -222,7 +223,9 @@ final class ImportCommand implements Callable<Integer> {
           parsed.put(ColumnNames.normalize(column), type);
         });
     return new ImportPlan.ColumnChoices(
-        parsed, skippedColumns.stream().map(ColumnNames::normalize).collect(Collectors.toSet()));
+        parsed,
+        skippedColumns.stream().map(ColumnNames::normalize).collect(Collectors.toSet()),
+        storedAs != TableLoader.NewTableFormat.PARQUET);
   }
 
   private void noteColumnsMissingFromFiles(List<Column> existing, List<Column> filled) {
@@ -254,7 +257,7 @@ final class ImportCommand implements Callable<Integer> {
    */
   private static void writeOrcFile(ImportPlan plan, Path file, Consumer<RowBatch> rowChecker)
       throws IOException {
-    try (ColumnarWriter writer = new ColumnarWriter(file, TransferFormat.ORC, plan.columns())) {
+    try (ColumnarWriter writer = ColumnarWriter.forUpload(file, plan.columns())) {
       plan.read(
           rows -> {
             rowChecker.accept(rows);

@@ -12,12 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects statistics about the values of a column when they are parsed as dates. */
 final class DateProfile {
-  /**
-   * When a date is validated, two-digit years are assumed to lie between 2000 and 2099. The year 00
-   * is then a leap year, so 29 February 00 is accepted.
-   */
-  private static final int ASSUMED_CENTURY_START = 2000;
-
   /** For each order of day, month and year, the first value that is invalid in that order. */
   final Map<DateOrder, ExampleValue> firstInvalidValueByOrder = new EnumMap<>(DateOrder.class);
 
@@ -34,6 +28,7 @@ final class DateProfile {
   @Nullable ExampleValue firstWithZone;
   @Nullable ExampleValue firstWithoutZone;
   boolean hasTime;
+  boolean hasDateWithoutTime;
 
   /**
    * Whether some date is written in a form that does not show the order of day, month and year,
@@ -54,7 +49,7 @@ final class DateProfile {
     dateCount++;
     boolean exists = false;
     for (DateOrder order : DateOrder.values()) {
-      if (date.toDate(order, ASSUMED_CENTURY_START) == null) {
+      if (date.toDate(order, WrittenDate.LEAP_CENTURY) == null) {
         firstInvalidValueByOrder.put(
             order, ExampleValue.keepFirst(firstInvalidValueByOrder.get(order), line, cell));
       } else {
@@ -74,6 +69,7 @@ final class DateProfile {
       firstWithoutZone = ExampleValue.keepFirst(firstWithoutZone, line, cell);
     }
     hasTime |= date.time() != null;
+    hasDateWithoutTime |= date.time() == null;
     hasAmbiguousForm |= date.form() == WrittenDate.Form.UNKNOWN;
   }
 

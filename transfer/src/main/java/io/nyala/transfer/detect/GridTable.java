@@ -85,6 +85,11 @@ public final class GridTable implements CellTable {
   }
 
   @Override
+  public char separator() {
+    return grid.separator();
+  }
+
+  @Override
   public List<String> headings() {
     return header == null
         ? List.of()

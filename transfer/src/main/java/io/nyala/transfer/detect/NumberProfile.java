@@ -30,6 +30,8 @@ final class NumberProfile {
   private @Nullable ExampleValue firstValueWithOtherCurrency;
   private String currency = "";
   private int maxScale;
+  private int minScale = Integer.MAX_VALUE;
+  private @Nullable ExampleValue longestValue;
   private int maxIntegerDigits;
   private boolean fitsLong = true;
   private boolean fitsDouble = true;
@@ -62,6 +64,10 @@ final class NumberProfile {
     BigDecimal value = number.value();
     int digits = value.precision() - value.scale();
     maxScale = Math.max(maxScale, value.scale());
+    minScale = Math.min(minScale, value.scale());
+    if (longestValue == null || digits > maxIntegerDigits) {
+      longestValue = new ExampleValue(line, cell.strippedText());
+    }
     maxIntegerDigits = Math.max(maxIntegerDigits, digits);
     fitsLong &=
         digits <= DataType.MAX_LONG_DECIMAL_PRECISION
@@ -92,13 +98,28 @@ final class NumberProfile {
     return maxIntegerDigits;
   }
 
-  /** Returns why a column of numbers should stay text; null if there is no reason. */
-  @Nullable String reasonToKeepAsText() {
+  /** Returns the first value with the most digits before the decimal mark. */
+  @Nullable ExampleValue longestValue() {
+    return longestValue;
+  }
+
+  /** Returns whether a DECIMAL would add zeros to values that the file has as text. */
+  boolean hasUnevenDecimals() {
+    return minScale < maxScale && !hasCellThatFileDeclaresAsNumber;
+  }
+
+  /**
+   * Returns why a column of numbers should stay text; null if there is no reason.
+   *
+   * @param acceptsLongIntegers whether integers of 16 or more digits count as quantities
+   */
+  @Nullable String reasonToKeepAsText(boolean acceptsLongIntegers) {
     if (firstValueByForm.containsKey(WrittenNumber.Form.CODE)) {
       return "a numeric type would drop the leading characters of "
           + firstValueByForm.get(WrittenNumber.Form.CODE);
     }
     if (firstValueByForm.containsKey(WrittenNumber.Form.LONG_DIGITS)
+        && !acceptsLongIntegers
         && !hasCellThatFileDeclaresAsNumber
         && maxScale == 0) {
       return firstValueByForm.get(WrittenNumber.Form.LONG_DIGITS)

@@ -1,18 +1,22 @@
 package io.nyala.transfer.detect;
 
 import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.transfer.plain.PlainCell;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
+import io.nyala.transfer.value.ColumnRules;
 import io.nyala.transfer.value.DateOrder;
+import io.nyala.transfer.value.DatePattern;
 import io.nyala.transfer.value.DecimalMark;
 import io.nyala.transfer.value.Notation;
-import io.nyala.transfer.value.WrittenDate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -22,21 +26,16 @@ import org.jspecify.annotations.Nullable;
  * value that prevents the conversion.
  */
 public final class TableProfile {
-  private static final Pattern DATE_COLUMN_NAME =
-      Pattern.compile(".*(date|datum|time|_at|_on)|(date|day)(_.*)?");
   private static final Pattern NUMBER_WITH_UNIT =
       Pattern.compile("[-+]?\\d[\\d.,]*(\\h?%|\\h\\p{L}{1,4})|[A-Z]{3}\\h[-+]?\\d[\\d.,]*");
-
-  /**
-   * Spreadsheets store a date as a count of days. For the years 1927 to 2173, that count has five
-   * digits.
-   */
-  private static final int DIGITS_OF_SPREADSHEET_DAY_NUMBER = 5;
 
   private final List<ColumnProfile> columns = new ArrayList<>();
   private final ReadOptions options;
   private final ConsolePrompter console;
-  private final NotationChooser notationChooser;
+  private final IntFunction<ColumnRules> rulesOfColumn;
+  private final DateNotationChooser dateChooser;
+  private DecimalMarkChooser markChooser;
+  private boolean isCsv;
   private long rowCount;
 
   /**
@@ -45,10 +44,18 @@ public final class TableProfile {
    */
   private boolean fileDistinguishesText;
 
-  public TableProfile(ReadOptions options, ConsolePrompter console) {
+  /**
+   * Creates an empty profile.
+   *
+   * @param rulesOfColumn returns what the options say about the column at an index
+   */
+  public TableProfile(
+      ReadOptions options, IntFunction<ColumnRules> rulesOfColumn, ConsolePrompter console) {
     this.options = options;
+    this.rulesOfColumn = rulesOfColumn;
     this.console = console;
-    this.notationChooser = new NotationChooser(columns, options, console);
+    this.dateChooser = new DateNotationChooser(columns, options, console);
+    this.markChooser = new DecimalMarkChooser(columns, '\0', options, console);
   }
 
   public void add(RawRow row) {
@@ -58,31 +65,97 @@ public final class TableProfile {
       if (cell != null) {
         column(i).add(row.line(), cell);
         fileDistinguishesText |= cell.kind() == Cell.Kind.TEXT && !cell.text().isEmpty();
+      } else if (!options.nullTexts.isEmpty() && row.cell(i) != null) {
+        column(i).firstDeclaredNull =
+            ExampleValue.keepFirst(column(i).firstDeclaredNull, row.line(), row.cell(i));
       }
     }
   }
 
   /**
-   * Returns a cell of a row; null if the cell is empty, or if the option {@code --null} declares
-   * its text to mean NULL.
+   * Ends the collection of values.
+   *
+   * @param names the name of each column
+   * @param separator the separator of a CSV file; 0 for other files
+   */
+  public void finish(List<String> names, char separator) {
+    for (int i = 0; i < names.size(); i++) {
+      column(i).name = names.get(i);
+    }
+    isCsv = separator != 0;
+    markChooser = new DecimalMarkChooser(columns, separator, options, console);
+    requireColumnForPattern();
+    for (String text : options.nullTexts) {
+      if (text.contains("=") && names.contains(text.substring(0, text.indexOf('=')))) {
+        console.note(
+            "--null takes all of "
+                + Printable.quoted(text)
+                + " as the text. For one column, use --null-in "
+                + Printable.shellWord(text));
+      }
+    }
+  }
+
+  /** Fails if a date pattern for all columns was meant for values that it does not fit. */
+  private void requireColumnForPattern() {
+    List<DatePattern> patterns = options.values.rulesFor(name -> false).datePatterns();
+    if (patterns.isEmpty()
+        || columns.stream().allMatch(column -> column.valueCount == 0)
+        || columns.stream().anyMatch(ColumnProfile::followsPattern)) {
+      return;
+    }
+    String pattern = Printable.quoted(patterns.get(0).toString());
+    for (ColumnProfile column : columns) {
+      if (column.patternDates.dateCount > 0
+          || column.dates.hasAmbiguousForm
+          || (column.valueCount > 0 && NameHints.isTime(column.name) && !column.hasOnlyDates())) {
+        throw console.error(
+            "Column "
+                + column.name
+                + ": "
+                + column.patternDates.firstNonDate
+                + " is not a valid date with the pattern "
+                + pattern
+                + ". Correct the value or --date-pattern");
+      }
+    }
+    if (columns.stream().noneMatch(ColumnProfile::hasOnlyDates)) {
+      throw console.error("No value fits the --date-pattern " + pattern + ". Correct the pattern");
+    }
+    console.note("No value fits the --date-pattern " + pattern);
+  }
+
+  /**
+   * Returns a cell of a row; null if the cell is empty, or if {@code --null} or {@code --null-in}
+   * declares its text to mean NULL.
    */
   public @Nullable Cell cellOrNull(RawRow row, int column) {
     Cell cell = row.cell(column);
-    return cell != null
-            && !options.nullTexts.isEmpty()
-            && options.nullTexts.contains(cell.strippedText())
+    return cell == null
+            || isListed(cell, options.nullTexts)
+            || isListed(cell, column(column).rules.nullTexts())
         ? null
         : cell;
   }
 
-  /** Like {@link RawRow#findPlainCell}, but also declines a cell that an option may make NULL. */
+  private static boolean isListed(Cell cell, Set<String> texts) {
+    return !texts.isEmpty() && texts.contains(cell.strippedText());
+  }
+
+  /** Like {@link RawRow#findPlainCell}, but also declines a cell that an option may change. */
   public boolean findPlainCell(RawRow row, int column, PlainCell cell) {
-    return options.nullTexts.isEmpty() && row.findPlainCell(column, cell);
+    return options.nullTexts.isEmpty() && !hasOwnRules(column) && row.findPlainCell(column, cell);
+  }
+
+  /** Returns whether {@code --null-in} or {@code --date-pattern} must see each cell of a column. */
+  public boolean hasOwnRules(int index) {
+    ColumnRules rules = column(index).rules;
+    return !rules.nullTexts().isEmpty() || !rules.datePatterns().isEmpty();
   }
 
   private ColumnProfile column(int index) {
     while (columns.size() <= index) {
-      columns.add(new ColumnProfile());
+      columns.add(new ColumnProfile(rulesOfColumn.apply(columns.size()), options));
     }
     return columns.get(index);
   }
@@ -91,7 +164,7 @@ public final class TableProfile {
     return rowCount;
   }
 
-  /** Returns the number of columns, counting up to the last column that has a value. */
+  /** Returns a number of columns that includes the last column with a value. */
   public int columnCount() {
     return columns.size();
   }
@@ -106,9 +179,22 @@ public final class TableProfile {
     if (column.valueCount == 0) {
       return DataType.VOID;
     }
+    if (column.followsPattern()) {
+      return column.patternDates.type();
+    }
+    if (column.rules.isNamed()) {
+      return DataType.TIMESTAMP;
+    }
     boolean isMarkedText = fileDistinguishesText && column.quotedCount == column.valueCount;
+    if (options.guessesNothing && (column.firstNotPlain != null || (isCsv && isMarkedText))) {
+      return DataType.STRING;
+    }
+    if (column.patternDates.dateCount > 0 && !column.hasOnlyNumbers()) {
+      return keepAsText(
+          name, column.patternDates.firstNonDate + " does not fit --date-pattern", "");
+    }
     if (column.hasOnlyDates()) {
-      return dateType(name, column.dates);
+      return dateType(column, isMarkedText);
     }
     if (isMarkedText && (column.hasOnlyNumbers() || column.firstNonBoolean == null)) {
       DataType type =
@@ -133,10 +219,36 @@ public final class TableProfile {
   /** Returns whether DOUBLE keeps all digits of a column of numbers. */
   public boolean fitsDouble(int index, String name) {
     ColumnProfile column = column(index);
-    return column.numberProfile(notationChooser.chooseDecimalMark(name, column)).fitsDouble();
+    return column.numberProfile(markChooser.choose(column)).fitsDouble();
   }
 
-  private DataType dateType(String name, DateProfile dates) {
+  /** Returns the currency sign of a column's numbers; empty for none. */
+  public String currency(int index) {
+    ColumnProfile column = column(index);
+    return column.numberProfile(column.bestDecimalMarks().get(0)).currency();
+  }
+
+  private DataType dateType(ColumnProfile column, boolean isMarkedText) {
+    String name = column.name;
+    DateProfile dates = column.dates;
+    if (column.rules.dateOrder() == null && dates.possibleOrders().isEmpty()) {
+      return keepAsText(
+          name,
+          "no order of day and month fits both "
+              + dates.firstInvalidValueByOrder.get(DateOrder.DMY)
+              + " and "
+              + dates.firstInvalidValueByOrder.get(DateOrder.MDY),
+          "");
+    }
+    if (isCsv && isMarkedText && dateChooser.needsQuestion(column)) {
+      return keepAsText(
+          name,
+          "the file marks its values as text, and they do not show the order or the century",
+          typeOptionAdvice(name, dates.type()));
+    }
+    if (options.guessesNothing && isMarkedText && dates.hasTime && dates.hasDateWithoutTime) {
+      return DataType.STRING;
+    }
     if (dates.firstWithZone != null && dates.firstWithoutZone != null) {
       return keepAsText(
           name,
@@ -149,40 +261,61 @@ public final class TableProfile {
   private DataType numberType(String name, ColumnProfile column) {
     // A column of codes, such as postal codes, stays text with either decimal mark, so the user is
     // not asked for the mark.
-    boolean isCode =
-        column.bestDecimalMarks().stream()
-            .allMatch(mark -> column.numberProfile(mark).reasonToKeepAsText() != null);
-    NumberProfile numbers =
-        column.numberProfile(
-            isCode
-                ? column.bestDecimalMarks().get(0)
-                : notationChooser.chooseDecimalMark(name, column));
+    List<DecimalMark> marks = column.bestDecimalMarks();
+    boolean isCode = marks.stream().allMatch(each -> reasonToKeepAsText(column, each) != null);
+    DecimalMark mark = isCode ? marks.get(0) : markChooser.choose(column);
+    NumberProfile numbers = column.numberProfile(mark);
     if (numbers.firstInvalidValue() != null) {
       throw console.error(
           "Column "
               + name
               + ": "
               + numbers.firstInvalidValue()
-              + " does not have the decimal mark of --decimal. Leave the option out");
+              + " does not have the decimal mark of --decimal. Leave the option out, or give it for single columns as --decimal <column>=<mark>");
     }
     DataType type = numbers.type();
-    if (type == null || numbers.reasonToKeepAsText() != null) {
-      return keepAsText(name, numbers.reasonToKeepAsText(), typeOptionAdvice(name, type));
+    String reason = reasonToKeepAsText(column, mark);
+    if (type == null || reason != null) {
+      return keepAsText(name, reason, typeOptionAdvice(name, type));
     }
-    if (numbers.integerDigits() == DIGITS_OF_SPREADSHEET_DAY_NUMBER
-        && DATE_COLUMN_NAME.matcher(name).matches()) {
-      String dateType = type.isInteger() ? "date" : "timestamp";
+    if (mark == DecimalMark.COMMA && markChooser.mayBeLists(column)) {
+      return keepAsText(
+          name,
+          column.firstDecoratedNumber + " may be a list",
+          ". If it is a number, use --decimal comma");
+    }
+    if (column.versions.twins() != null && !NameHints.isQuantity(name)) {
       console.note(
           "Column "
               + name
-              + " has numbers such as "
-              + column.firstValue
-              + ". If these numbers are spreadsheet dates, use --type "
+              + ": "
+              + column.versions.twins()
+              + " are the same number. If they are versions or codes, use --type "
               + name
-              + "="
-              + dateType);
+              + "=string");
     }
+    dateChooser.noteIfNumbersMayBeDates(column, mark);
     return type;
+  }
+
+  private @Nullable String reasonToKeepAsText(ColumnProfile column, DecimalMark mark) {
+    NumberProfile numbers = column.numberProfile(mark);
+    String reason = numbers.reasonToKeepAsText(options.guessesNothing);
+    if (reason != null) {
+      return reason;
+    }
+    if (column.looksLikeVersions()) {
+      return column.versions.twins() + " would become the same number";
+    }
+    if (!NameHints.isCode(column.name) || options.guessesNothing) {
+      return null;
+    }
+    if (column.firstDecoratedNumber != null) {
+      return column.firstDecoratedNumber + " may be a code or a list";
+    }
+    return numbers.hasUnevenDecimals()
+        ? "it may hold versions or codes, to which a numeric type would add zeros"
+        : null;
   }
 
   private static String typeOptionAdvice(String name, @Nullable DataType type) {
@@ -191,7 +324,7 @@ public final class TableProfile {
 
   private void explainWhyText(String name, ColumnProfile column) {
     NumberProfile numbers = column.numberProfile(column.bestDecimalMarks().get(0));
-    String advice = ". Correct the value, or use --null or --skip-line";
+    String advice = ". Correct the value, or use --null-in " + name + "=<text> or --skip-line";
     if (column.nestedCount > 0) {
       console.note(
           "Column "
@@ -225,42 +358,56 @@ public final class TableProfile {
    */
   public Notation chooseNotation(int index, String name, DataType type, boolean isTypeGiven) {
     ColumnProfile column = column(index);
+    boolean isTemporal = isTemporal(type);
+    if (column.firstNotPlain != null
+        && !isTypeGiven
+        && (type.isNumeric() || (isTemporal && !column.followsPattern()))) {
+      throw console.error(
+          "Column "
+              + name
+              + ": "
+              + column.firstNotPlain
+              + " is not in the plain notation that --no-guess requires. Describe the notation"
+              + " with --decimal, --date-pattern or --null, or leave --no-guess out");
+    }
+    if (column.rules.isNamed() && !isTemporal) {
+      throw console.error(
+          "Column "
+              + name
+              + " has the type "
+              + type.hiveName()
+              + ", but --date-pattern and --epoch need a date or a timestamp");
+    }
+    if (column.firstDeclaredNull != null && type.isCharacter() && column.valueCount > 0) {
+      console.note(
+          "Column "
+              + name
+              + " is text, and "
+              + column.firstDeclaredNull
+              + " becomes NULL. --null applies to all columns; --null-in applies to one");
+    }
     if (column.firstNullWord != null && !type.isCharacter()) {
       console.note(
           "Column " + name + ": values such as " + column.firstNullWord + " are read as NULL");
     }
     if (type.isNumeric()) {
-      DecimalMark mark = notationChooser.chooseDecimalMark(name, column);
+      DecimalMark mark = markChooser.choose(column);
       String currency = column.numberProfile(mark).currency();
       if (!currency.isEmpty()) {
         console.note(
             "Column " + name + ": the amounts are imported without the currency sign " + currency);
       }
-      return new Notation(mark, currency, DateOrder.YMD, WrittenDate.UNKNOWN_CENTURY, false);
+      return Notation.ofNumbers(mark, currency);
     }
-    if (type.kind() != TypeKind.DATE
-        && type.kind() != TypeKind.TIMESTAMP
-        && type.kind() != TypeKind.TIMESTAMPLOCALTZ) {
-      return Notation.STANDARD;
-    }
-    DateProfile dates = column.dates;
-    ExampleValue mismatch =
-        type.kind() == TypeKind.TIMESTAMPLOCALTZ ? dates.firstWithoutZone : dates.firstWithZone;
-    if (mismatch != null) {
-      console.note(
-          "Column "
-              + name
-              + " is "
-              + type.hiveName()
-              + ", so values such as "
-              + mismatch
-              + " are read in UTC");
-    }
-    return new Notation(
-        isTypeGiven ? notationChooser.chooseDecimalMark(name, column) : DecimalMark.POINT,
-        "",
-        notationChooser.chooseDateOrder(name, dates),
-        notationChooser.centuryWindowStart(name, dates),
-        isTypeGiven);
+    return isTemporal
+        ? dateChooser.choose(column, type, isTypeGiven, markChooser.choose(column))
+        : Notation.STANDARD;
+  }
+
+  /** Returns whether a type holds dates or times. */
+  public static boolean isTemporal(DataType type) {
+    return type.kind() == TypeKind.DATE
+        || type.kind() == TypeKind.TIMESTAMP
+        || type.kind() == TypeKind.TIMESTAMPLOCALTZ;
   }
 }

@@ -5,6 +5,8 @@ import io.nyala.spi.type.DataType.ArrayType;
 import io.nyala.spi.type.DataType.MapType;
 import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.DataType.UnionType;
+import io.nyala.transfer.read.ReadOptions;
+import io.nyala.transfer.value.ColumnRules;
 import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -61,6 +63,11 @@ public final class ColumnNames {
       names.add(name);
     }
     return List.copyOf(names);
+  }
+
+  /** Returns what the options say about the column with a normalized name. */
+  static ColumnRules rulesFor(String name, ReadOptions options) {
+    return options.values.rulesFor(written -> normalize(written).equals(name));
   }
 
   /** Returns the type with normalized names for the fields of its structs. */

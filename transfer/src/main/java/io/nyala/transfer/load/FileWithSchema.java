@@ -6,15 +6,25 @@ import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.type.DataType;
 import io.nyala.transfer.columnar.ColumnarFile;
 import io.nyala.transfer.columnar.RowBatcher;
+import io.nyala.transfer.detect.TableProfile;
+import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
 import io.nyala.transfer.value.CellConverter;
+import io.nyala.transfer.value.ColumnRules;
+import io.nyala.transfer.value.DateOrder;
+import io.nyala.transfer.value.DatePattern;
+import io.nyala.transfer.value.DecimalMark;
+import io.nyala.transfer.value.Notation;
 import io.nyala.transfer.value.ValueText;
+import io.nyala.transfer.value.WrittenDate;
 import io.nyala.transfer.value.WrittenNumber;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,14 +36,19 @@ final class FileWithSchema implements IncomingFile {
   private final ConsolePrompter console;
   private final List<String> names;
   private final List<DataType> types;
+  private final List<ColumnRules> rules;
+  private final int centuryWindowStart;
   private long rowNumber;
 
-  FileWithSchema(ColumnarFile file, ConsolePrompter console) {
+  FileWithSchema(ColumnarFile file, ReadOptions options, ConsolePrompter console) {
     this.file = file;
     this.console = console;
     this.names = ColumnNames.toDistinctNames(file.columns().stream().map(Column::name).toList());
     this.types =
         file.columns().stream().map(column -> ColumnNames.normalizeFields(column.type())).toList();
+    this.rules = names.stream().map(name -> ColumnNames.rulesFor(name, options)).toList();
+    this.centuryWindowStart =
+        Objects.requireNonNullElse(options.centuryWindowStart, WrittenDate.UNKNOWN_CENTURY);
   }
 
   @Override
@@ -48,7 +63,13 @@ final class FileWithSchema implements IncomingFile {
 
   @Override
   public DataType proposeType(int column) {
-    return types.get(column);
+    ColumnRules own = rules.get(column);
+    if (!own.isNamed() || TableProfile.isTemporal(types.get(column))) {
+      return types.get(column);
+    }
+    return own.epoch() == null && own.datePatterns().stream().noneMatch(DatePattern::hasTime)
+        ? DataType.DATE
+        : DataType.TIMESTAMP;
   }
 
   /**
@@ -71,6 +92,12 @@ final class FileWithSchema implements IncomingFile {
           for (ColumnMapping mapping : mappings) {
             Object value = values[mapping.source()];
             DataType type = types.get(mapping.source());
+            Set<String> nullTexts = rules.get(mapping.source()).nullTexts();
+            if (value != null
+                && !nullTexts.isEmpty()
+                && nullTexts.contains(ValueText.of(type, value))) {
+              value = null;
+            }
             target.set(
                 mapping.target(),
                 value == null || type.equals(mapping.type())
@@ -91,11 +118,25 @@ final class FileWithSchema implements IncomingFile {
     }
     Cell cell = ValueText.toCell(type, value);
     try {
+      if (TableProfile.isTemporal(mapping.type()) && (type.isCharacter() || type.isNumeric())) {
+        return CellConverter.convert(cell, mapping.type(), dateNotation(mapping.source(), type));
+      }
       return CellConverter.convertInStandardNotation(
           value instanceof ByteString bytes ? Cell.ofText(decode(bytes)) : cell, mapping.type());
     } catch (IllegalArgumentException e) {
       throw typeMismatchError(cell.text(), mapping, "row", rowNumber, e);
     }
+  }
+
+  private Notation dateNotation(int column, DataType type) {
+    ColumnRules own = rules.get(column);
+    return new Notation(
+        DecimalMark.POINT,
+        "",
+        Objects.requireNonNullElse(own.dateOrder(), DateOrder.YMD),
+        centuryWindowStart,
+        own.isNamed() || type.isCharacter() ? own.datePatterns() : List.of(),
+        own.epoch());
   }
 
   private static String decode(ByteString bytes) {

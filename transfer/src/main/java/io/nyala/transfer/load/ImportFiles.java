@@ -12,6 +12,7 @@ import io.nyala.transfer.read.CsvGrid;
 import io.nyala.transfer.read.InputFile;
 import io.nyala.transfer.read.JsonRows;
 import io.nyala.transfer.read.ReadOptions;
+import io.nyala.transfer.read.ValueOptions;
 import io.nyala.transfer.read.XlsGrid;
 import io.nyala.transfer.read.XlsxWorkbook;
 import java.io.Closeable;
@@ -63,7 +64,7 @@ public final class ImportFiles implements Closeable {
     TransferFormat format = file.detectFormat(options);
     if (format.hasSchema()) {
       return new FileWithSchema(
-          new ColumnarFile(file.uncompressedFile(), format, console), console);
+          new ColumnarFile(file.uncompressedFile(), format, console), options, console);
     }
     CellTable table =
         switch (format) {
@@ -105,6 +106,10 @@ public final class ImportFiles implements Closeable {
       error.initCause(e);
       console.deferIfQuestionIsOpen(error);
     }
+  }
+
+  ValueOptions valueOptions() {
+    return options.values;
   }
 
   List<IncomingFile> sources() {

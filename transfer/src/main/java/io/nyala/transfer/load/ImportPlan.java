@@ -8,6 +8,9 @@ import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.transfer.columnar.RowBatch;
 import io.nyala.transfer.columnar.RowBatcher;
+import io.nyala.transfer.detect.TableProfile;
+import io.nyala.transfer.read.ValueOptions;
+import io.nyala.transfer.value.EpochUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -18,7 +21,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Determines the target columns of an import and their types, and maps the columns of each file to
@@ -31,8 +33,14 @@ public final class ImportPlan {
    *
    * @param types the types, by column name, that replace the inferred types
    * @param skipped columns of the files that are not imported
+   * @param storesZones whether a new table can have a TIMESTAMP WITH LOCAL TIME ZONE
    */
-  public record ColumnChoices(Map<String, DataType> types, Set<String> skipped) {}
+  public record ColumnChoices(
+      Map<String, DataType> types, Set<String> skipped, boolean storesZones) {
+    public ColumnChoices(Map<String, DataType> types, Set<String> skipped) {
+      this(types, skipped, true);
+    }
+  }
 
   private final List<IncomingFile> sources;
   private final ColumnChoices choices;
@@ -50,8 +58,10 @@ public final class ImportPlan {
     this.choices = choices;
     Set<String> names = new LinkedHashSet<>();
     sources.forEach(source -> names.addAll(source.columnNames()));
-    for (String name :
-        Stream.concat(choices.types().keySet().stream(), choices.skipped().stream()).toList()) {
+    List<String> named = new ArrayList<>(choices.types().keySet());
+    named.addAll(choices.skipped());
+    files.valueOptions().namedColumns().forEach(name -> named.add(ColumnNames.normalize(name)));
+    for (String name : named) {
       if (!names.contains(name)) {
         throw new CommandException(
             "An option names the column "
@@ -68,7 +78,7 @@ public final class ImportPlan {
       columns.put(
           name,
           table.isEmpty()
-              ? new Column(name, typeForNewColumn(name), "")
+              ? new Column(name, storableType(name, typeForNewColumn(name)), "")
               : existingColumn(name, table));
       for (IncomingFile source : sources) {
         if (!source.columnNames().contains(name)) {
@@ -78,6 +88,80 @@ public final class ImportPlan {
         }
       }
     }
+    checkValueRules(files.valueOptions(), table.isEmpty());
+  }
+
+  /** Returns the currency signs that the files have in a column. */
+  private List<String> currencies(String name) {
+    return sources.stream()
+        .filter(source -> source.columnNames().contains(name))
+        .map(source -> source.currency(source.columnNames().indexOf(name)))
+        .filter(sign -> !sign.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  /** Refuses options and files that would fill the columns with other values than were meant. */
+  private void checkValueRules(ValueOptions options, boolean isNewTable) {
+    columns.forEach(
+        (name, column) -> {
+          if (column.type().isNumeric() && currencies(name).size() > 1) {
+            throw new CommandException(
+                "Column "
+                    + name
+                    + " has amounts in "
+                    + String.join(" and ", currencies(name))
+                    + ", which a number cannot tell apart. Import the files separately, or add"
+                    + " --type "
+                    + name
+                    + "=string");
+          }
+        });
+    EpochUnit unit = options.rulesFor(name -> false).epoch();
+    boolean hasDeclaredTime =
+        columns.entrySet().stream()
+            .filter(column -> !isNewTable || choices.types().containsKey(column.getKey()))
+            .anyMatch(column -> TableProfile.isTemporal(column.getValue().type()));
+    if (unit != null && !hasDeclaredTime) {
+      throw new CommandException(
+          "--epoch finds no column of numbers that is to become a timestamp. Name the column, as"
+              + " in --epoch <column>="
+              + unit.optionValue()
+              + "; the columns are "
+              + String.join(", ", columns.keySet()));
+    }
+  }
+
+  /** Replaces instants by their time in UTC if the new table cannot store instants. */
+  private DataType storableType(String name, DataType type) {
+    DataType plain = choices.storesZones() ? type : withoutZones(type);
+    if (!plain.equals(type)) {
+      sources
+          .get(0)
+          .fileConsole()
+          .note(
+              "Column "
+                  + name
+                  + " gets its times in UTC as TIMESTAMP, because a Parquet table has no type with"
+                  + " a zone. ORC and Iceberg tables have one");
+    }
+    return plain;
+  }
+
+  private static DataType withoutZones(DataType type) {
+    if (type instanceof DataType.ArrayType array) {
+      return new DataType.ArrayType(withoutZones(array.element()));
+    }
+    if (type instanceof DataType.MapType map) {
+      return new DataType.MapType(withoutZones(map.key()), withoutZones(map.value()));
+    }
+    if (type instanceof DataType.StructType struct) {
+      return new DataType.StructType(
+          struct.fields().stream()
+              .map(field -> new DataType.StructType.Field(field.name(), withoutZones(field.type())))
+              .toList());
+    }
+    return type.kind() == TypeKind.TIMESTAMPLOCALTZ ? DataType.TIMESTAMP : type;
   }
 
   private DataType typeForNewColumn(String name) {

@@ -39,6 +39,11 @@ interface IncomingFile {
   /** Returns whether DOUBLE keeps all digits of a column whose proposed type is numeric. */
   boolean fitsDouble(int column);
 
+  /** Returns the currency sign of a column's numbers; empty for none. */
+  default String currency(int column) {
+    return "";
+  }
+
   /** Adds each row to {@code target}, with a value for each mapping. May ask the user. */
   void read(List<ColumnMapping> mappings, RowBatcher target) throws IOException;
 

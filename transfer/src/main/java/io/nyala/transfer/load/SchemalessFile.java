@@ -11,6 +11,7 @@ import io.nyala.transfer.read.CellTable;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
+import io.nyala.transfer.value.ColumnRules;
 import io.nyala.transfer.value.Notation;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,12 +41,13 @@ final class SchemalessFile implements IncomingFile {
   SchemalessFile(CellTable table, ReadOptions options, ConsolePrompter console) throws IOException {
     this.table = table;
     this.console = console;
-    this.profile = new TableProfile(options, console);
+    this.profile = new TableProfile(options, index -> rulesOf(table, index, options), console);
     table.read(profile::add);
     List<String> headings = new ArrayList<>(table.headings());
     boolean hasHeader = !headings.isEmpty();
     headings.addAll(Collections.nCopies(Math.max(0, profile.columnCount() - headings.size()), ""));
     List<String> all = ColumnNames.toDistinctNames(headings);
+    profile.finish(all, table.separator());
     for (int i = 0; i < all.size(); i++) {
       String heading = headings.get(i);
       if (heading.isBlank() && profile.isEmpty(i)) {
@@ -68,6 +70,21 @@ final class SchemalessFile implements IncomingFile {
     if (profile.rowCount() == 0) {
       console.note("The file has no data rows");
     }
+  }
+
+  /** Returns the rules for a column while the file is read, when later headings may be unknown. */
+  private static ColumnRules rulesOf(CellTable table, int index, ReadOptions options) {
+    if (options.values.namedColumns().isEmpty()) {
+      return options.values.rulesFor(name -> false);
+    }
+    List<String> headings = new ArrayList<>(table.headings());
+    headings.addAll(Collections.nCopies(Math.max(0, index + 1 - headings.size()), ""));
+    return ColumnNames.rulesFor(ColumnNames.toDistinctNames(headings).get(index), options);
+  }
+
+  @Override
+  public String currency(int column) {
+    return profile.currency(fileColumnIndexes.get(column));
   }
 
   @Override

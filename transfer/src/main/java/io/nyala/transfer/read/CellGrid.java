@@ -16,4 +16,9 @@ public interface CellGrid {
    * stores empty fields, and false for spreadsheets.
    */
   boolean hasFixedFieldCount();
+
+  /** Returns the separator of a CSV file; 0 for other files. */
+  default char separator() {
+    return 0;
+  }
 }

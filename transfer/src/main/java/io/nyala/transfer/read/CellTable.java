@@ -14,4 +14,9 @@ public interface CellTable {
    * is complete only after the first {@link #read}. Rows may have more cells than there are names.
    */
   List<String> headings();
+
+  /** Returns the separator of a CSV file; 0 for other files. */
+  default char separator() {
+    return 0;
+  }
 }

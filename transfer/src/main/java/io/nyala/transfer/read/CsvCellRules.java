@@ -22,7 +22,7 @@ final class CsvCellRules {
   CsvCellRules(ReadOptions options, ConsolePrompter console, boolean quotesEverything) {
     this.options = options;
     this.console = console;
-    this.quotesEverything = quotesEverything;
+    this.quotesEverything = quotesEverything && !options.guessesNothing;
     this.stripsSpaces = !options.keepsSpaces;
   }
 
@@ -38,11 +38,19 @@ final class CsvCellRules {
     if (stripped.equals("\\N") && !isEscaped) {
       return Cell.NULL;
     }
+    Cell constant = constantFormula(stripped);
+    if (constant != null) {
+      return constant;
+    }
     String text = stripsSpaces ? stripped : field;
     return text.isEmpty() || text.equals(END_OF_FILE) ? null : Cell.withoutTypeHint(text);
   }
 
   private @Nullable Cell quotedCell(String field, Cell.Kind kind) {
+    Cell constant = constantFormula(field);
+    if (constant != null) {
+      return constant;
+    }
     String text = options.keepsApostrophes ? field : FormulaGuard.removeApostrophe(field);
     if (text.length() < field.length()) {
       console.note(
@@ -51,6 +59,18 @@ final class CsvCellRules {
               + " keep it");
     }
     return quotesEverything && text.isEmpty() ? null : new Cell(kind, text);
+  }
+
+  /** Returns the text of a field such as {@code ="00123"}; null for other fields. */
+  private @Nullable Cell constantFormula(String field) {
+    String text = FormulaGuard.textOfConstantFormula(field);
+    if (text == null || options.guessesNothing || options.keepsApostrophes) {
+      return null;
+    }
+    console.note(
+        "Fields such as =\"00123\" are read as the text between the quotes, as a spreadsheet"
+            + " shows them. Use --no-formula-guard to keep the sign and the quotes");
+    return Cell.ofText(text);
   }
 
   private Cell.Kind quotedKind(CsvRow row, int field) {

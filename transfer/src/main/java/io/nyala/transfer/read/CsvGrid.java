@@ -86,6 +86,11 @@ public final class CsvGrid implements CellGrid {
   }
 
   @Override
+  public char separator() {
+    return dialect.separator();
+  }
+
+  @Override
   public boolean hasFixedFieldCount() {
     return true;
   }

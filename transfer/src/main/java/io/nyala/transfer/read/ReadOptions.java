@@ -2,8 +2,6 @@ package io.nyala.transfer.read;
 
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.archive.ArchiveOptions;
-import io.nyala.transfer.value.DateOrder;
-import io.nyala.transfer.value.DecimalMark;
 import java.nio.charset.Charset;
 import java.util.HashSet;
 import java.util.Set;
@@ -61,7 +59,8 @@ public final class ReadOptions {
 
   @Option(
       names = "--no-formula-guard",
-      description = "Keep the apostrophe in CSV fields such as \"'=1+2\".")
+      description =
+          "Keep the apostrophe in CSV fields such as \"'=1+2\", and the formula in =\"007\".")
   public boolean keepsApostrophes;
 
   @Option(
@@ -105,20 +104,10 @@ public final class ReadOptions {
   @Option(
       names = "--null",
       paramLabel = "<text>",
-      description = "Text that means NULL, such as n/a. May be repeated.")
+      description = "Text that means NULL in all columns, such as n/a. May be repeated.")
   public Set<String> nullTexts = new HashSet<>();
 
-  @Option(
-      names = "--decimal",
-      paramLabel = "point|comma",
-      description = "Decimal mark of numbers such as 1.234.")
-  public @Nullable DecimalMark decimalMark;
-
-  @Option(
-      names = "--date-order",
-      paramLabel = "dmy|mdy|ymd",
-      description = "Order of day, month and year in dates such as 01/02/2024.")
-  public @Nullable DateOrder dateOrder;
+  @CommandLine.Mixin public ValueOptions values = new ValueOptions();
 
   @Option(
       names = "--first-year",

@@ -2,17 +2,21 @@ package io.nyala.transfer.server;
 
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.Printable;
+import io.nyala.semantics.text.CivilCalendar;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.RemoteTableKind;
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.TimestampVector;
+import io.nyala.storage.calendar.CalendarCutoffs;
 import io.nyala.storage.format.FileFormat;
 import io.nyala.storage.partition.PartitionNames;
 import io.nyala.storage.text.check.TextStorabilityCheck;
 import io.nyala.transfer.columnar.RowBatch;
 import io.nyala.transfer.value.ValueText;
+import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +47,33 @@ public final class TargetLimits {
   /** The precision of the table's timestamps, in nanoseconds. */
   private final int timestampPrecisionNanos;
 
+  private final MissingTimes missingTimes;
+
+  /** The times that a kind of file cannot hold. The server refuses them, but after the upload. */
+  private enum MissingTimes {
+    NONE,
+    /** The last second of 1969, from its first millisecond on. */
+    ORC,
+    /** Timestamps of the ten days that Hive's calendar skips in October 1582. */
+    PARQUET,
+    /** Dates and timestamps of those days. */
+    AVRO;
+
+    static MissingTimes of(String formatName) {
+      String name = formatName.toUpperCase(Locale.ROOT);
+      return Stream.of(ORC, PARQUET, AVRO)
+          .filter(format -> name.contains(format.name()))
+          .findFirst()
+          .orElse(NONE);
+    }
+  }
+
   private TargetLimits(
       @Nullable TextStorabilityCheck storableTextRules,
       Set<String> partitionColumns,
-      int timestampPrecisionNanos) {
+      int timestampPrecisionNanos,
+      MissingTimes missingTimes) {
+    this.missingTimes = missingTimes;
     this.storableTextRules = storableTextRules;
     this.partitionColumns = partitionColumns;
     this.timestampPrecisionNanos = timestampPrecisionNanos;
@@ -53,7 +81,10 @@ public final class TargetLimits {
 
   public static TargetLimits ofNewTable(TableLoader.NewTableFormat format) {
     return new TargetLimits(
-        null, Set.of(), format == TableLoader.NewTableFormat.ICEBERG ? NANOS_PER_MICRO : 1);
+        null,
+        Set.of(),
+        format == TableLoader.NewTableFormat.ICEBERG ? NANOS_PER_MICRO : 1,
+        MissingTimes.of(format.name()));
   }
 
   /**
@@ -86,10 +117,15 @@ public final class TargetLimits {
       // In Iceberg format version 3, a timestamp column may keep nanoseconds. DESCRIBE does not
       // show that, so nanoseconds are accepted.
       return new TargetLimits(
-          null, Set.of(), "3".equals(tableParameters.get("format-version")) ? 1 : NANOS_PER_MICRO);
+          null,
+          Set.of(),
+          "3".equals(tableParameters.get("format-version")) ? 1 : NANOS_PER_MICRO,
+          "orc".equalsIgnoreCase(tableParameters.get("write.format.default"))
+              ? MissingTimes.ORC
+              : MissingTimes.NONE);
     }
     if (tableParameters.containsKey(RemoteTableKind.HANDLER_PARAMETER)) {
-      return new TargetLimits(null, Set.of(), 1);
+      return new TargetLimits(null, Set.of(), 1, MissingTimes.NONE);
     }
     String serde = classes.getOrDefault("SerDe Library:", "");
     String inputFormat = classes.getOrDefault("InputFormat:", "");
@@ -107,7 +143,10 @@ public final class TargetLimits {
                 .getOrDefault("avro.schema.literal", "")
                 .contains("timestamp-micros");
     return new TargetLimits(
-        new TextStorabilityCheck(format), partitionColumns, keepsMillis ? NANOS_PER_MILLI : 1);
+        new TextStorabilityCheck(format),
+        partitionColumns,
+        keepsMillis ? NANOS_PER_MILLI : 1,
+        MissingTimes.of(format.kind().name()));
   }
 
   /**
@@ -140,8 +179,11 @@ public final class TargetLimits {
       boolean checksAll =
           column.type().isNested()
               || (column.type().isCharacter() && (isPartitionColumn || storableTextRules != null));
+      boolean checksDays = missingTimes == MissingTimes.AVRO && column.type().equals(DataType.DATE);
       for (int row = 0; row < rows.size(); row++) {
-        if (checksAll || mayChange(values, row)) {
+        if (checksDays && !isPartitionColumn && rows.value(row, i) instanceof Long day) {
+          requireInHivesCalendar(column, day);
+        } else if (checksAll || mayChange(values, row)) {
           check(column, rows.value(row, i), isPartitionColumn);
         }
       }
@@ -151,7 +193,7 @@ public final class TargetLimits {
   /** Returns whether a value that is neither text nor nested must be looked at. */
   private boolean mayChange(FlatVector values, int row) {
     return values instanceof TimestampVector times
-        && times.nanos()[row] % timestampPrecisionNanos != 0;
+        && (times.seconds()[row] < 0 || times.nanos()[row] % timestampPrecisionNanos != 0);
   }
 
   private void check(Column column, @Nullable Object value, boolean isPartitionColumn) {
@@ -179,6 +221,8 @@ public final class TargetLimits {
           column,
           ValueText.of(ValueText.toDateTime(time)),
           "has more decimals than the table keeps. Use a table that is stored as ORC or Parquet");
+    } else if (value instanceof TimestampValue time) {
+      checkEarlyTime(column, time);
     } else if (value instanceof List<?> elements) {
       elements.forEach(element -> check(column, element, level + 1));
     } else if (value instanceof Map<?, ?> entries) {
@@ -187,6 +231,30 @@ public final class TargetLimits {
             check(column, key, level + 2);
             check(column, element, level + 2);
           });
+    }
+  }
+
+  private void checkEarlyTime(Column column, TimestampValue time) {
+    if (missingTimes == MissingTimes.PARQUET || missingTimes == MissingTimes.AVRO) {
+      requireInHivesCalendar(column, Math.floorDiv(time.seconds(), CivilCalendar.SECONDS_PER_DAY));
+    } else if (missingTimes == MissingTimes.ORC
+        && time.seconds() == -1
+        && time.nanos() >= NANOS_PER_MILLI) {
+      throw refusalError(
+          column,
+          ValueText.of(ValueText.toDateTime(time)),
+          "lies in the last second of 1969, which ORC stores one second too late. Use a Parquet"
+              + " table (--stored-as parquet), or the type string");
+    }
+  }
+
+  private static void requireInHivesCalendar(Column column, long day) {
+    if (CalendarCutoffs.isSkippedDay(day)) {
+      throw refusalError(
+          column,
+          LocalDate.ofEpochDay(day).toString(),
+          "is a day that Hive's calendar for Parquet and Avro tables lacks. Use an ORC or Iceberg"
+              + " table, or the type string");
     }
   }
 

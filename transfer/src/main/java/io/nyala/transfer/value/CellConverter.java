@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,15 +36,7 @@ import org.jspecify.annotations.Nullable;
  * decimal or truncates text: a value that does not fit is an error.
  */
 public final class CellConverter {
-  /**
-   * Spreadsheets store a date as a count of days since this day; that count is called a serial
-   * date. Counting from this day is correct only for dates from March 1900 on.
-   */
-  private static final LocalDateTime SERIAL_EPOCH = LocalDateTime.of(1899, 12, 30, 0, 0);
-
-  private static final int MIN_SERIAL_DATE = 61;
-  private static final int MAX_SERIAL_DATE = 2_958_465;
-  private static final double SECONDS_PER_DAY = 86_400;
+  private static final int MAX_YEAR = 9999;
 
   private CellConverter() {}
 
@@ -259,25 +253,68 @@ public final class CellConverter {
 
   /** Returns the date and time in a cell. A time with a zone is converted to UTC. */
   private static LocalDateTime parseDateTime(Cell cell, Notation notation) {
-    WrittenDate written = WrittenDate.parse(cell.strippedText());
-    if (written == null && notation.acceptsSerialDates()) {
-      WrittenNumber serial = WrittenNumber.parse(cell, notation.decimalMark());
-      double days = serial == null ? 0 : serial.value().doubleValue();
-      if (days >= MIN_SERIAL_DATE && days < MAX_SERIAL_DATE + 1) {
-        return SERIAL_EPOCH.plusSeconds(Math.round(days * SECONDS_PER_DAY));
+    String text = cell.strippedText();
+    List<DatePattern> patterns = notation.datePatterns();
+    WrittenDate written =
+        patterns.isEmpty() ? WrittenDate.parse(text) : DatePattern.parse(patterns, text);
+    EpochUnit epoch = notation.epoch();
+    if (written == null && epoch != null) {
+      WrittenNumber number = WrittenNumber.parse(cell, notation.decimalMark());
+      if (number != null && number.currency().isEmpty()) {
+        LocalDateTime time = epoch.toTime(number.value());
+        if (time == null) {
+          throw new IllegalArgumentException(
+              "is out of range, or finer than a nanosecond, as " + epoch.description());
+        }
+        return time;
       }
+    } else if (written == null && patterns.isEmpty()) {
+      written = WrittenDate.parseCompact(text);
     }
     LocalDate date =
         written == null
             ? null
             : written.toDate(notation.dateOrder(), notation.centuryWindowStart());
     if (written == null || date == null) {
-      throw new IllegalArgumentException("is not a valid date");
+      throw new IllegalArgumentException(whyNoDate(text, written, patterns));
     }
     LocalDateTime time = date.atTime(written.time() == null ? LocalTime.MIDNIGHT : written.time());
-    return written.zone() == null
-        ? time
-        : time.atZone(written.zone()).withZoneSameInstant(ZoneOffset.UTC).toLocalDateTime();
+    return written.zone() == null ? time : toUtc(time, written.zone());
+  }
+
+  private static String whyNoDate(
+      String text, @Nullable WrittenDate written, List<DatePattern> patterns) {
+    if (!patterns.isEmpty()) {
+      return "is not a valid date with the pattern "
+          + patterns.stream().map(DatePattern::toString).collect(Collectors.joining(" or "));
+    }
+    if (text.matches("-?\\d{1,19}(\\.\\d+)?")) {
+      return written != null
+          ? "is not a valid date with the year first; --date-pattern gives another order, and"
+              + " --epoch reads times since 1970"
+          : "is not a valid date; if it is a count, add --epoch "
+              + EpochUnit.likeliestFor(new BigDecimal(text)).optionValue();
+    }
+    if (written != null && written.hasShortYear()) {
+      return "is not a valid date, or needs --date-order and --first-year";
+    }
+    return written != null
+        ? "is not a valid date"
+        : "is not a valid date in a known form; --date-pattern describes other forms";
+  }
+
+  private static LocalDateTime toUtc(LocalDateTime time, ZoneId zone) {
+    List<ZoneOffset> offsets = zone.getRules().getValidOffsets(time);
+    if (offsets.size() != 1) {
+      throw new IllegalArgumentException(
+          (offsets.isEmpty() ? "does not exist" : "exists twice")
+              + " in its zone, because the clocks change then");
+    }
+    LocalDateTime utc = time.minusSeconds(offsets.get(0).getTotalSeconds());
+    if (utc.getYear() < 0 || utc.getYear() > MAX_YEAR) {
+      throw new IllegalArgumentException("is out of range in UTC");
+    }
+    return utc;
   }
 
   private static long toDate(LocalDateTime time) {

@@ -1,5 +1,7 @@
 package io.nyala.transfer.value;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Keeps a spreadsheet from running text in a CSV file as a formula, by putting an apostrophe before
  * the text. The characters that begin a formula are those of OWASP's page "CSV Injection". Text
@@ -31,5 +33,17 @@ public final class FormulaGuard {
 
   public static String removeApostrophe(String text) {
     return text.startsWith("'") && looksLikeFormula(text) ? text.substring(1) : text;
+  }
+
+  /**
+   * Returns the text of a formula such as {@code ="00123"}, with which programs keep a spreadsheet
+   * from reading a code as a number. Returns null for other fields.
+   */
+  public static @Nullable String textOfConstantFormula(String field) {
+    if (field.length() < 3 || !field.startsWith("=\"") || !field.endsWith("\"")) {
+      return null;
+    }
+    String quoted = field.substring(2, field.length() - 1);
+    return quoted.replace("\"\"", "").contains("\"") ? null : quoted.replace("\"\"", "\"");
   }
 }

@@ -1,17 +1,10 @@
 package io.nyala.transfer.value;
 
-import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalTime;
-import java.time.Month;
 import java.time.YearMonth;
 import java.time.ZoneId;
-import java.time.format.TextStyle;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -36,22 +29,63 @@ public record WrittenDate(
    */
   public static final int UNKNOWN_CENTURY = -1;
 
+  /** A century whose year 00 is a leap year, for checking dates before their century is known. */
+  public static final int LEAP_CENTURY = 2000;
+
+  /**
+   * A time after a date. Oracle and DB2 put points between all three numbers; DB2 puts a hyphen
+   * before the hour, and SAS and Apache's logs a colon.
+   */
   private static final String TIME =
-      "(?:(?:T|,? "
-          + "+)(?<hour>\\d\\d?):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?"
+      "(?:(?:T|,? +|-(?=\\d\\d\\.\\d\\d\\.)|:(?=\\d\\d:\\d\\d))"
+          + ("(?:(?<earlyHalf>" + DateRegex.EAST_ASIAN_HALVES + ") ?)?")
+          + "(?<hour>\\d\\d?)(?::|\\.(?=\\d\\d\\.\\d\\d)|[시時时] ?)"
+          + "(?<minute>\\d\\d|\\d(?=[분分]))[분分]?"
+          + "(?:(?::|(?<=\\.\\d\\d)\\.|(?<=[분分]) ?)(?<second>\\d\\d|\\d(?=[초秒]))[초秒]?"
+          + "(?:[.,](?<fraction>\\d{1,9}))?)?"
           + "(?:\\h?(?<half>[AaPp])\\.?[Mm]\\.?)?"
-          + " ?(?<zone>Z|UTC|GMT|[+-]\\d\\d(?::?\\d\\d)?|[A-Z][a-z]+/[\\w/+-]+)?)?";
-  private static final Pattern YEAR_FIRST =
-      Pattern.compile("(\\d{4})(?:[-/年]|\\. ?)(\\d\\d?)(?:[-/月]|\\. ?)(\\d\\d?)[日.]?" + TIME);
-  private static final Pattern YEAR_LAST =
-      Pattern.compile("(\\d\\d?)([-/]|\\. ?)(\\d\\d?)\\2(\\d{4}|\\d\\d)" + TIME);
-  private static final Pattern DAY_AND_MONTH_NAME =
-      Pattern.compile(
-          "(\\d\\d?)(?:st|nd|rd|th|\\.)?[ /-]?(?:de )?(\\p{L}{3,10})\\.?,?[ /-]?(?:de "
-              + ")?(\\d{4}|\\d\\d)"
-              + TIME);
-  private static final Pattern MONTH_NAME_AND_DAY =
-      Pattern.compile("(\\p{L}{3,10})\\.?[ -](\\d\\d?)(?:st|nd|rd|th)?,?[ -](\\d{4})" + TIME);
+          + (" ?" + DateRegex.ZONE + "?)?");
+
+  private static final String DAY_AND_MONTH_NAME =
+      "(?<day>\\d\\d?)(?:st|nd|rd|th|\\.)?[ /-]?(?:de )?(?<name>\\p{L}{3,10})\\.?,?[ /-]?(?:de )?"
+          + "(?<year>\\d{4}|\\d\\d)"
+          + TIME;
+  private static final String WEEKDAY = "(?<weekday>\\p{L}{2,12})\\.?,? +";
+  private static final String COMPACT_DAY = "(?<year>\\d{4})(?<month>\\d\\d)(?<day>\\d\\d)";
+  private static final String COMPACT_TIME =
+      "(?<hour>\\d\\d):?(?<minute>\\d\\d)(?::?(?<second>\\d\\d)"
+          + "(?:(?:[.,]|(?=\\d{3}$))(?<fraction>\\d{1,9}))?)? ?"
+          + DateRegex.ZONE
+          + "?";
+
+  private static final List<DateRegex> STARTING_WITH_DIGIT =
+      List.of(
+          new DateRegex(
+              "(?<year>\\d{4})(?:[-/]|[.年년] ?)(?<month>\\d\\d?)(?:[-/]|[.月월] ?)(?<day>\\d\\d?)[日일.]?"
+                  + TIME),
+          new DateRegex(
+              "(?<day>\\d\\d?)(?<mark>[-/]|\\. ?)(?<month>\\d\\d?)\\k<mark>(?<year>\\d{4}|\\d\\d)"
+                  + TIME),
+          new DateRegex(DAY_AND_MONTH_NAME),
+          new DateRegex(COMPACT_DAY + "(?:T| (?=\\d\\d:))" + COMPACT_TIME));
+  private static final List<DateRegex> STARTING_WITH_LETTER =
+      List.of(
+          new DateRegex(
+              "(?:"
+                  + WEEKDAY
+                  + ")?(?<name>\\p{L}{3,10})\\.?(?: +|-)(?<day>\\d\\d?)(?:st|nd|rd|th)?,?[ -](?<year>\\d{4})"
+                  + TIME),
+          new DateRegex(WEEKDAY + DAY_AND_MONTH_NAME),
+          new DateRegex(
+              WEEKDAY
+                  + "(?<name>\\p{L}{3}) +(?<day>\\d\\d?)(?= \\d\\d:)"
+                  + TIME
+                  + " (?<year>\\d{4})"));
+  private static final DateRegex COMPACT =
+      new DateRegex(COMPACT_DAY + "(?:[ _-]?" + COMPACT_TIME + ")?");
+
+  /** Matches a span such as 2024-01-31 10:00-11:00, whose end looks like the offset of a zone. */
+  private static final Pattern TIME_SPAN = Pattern.compile(".* \\d\\d?:\\d\\d ?-\\d\\d:\\d\\d");
 
   /** What is known about the order of the three numbers. */
   public enum Form {
@@ -70,23 +104,6 @@ public record WrittenDate(
     UNKNOWN
   }
 
-  /** The names of months, loaded when the first date with a name is read. */
-  private static final class MonthNames {
-    static final Map<String, Integer> NUMBERS = new HashMap<>(Map.of("sept", 9, "mrz", 3));
-
-    static {
-      for (String language : List.of("en", "de", "fr", "es", "it", "pt", "nl")) {
-        for (Month month : Month.values()) {
-          for (TextStyle style :
-              List.of(TextStyle.FULL, TextStyle.SHORT, TextStyle.SHORT_STANDALONE)) {
-            String name = month.getDisplayName(style, Locale.forLanguageTag(language));
-            NUMBERS.putIfAbsent(name.toLowerCase(Locale.ROOT).replace(".", ""), month.getValue());
-          }
-        }
-      }
-    }
-  }
-
   /**
    * Parses a date; returns null if the text does not have the form of a date. Does not check that
    * the date exists in the calendar.
@@ -95,92 +112,34 @@ public record WrittenDate(
     if (text.length() < 6 || text.length() > 70) {
       return null;
     }
-    try {
-      if (Character.isDigit(text.charAt(0))) {
-        return parseTextStartingWithDigit(text);
-      }
-      Matcher match = MONTH_NAME_AND_DAY.matcher(text);
-      return match.matches() ? withMonthName(match, match.group(1), match.group(2)) : null;
-    } catch (DateTimeException e) {
+    boolean startsWithDigit = Character.isDigit(text.charAt(0));
+    if (!startsWithDigit && !hasDigit(text)) {
       return null;
     }
-  }
-
-  private static @Nullable WrittenDate parseTextStartingWithDigit(String text) {
-    Matcher match = YEAR_FIRST.matcher(text);
-    if (match.matches()) {
-      return new WrittenDate(
-          number(match, 1),
-          number(match, 2),
-          number(match, 3),
-          Form.KNOWN,
-          false,
-          time(match),
-          zone(match));
-    }
-    if (match.usePattern(YEAR_LAST).matches()) {
-      boolean hasPoints = match.group(2).startsWith(".");
-      boolean hasShortYear = match.group(4).length() == 2;
-      if (hasPoints && hasShortYear && match.group(1).length() + match.group(3).length() < 4) {
-        return null; // probably a version number such as 1.2.10, not a date
+    for (DateRegex form : startsWithDigit ? STARTING_WITH_DIGIT : STARTING_WITH_LETTER) {
+      WrittenDate date = form.parse(text);
+      if (date != null) {
+        return date.zone != null && TIME_SPAN.matcher(text).matches() ? null : date;
       }
-      Form form = hasPoints ? Form.POINTS : Form.UNKNOWN;
-      return new WrittenDate(
-          number(match, 1),
-          number(match, 3),
-          number(match, 4),
-          form,
-          hasShortYear,
-          time(match),
-          zone(match));
     }
-    return match.usePattern(DAY_AND_MONTH_NAME).matches()
-        ? withMonthName(match, match.group(2), match.group(1))
-        : null;
+    return null;
   }
 
-  private static @Nullable WrittenDate withMonthName(Matcher match, String name, String day) {
-    Integer month = MonthNames.NUMBERS.get(name.toLowerCase(Locale.ROOT));
-    boolean hasShortYear = match.group(3).length() == 2;
-    return month == null
-        ? null
-        : new WrittenDate(
-            number(match, 3),
-            month,
-            Integer.parseInt(day),
-            Form.KNOWN,
-            hasShortYear,
-            time(match),
-            zone(match));
-  }
-
-  private static int number(Matcher match, int group) {
-    return Integer.parseInt(match.group(group));
-  }
-
-  private static @Nullable LocalTime time(Matcher match) {
-    if (match.group("hour") == null) {
-      return null;
-    }
-    int hour = Integer.parseInt(match.group("hour"));
-    String half = match.group("half");
-    if (half != null) {
-      if (hour < 1 || hour > 12) {
-        throw new DateTimeException("Not an hour of a 12-hour clock: " + hour);
+  private static boolean hasDigit(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) >= '0' && text.charAt(i) <= '9') {
+        return true;
       }
-      hour = hour % 12 + (half.equalsIgnoreCase("p") ? 12 : 0);
     }
-    String second = match.group("second");
-    String fraction = match.group("fraction");
-    return LocalTime.of(
-        hour,
-        Integer.parseInt(match.group("minute")),
-        second == null ? 0 : Integer.parseInt(second),
-        fraction == null ? 0 : Integer.parseInt(fraction + "0".repeat(9 - fraction.length())));
+    return false;
   }
 
-  private static @Nullable ZoneId zone(Matcher match) {
-    return match.group("zone") == null ? null : ZoneId.of(match.group("zone"));
+  /**
+   * Parses a date without separators, such as 20240131 or 20240131120000. Such digits are dates
+   * only in a column that is known to hold dates.
+   */
+  public static @Nullable WrittenDate parseCompact(String text) {
+    return COMPACT.parse(text);
   }
 
   /** Returns whether the meaning of this date depends on the order of day, month and year. */

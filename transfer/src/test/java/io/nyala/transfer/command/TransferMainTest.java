@@ -43,7 +43,8 @@ class TransferMainTest {
                 "--skip-column",
                 "secret"))
         .isZero();
-    assertThat(output.toString().lines())
+    assertThat(output.toString()).contains("'45322' in line 2 is read as days of a spreadsheet");
+    assertThat(output.toString().lines().skip(1))
         .containsExactly(
             "day         note",
             "date        string",

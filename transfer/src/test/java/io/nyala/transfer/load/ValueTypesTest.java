@@ -96,17 +96,18 @@ class ValueTypesTest {
   }
 
   @Test
-  void refusesDatesInBothOrders() {
-    assertThatThrownBy(() -> ImportResult.of(column("31/01/2024~01/31/2024")))
-        .hasMessageContainingAll("line 2", "line 3");
+  void datesInBothOrdersStayText() throws IOException {
+    ImportResult result = ImportResult.of(column("31/01/2024~01/31/2024"));
+    assertThat(values(result)).isEqualTo("31/01/2024~01/31/2024");
+    assertThat(result.output()).contains("stays text", "line 2", "line 3");
   }
 
   @Test
   void otherColumnsSettleAnAmbiguousOne() throws IOException {
     Path file =
-        Files.writeString(directory.resolve("a.csv"), "a;b;c;d\n1.234;2,5;01/02/2024;01/31/2024\n");
+        Files.writeString(directory.resolve("a.csv"), "a;b;c;d\n1.234;0,5;01/02/2024;01/31/2024\n");
     ImportResult result = ImportResult.of(file);
-    assertThat(result.rows()).containsExactly("1234|2.5|2024-01-02|2024-01-31");
+    assertThat(result.rows()).containsExactly("1234|0.5|2024-01-02|2024-01-31");
     assertThat(result.output()).contains("'1.234' in line 2 is read as 1234", "month, day, year");
   }
 
@@ -138,7 +139,7 @@ class ValueTypesTest {
           array<double>; ["1,234"];         has a comma
           varchar(2);    abc;               has more than 2 characters
           date;          2024-01-01 10:00;  has a time of day
-          date;          45306;             is not a valid date
+          date;          45306;             is a number without a unit
           array<int>;    [1.5];             is not a whole number
           """)
   void refusesValuesThatAnExistingTableWouldChange(String type, String value, String reason) {

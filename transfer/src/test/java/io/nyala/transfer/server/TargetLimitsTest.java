@@ -72,4 +72,17 @@ class TargetLimitsTest {
             () -> check(TargetLimits.ofNewTable(TableLoader.NewTableFormat.ICEBERG), time))
         .hasMessageContaining("more decimals");
   }
+
+  @Test
+  void refusesTimesThatTheFilesOfATableCannotHold() {
+    Object endOf1969 = CellConverter.toTimestamp(LocalDateTime.parse("1969-12-31T23:59:59.5"));
+    Object skippedDay = CellConverter.toTimestamp(LocalDateTime.parse("1582-10-10T01:02:03"));
+    TargetLimits orc = TargetLimits.ofNewTable(TableLoader.NewTableFormat.ORC);
+    TargetLimits parquet = TargetLimits.ofNewTable(TableLoader.NewTableFormat.PARQUET);
+    TargetLimits iceberg = TargetLimits.ofNewTable(TableLoader.NewTableFormat.ICEBERG);
+    assertThatThrownBy(() -> check(orc, endOf1969)).hasMessageContaining("--stored-as parquet");
+    assertThatThrownBy(() -> check(parquet, skippedDay)).hasMessageContaining("'1582-10-10'");
+    List.of(parquet, iceberg, textTable(",")).forEach(limits -> check(limits, endOf1969));
+    List.of(orc, iceberg, textTable(",")).forEach(limits -> check(limits, skippedDay));
+  }
 }

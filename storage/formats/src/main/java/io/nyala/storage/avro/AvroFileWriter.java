@@ -67,7 +67,11 @@ public final class AvroFileWriter implements FileWriter {
    * @param icebergSchema the schema for a file of an Iceberg table; null for a Hive table
    */
   private AvroFileWriter(
-      FileSystem fileSystem, WriteSpec write, Path path, @Nullable Schema icebergSchema)
+      FileSystem fileSystem,
+      WriteSpec write,
+      Path path,
+      @Nullable Schema icebergSchema,
+      ValueEncoder.TimeEncoding times)
       throws IOException {
     boolean isIceberg = icebergSchema != null;
     Map<String, String> properties =
@@ -88,11 +92,13 @@ public final class AvroFileWriter implements FileWriter {
               field.schema(),
               source.type(),
               encodedRow,
-              isIceberg ? ValueEncoder.TimeEncoding.ICEBERG : ValueEncoder.TimeEncoding.HIVE);
+              times);
     }
     containerWriter.setCodec(codec(properties));
     containerWriter.setMeta(AvroReader.WRITER_ZONE_KEY, "UTC");
-    containerWriter.setMeta(AvroReader.PROLEPTIC_CALENDAR_KEY, Boolean.toString(isIceberg));
+    containerWriter.setMeta(
+        AvroReader.PROLEPTIC_CALENDAR_KEY,
+        Boolean.toString(times != ValueEncoder.TimeEncoding.HIVE));
     containerWriter.setMeta("writer.zone.conversion.legacy", "false");
     this.file = fileSystem.create(path, false);
     try {
@@ -111,7 +117,13 @@ public final class AvroFileWriter implements FileWriter {
    */
   public static AvroFileWriter create(FileSystem fileSystem, WriteSpec write, Path path)
       throws IOException {
-    return new AvroFileWriter(fileSystem, write, path, null);
+    return new AvroFileWriter(fileSystem, write, path, null, ValueEncoder.TimeEncoding.HIVE);
+  }
+
+  /** Creates a file outside of any table. It has the ISO calendar that Avro specifies. */
+  public static AvroFileWriter createForExport(FileSystem fileSystem, WriteSpec write, Path path)
+      throws IOException {
+    return new AvroFileWriter(fileSystem, write, path, null, ValueEncoder.TimeEncoding.ISO);
   }
 
   /**
@@ -122,7 +134,7 @@ public final class AvroFileWriter implements FileWriter {
    */
   public static AvroFileWriter createForIceberg(
       FileSystem fileSystem, WriteSpec write, Path path, Schema schema) throws IOException {
-    return new AvroFileWriter(fileSystem, write, path, schema);
+    return new AvroFileWriter(fileSystem, write, path, schema, ValueEncoder.TimeEncoding.ICEBERG);
   }
 
   /**

@@ -33,6 +33,11 @@ public final class CalendarCutoffs {
 
   private CalendarCutoffs() {}
 
+  /** Returns whether a day, counted from 1970, lies from 1582-10-05 to 1582-10-14. */
+  public static boolean isSkippedDay(long day) {
+    return day < FIRST_GREGORIAN_DAY && day >= FIRST_GREGORIAN_DAY - SKIPPED_DAYS;
+  }
+
   /**
    * Checks that a day exists in the hybrid calendar, in which Hive stores times in Parquet and
    * Avro.
@@ -41,7 +46,7 @@ public final class CalendarCutoffs {
    * @throws NyalaException NOT_SUPPORTED
    */
   public static void requireInHybridCalendar(long day) {
-    if (day < FIRST_GREGORIAN_DAY && day >= FIRST_GREGORIAN_DAY - SKIPPED_DAYS) {
+    if (isSkippedDay(day)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Cannot write a value from 1582-10-05 to 1582-10-14: Hive's calendar for Parquet and Avro lacks these days. Replace the value, or use an ORC or Iceberg table");

@@ -32,11 +32,14 @@ import org.apache.hadoop.hive.ql.exec.vector.UnionColumnVector;
  * (orc-core). The target refers to the bytes of strings instead of copying them.
  *
  * <p>Timestamps from 1969-12-31 23:59:59.001 to the end of that second are refused. ORC rounds the
- * seconds towards zero, so every reader would return them one second too late.
+ * seconds towards zero, so every reader would return them one second too late. Only a negative
+ * number of nanoseconds expresses such a time, and Hive and Spark fail on that; see {@link
+ * #allowNegativeNanos}.
  */
 final class OrcColumnWriter {
   private static final int NANOS_PER_MICRO = 1_000;
   private static final int NANOS_PER_MILLI = 1_000_000;
+  private static final int NANOS_PER_SECOND = 1_000_000_000;
 
   private final DataType type;
   private final List<OrcColumnWriter> children;
@@ -50,6 +53,8 @@ final class OrcColumnWriter {
 
   /** Whether timestamps are truncated to microseconds. */
   private final boolean truncatesToMicroseconds;
+
+  private boolean allowsNegativeNanos;
 
   OrcColumnWriter(DataType type) {
     this.type = type;
@@ -68,6 +73,12 @@ final class OrcColumnWriter {
     this.children = field.children().stream().map(OrcColumnWriter::new).toList();
     this.declaresProlepticCalendar = false;
     this.truncatesToMicroseconds = !field.hasNanoseconds();
+  }
+
+  /** Accepts the last second of 1969, for a file that only Nyala reads. */
+  void allowNegativeNanos() {
+    allowsNegativeNanos = true;
+    children.forEach(OrcColumnWriter::allowNegativeNanos);
   }
 
   /**
@@ -194,15 +205,20 @@ final class OrcColumnWriter {
     for (int i = 0; i < size; i++) {
       int position = input.position(rows[from + i]);
       int nanos = values.nanos()[position];
-      if (values.seconds()[position] == -1
-          && nanos >= NANOS_PER_MILLI
-          && (target.noNulls || !target.isNull[i])) {
+      boolean isEndOf1969 =
+          values.seconds()[position] == -1
+              && nanos >= NANOS_PER_MILLI
+              && (target.noNulls || !target.isNull[i]);
+      if (isEndOf1969 && !allowsNegativeNanos) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "Cannot write a timestamp: ORC would store 1969-12-31 23:59:59 with fractional seconds one second too late. Replace the value, or store the table as Parquet");
       }
       target.time[i] = values.seconds()[position] * 1_000 + nanos / NANOS_PER_MILLI;
       target.nanos[i] = truncatesToMicroseconds ? nanos - nanos % NANOS_PER_MICRO : nanos;
+      if (isEndOf1969) {
+        target.nanos[i] -= NANOS_PER_SECOND;
+      }
     }
   }
 

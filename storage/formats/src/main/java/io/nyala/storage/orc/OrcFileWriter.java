@@ -140,6 +140,20 @@ public final class OrcFileWriter implements FileWriter {
   }
 
   /**
+   * Creates a file that carries rows to a temporary table. Unlike other files, it holds the last
+   * second of 1969, in a form that not every engine reads.
+   */
+  public static OrcFileWriter createForUpload(
+      FileSystem fileSystem, Configuration hadoop, StorageConfig config, WriteSpec write, Path path)
+      throws IOException {
+    OrcFileWriter writer = create(fileSystem, hadoop, config, write, path);
+    for (OrcColumnWriter column : writer.columnWriters) {
+      column.allowNegativeNanos();
+    }
+    return writer;
+  }
+
+  /**
    * Creates a file of an Iceberg table.
    *
    * @param fields the Iceberg field for each column of {@code write}, in the same order

@@ -201,6 +201,12 @@ final class OrcVectorConverter {
     column.time = new long[seconds.length];
     column.nanos = new int[nanos.length];
     for (int i = 0; i < size; i++) {
+      if (nanos[i] < 0) {
+        // Negative nanoseconds count back from the stored second. The library has applied only
+        // their whole milliseconds.
+        seconds[i] -= nanos[i] / 1_000_000 + 1_000;
+        nanos[i] += 1_000_000_000;
+      }
       seconds[i] = Math.floorDiv(seconds[i], 1_000L);
     }
     return new TimestampVector(size, nulls, seconds, nanos);

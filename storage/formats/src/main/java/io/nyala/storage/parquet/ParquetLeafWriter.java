@@ -58,6 +58,8 @@ final class ParquetLeafWriter {
 
   private final Binary valueBufferAsBinary;
 
+  private boolean usesHybridCalendar = true;
+
   /**
    * Creates a writer for a leaf column.
    *
@@ -210,9 +212,14 @@ final class ParquetLeafWriter {
     }
   }
 
+  void useGregorianCalendar() {
+    usesHybridCalendar = false;
+  }
+
   /**
    * Writes INT96 timestamps: nanoseconds of the day, then the Julian day number, both in UTC. As in
-   * Hive, dates before 1582 are converted to the Julian calendar.
+   * Hive, dates before 1582 are converted to the Julian calendar, unless {@link
+   * #useGregorianCalendar} was called.
    */
   private void writeInt96Timestamps(
       ColumnWriter out, TimestampVector values, NestedEntries entries) {
@@ -224,7 +231,7 @@ final class ParquetLeafWriter {
         long second = values.seconds()[position];
         long day = Math.floorDiv(second, SECONDS_PER_DAY);
         long nanos = (second - day * SECONDS_PER_DAY) * NANOS_PER_SECOND + values.nanos()[position];
-        if (day < CalendarUtils.SWITCHOVER_DAYS) {
+        if (day < CalendarUtils.SWITCHOVER_DAYS && usesHybridCalendar) {
           CalendarCutoffs.requireInHybridCalendar(day);
           day = CalendarUtils.convertDateToHybrid((int) day);
         }

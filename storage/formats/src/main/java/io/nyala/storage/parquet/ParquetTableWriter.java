@@ -13,6 +13,7 @@ import io.nyala.storage.parquet.encode.ChunkEncoder;
 import io.nyala.storage.parquet.encode.ParquetPageCompressor;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,7 @@ public final class ParquetTableWriter implements FileWriter {
   private final MessageType schema;
   private final ParquetColumnWriter[] columnWriters;
   private @Nullable PendingRowGroup pendingGroup;
+  private final Map<String, String> metadata = new HashMap<>(HIVE_TIME_METADATA);
   private long rowCount;
 
   private ParquetTableWriter(
@@ -113,6 +115,20 @@ public final class ParquetTableWriter implements FileWriter {
         write,
         path,
         ParquetSchemas.tableSchema(write.columns()));
+  }
+
+  /**
+   * Creates a file outside of any table. Its timestamps before 1582 are Gregorian, as Arrow,
+   * DuckDB, Impala and Spark read them.
+   */
+  public static ParquetTableWriter createForExport(
+      FileSystem fileSystem, StorageConfig config, WriteSpec write, Path path) throws IOException {
+    ParquetTableWriter writer = create(fileSystem, config, write, path);
+    writer.metadata.put(WriterTimeRules.GREGORIAN_INT96_KEY, "true");
+    for (ParquetColumnWriter column : writer.columnWriters) {
+      column.useGregorianCalendar();
+    }
+    return writer;
   }
 
   /**
@@ -346,7 +362,7 @@ public final class ParquetTableWriter implements FileWriter {
   @Override
   public long finish() throws IOException {
     flush();
-    fileWriter.end(HIVE_TIME_METADATA);
+    fileWriter.end(metadata);
     return stream.getPos();
   }
 

@@ -46,6 +46,9 @@ record WriterTimeRules(
   static final String WRITER_PROLEPTIC_KEY = "writer.date.proleptic";
   static final String WRITER_LEGACY_ZONE_CONVERSION_KEY = "writer.zone.conversion.legacy";
 
+  /** Marks an exported file, whose INT96 timestamps are Gregorian. Hive has no such key. */
+  static final String GREGORIAN_INT96_KEY = "nyala.int96.proleptic";
+
   WriterTimeRules(
       ZoneId zone,
       Int96Convention int96Convention,
@@ -152,7 +155,9 @@ record WriterTimeRules(
             spark.get().hasJulianDates());
       }
       String creator = file.getCreatedBy();
-      if (creator == null || !creator.startsWith("parquet-mr")) {
+      if (creator == null
+          || !creator.startsWith("parquet-mr")
+          || Boolean.parseBoolean(metadata.get(GREGORIAN_INT96_KEY))) {
         return new WriterTimeRules(ZoneOffset.UTC, Int96Convention.INSTANT, false, false);
       }
       String zone = metadata.get(WRITER_ZONE_KEY);

@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>ORC writers round the seconds towards zero instead of down. If a timestamp is before 1970 and
  * has a fraction of at least one millisecond, its stored seconds are therefore too high by one.
- * Like every ORC reader, this decoder subtracts that second.
+ * Like every ORC reader, this decoder subtracts that second. Some writers store such a time with
+ * negative nanoseconds instead, which count back from the stored second.
  */
 final class TimestampDecoder implements ValueDecoder {
   private static final int NANOS_PER_MILLI = 1_000_000;
+  private static final int NANOS_PER_SECOND = 1_000_000_000;
   private static final long[] TRAILING_ZERO_MULTIPLIERS = {
     1, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000
   };
@@ -60,14 +62,14 @@ final class TimestampDecoder implements ValueDecoder {
     seconds.read(second, 0, nonNullCount);
     nanos.read(encodedNanos, 0, nonNullCount);
     for (int i = 0; i < nonNullCount; i++) {
-      long value = (encodedNanos[i] >>> 3) * TRAILING_ZERO_MULTIPLIERS[(int) encodedNanos[i] & 7];
-      if (value < 0 || value > 999_999_999) {
+      long value = (encodedNanos[i] >> 3) * TRAILING_ZERO_MULTIPLIERS[(int) encodedNanos[i] & 7];
+      if (value < -999_999_999 || value > 999_999_999) {
         throw new CorruptStreamException(
             "a timestamp has an invalid number of nanoseconds: " + value);
       }
-      nano[i] = (int) value;
+      nano[i] = (int) (value < 0 ? value + NANOS_PER_SECOND : value);
       long at = second[i] + orcEpochSeconds;
-      second[i] = at < 0 && nano[i] >= NANOS_PER_MILLI ? at - 1 : at;
+      second[i] = value < 0 || (at < 0 && value >= NANOS_PER_MILLI) ? at - 1 : at;
     }
     TimeZone writer = writerZone;
     if (writer != null) {

@@ -1,0 +1,42 @@
+package io.nyala.transfer.detect;
+
+import java.util.regex.Pattern;
+
+/** Tells from the name of a column what it probably holds. Values always count more than names. */
+final class NameHints {
+  private static final Pattern CODE =
+      Pattern.compile(
+          "(.*(version|code|firmware)|(.*_)?(ver|release|revision|build|ids?|icd_?\\d*|section"
+              + "|chapter|paragraph|clause|kapitel|wbs|sku|phone|zip|choices|tags|list|options))"
+              + "(_?(no|nr|num|number))?");
+  private static final Pattern QUANTITY =
+      Pattern.compile(
+          ".*(price|preis|prix|precio|prezzo|preco|amount|betrag|montant|importe|cost|weight"
+              + "|gewicht|salary|balance|saldo|revenue|umsatz|temperatur|percent).*"
+              + "|(.*_)?(total|sum|summe|rate|fee|tax|score|eur|usd|kg)(_.*)?");
+  private static final Pattern COUNT =
+      Pattern.compile(
+          ".*(population|poblaci|popolazione|einwohner|habitant|anzahl).*|(.*_)?(count|qty)(_.*)?");
+  private static final Pattern TIME =
+      Pattern.compile(".*(date|datum|time|timestamp|_at|_on)|(date|day|ts|dt|epoch)(_.*)?");
+
+  private NameHints() {}
+
+  /** Returns whether the column probably holds versions, identifiers or lists. */
+  static boolean isCode(String name) {
+    return CODE.matcher(name).matches();
+  }
+
+  static boolean isQuantity(String name) {
+    return !isCode(name) && QUANTITY.matcher(name).matches();
+  }
+
+  /** Returns whether the column probably holds whole numbers. */
+  static boolean isCount(String name) {
+    return COUNT.matcher(name).matches();
+  }
+
+  static boolean isTime(String name) {
+    return TIME.matcher(name).matches();
+  }
+}
