@@ -157,8 +157,8 @@ final class DecimalMarkChooser {
         || columns.size() == 1) {
       return null;
     }
-    if (separator == ',') {
-      return "the file is separated by commas, and all values of the column have three decimals";
+    if (separator == ',' || separator == '\001') {
+      return "the file's separator goes with a decimal point, and all values of the column have three decimals";
     }
     return separator == '\t' && columns.stream().anyMatch(other -> other.hasMarkedText)
         ? "the file quotes its text, and all values of the column have three decimals"

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 final class NameHints {
   private static final Pattern CODE =
       Pattern.compile(
-          "(.*(version|code|firmware)|(.*_)?(ver|release|revision|build|ids?|icd_?\\d*|section"
+          "(.*((?<!con|in|di|re)version|code|firmware)|(.*_)?(ver|release|revision|build|ids?|icd_?\\d*|section"
               + "|chapter|paragraph|clause|kapitel|wbs|sku|phone|zip|choices|tags|list|options))"
               + "(_?(no|nr|num|number))?");
   private static final Pattern QUANTITY =

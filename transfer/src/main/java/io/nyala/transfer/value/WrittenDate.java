@@ -5,6 +5,7 @@ import java.time.LocalTime;
 import java.time.YearMonth;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +86,7 @@ public record WrittenDate(
       new DateRegex(COMPACT_DAY + "(?:[ _-]?" + COMPACT_TIME + ")?");
 
   /** Matches a span such as 2024-01-31 10:00-11:00, whose end looks like the offset of a zone. */
-  private static final Pattern TIME_SPAN = Pattern.compile(".* \\d\\d?:\\d\\d ?-\\d\\d:\\d\\d");
+  private static final Pattern TIME_SPAN = Pattern.compile(".* (\\d\\d?):\\d\\d-(\\d\\d):\\d\\d");
 
   /** What is known about the order of the three numbers. */
   public enum Form {
@@ -119,10 +120,15 @@ public record WrittenDate(
     for (DateRegex form : startsWithDigit ? STARTING_WITH_DIGIT : STARTING_WITH_LETTER) {
       WrittenDate date = form.parse(text);
       if (date != null) {
-        return date.zone != null && TIME_SPAN.matcher(text).matches() ? null : date;
+        return date.zone != null && isTimeSpan(text) ? null : date;
       }
     }
     return null;
+  }
+
+  private static boolean isTimeSpan(String text) {
+    Matcher hours = TIME_SPAN.matcher(text);
+    return hours.matches() && Integer.parseInt(hours.group(1)) <= Integer.parseInt(hours.group(2));
   }
 
   private static boolean hasDigit(String text) {

@@ -81,6 +81,7 @@ class DateFormsTest {
           2024-01-31-05:00;                      2024-01-31-05:00
           2024-01-31 10.50;                      2024-01-31 10.50
           2024-01-31 10:00-11:00;                2024-01-31 10:00-11:00
+          2024-01-31 03:00 -05:00;               2024-01-31 08:00:00Z
           20240131;                              20240131
           """)
   void proposesDatesOnlyForUnambiguousText(String written, String expected) throws IOException {
