@@ -9,6 +9,7 @@ import io.nyala.planner.analyzer.table.PartitionValueAnalyzer;
 import io.nyala.planner.analyzer.table.TableExpander;
 import io.nyala.planner.authorization.AuthorizationMode;
 import io.nyala.planner.authorization.ColumnUse;
+import io.nyala.planner.context.ParameterTypes;
 import io.nyala.planner.logical.IndexedList;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.parser.Identifier;
@@ -246,7 +247,12 @@ final class InsertAnalyzer {
                 + "'. If a partition column has a value, all partition columns before it need"
                 + " a value too");
       } else {
-        values.add(partitionValueEvaluator.evaluate(key.value().get(), column.type()));
+        SqlExpression value = key.value().get();
+        analysisContext
+            .plannerContext()
+            .parameterTypes()
+            .ifPresent(types -> types.recordColumnType(value, column.type()));
+        values.add(partitionValueEvaluator.evaluate(value, column.type()));
       }
     }
     return values;
@@ -293,6 +299,10 @@ final class InsertAnalyzer {
       List<Column> targetColumns,
       List<Column> dynamicColumns,
       InsertRules rules) {
+    analysisContext
+        .plannerContext()
+        .parameterTypes()
+        .ifPresent(types -> recordParameterTypes(insert, targetColumns, types));
     AnalyzedQuery source =
         analysisContext.analyze(sourceWithDefaults(insert, targetColumns, rules), null);
     source
@@ -413,6 +423,36 @@ final class InsertAnalyzer {
               + " columns, but query has "
               + sourceColumnCount
               + " columns. (\"insclause-0\" is Hive's name for the target of the INSERT.)");
+    }
+  }
+
+  /** Gives each parameter that is inserted as it is the type of its target column. */
+  private static void recordParameterTypes(
+      Insert insert, List<Column> targetColumns, ParameterTypes types) {
+    List<List<SqlExpression>> rows = List.of();
+    if (insert.source().body() instanceof Query.Values values) {
+      rows = values.rows();
+    } else if (insert.source().body() instanceof Query.Select select) {
+      rows =
+          List.of(
+              select.items().stream()
+                  .takeWhile(Query.SelectItem.Expression.class::isInstance)
+                  .map(item -> ((Query.SelectItem.Expression) item).expression())
+                  .toList());
+    }
+    Map<String, DataType> typesByColumn = new LinkedHashMap<>();
+    targetColumns.forEach(column -> typesByColumn.put(column.name(), column.type()));
+    List<String> names =
+        insert.columns().isEmpty()
+            ? List.copyOf(typesByColumn.keySet())
+            : insert.columns().stream().map(Identifier::name).toList();
+    for (List<SqlExpression> row : rows) {
+      for (int i = 0; i < Math.min(row.size(), names.size()); i++) {
+        DataType type = typesByColumn.get(names.get(i));
+        if (type != null) {
+          types.recordColumnType(row.get(i), type);
+        }
+      }
     }
   }
 }

@@ -8,6 +8,7 @@ import io.nyala.spi.session.SqlDialect;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Holds the session state and the services that the planner needs for one statement. The context
@@ -22,6 +23,8 @@ import java.util.Map;
  * @param settings effective session settings by key; missing keys have their default
  * @param catalog the tables as this statement sees them
  * @param userFunctions the user-defined functions, as this statement sees them
+ * @param parameterTypes present if the statement is analysed only to find the types of its
+ *     parameters
  */
 public record PlannerContext(
     String currentDatabase,
@@ -30,9 +33,30 @@ public record PlannerContext(
     Map<String, String> settings,
     CatalogSnapshot catalog,
     AccessControl accessControl,
-    UserFunctionCatalog userFunctions) {
+    UserFunctionCatalog userFunctions,
+    Optional<ParameterTypes> parameterTypes) {
   public PlannerContext {
     settings = Map.copyOf(settings);
+  }
+
+  /** Creates the context of a statement without parameters. */
+  public PlannerContext(
+      String currentDatabase,
+      AccessContext accessContext,
+      QueryConstants constants,
+      Map<String, String> settings,
+      CatalogSnapshot catalog,
+      AccessControl accessControl,
+      UserFunctionCatalog userFunctions) {
+    this(
+        currentDatabase,
+        accessContext,
+        constants,
+        settings,
+        catalog,
+        accessControl,
+        userFunctions,
+        Optional.empty());
   }
 
   /** Creates a context without user-defined functions. */

@@ -67,7 +67,8 @@ record PlannerContextFactory(
                 context.session().temporaryFunctions(),
                 context.session().definitions()::macro,
                 context.access(),
-                ResourceAccess.fileChecks(context)));
+                ResourceAccess.fileChecks(context)),
+            context.session().parameterTypes());
     return context.session().withStatementInputTables(plannerContext);
   }
 }

@@ -513,8 +513,9 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
   private CompiledStatement compile(String text, StatementScope scope) {
     StatementSession session = scope.context().session();
     PlanCache.Key key = planKey(text, scope.context());
+    boolean hasParameters = session.parameterTypes().isPresent();
     Optional<CompiledStatement> cachedStatement =
-        session.hasTemporaryTablesOrMacros() || !scope.marks().isEmpty()
+        session.hasTemporaryTablesOrMacros() || hasParameters || !scope.marks().isEmpty()
             ? Optional.empty()
             : findCachedStatement(key, scope);
     if (cachedStatement.isPresent()) {
@@ -527,7 +528,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
       throw QueryBasedStatements.cannotRunExactlyOnceError();
     }
     return statement instanceof Statement.QueryStatement query
-        ? compileSelect(query, Optional.of(key), scope)
+        ? compileSelect(query, hasParameters ? Optional.empty() : Optional.of(key), scope)
         : statementRegistry.compile(scope, statement);
   }
 

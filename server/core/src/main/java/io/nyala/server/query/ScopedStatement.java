@@ -40,6 +40,11 @@ record ScopedStatement(
   }
 
   @Override
+  public void discard() {
+    releaseSnapshots.run();
+  }
+
+  @Override
   public boolean mayRunAgain() {
     return statement.mayRunAgain();
   }

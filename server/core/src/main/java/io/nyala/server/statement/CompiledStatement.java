@@ -27,6 +27,9 @@ public interface CompiledStatement {
    */
   long run(ResultConsumer consumer, CancellationToken cancellation);
 
+  /** Releases what the compilation holds. Call this method in place of {@link #run}. */
+  default void discard() {}
+
   /**
    * Returns whether the statement may be compiled and run again after {@link #run} has failed. A
    * retry is permitted as long as the statement has made no change that others can see.

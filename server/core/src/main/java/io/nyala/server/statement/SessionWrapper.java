@@ -1,5 +1,6 @@
 package io.nyala.server.statement;
 
+import io.nyala.planner.context.ParameterTypes;
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.server.function.TemporaryFunctions;
 import io.nyala.server.upload.StatementUpload;
@@ -89,5 +90,10 @@ public interface SessionWrapper extends StatementSession {
   @Override
   default Optional<Rehearsal> rehearsal() {
     return session().rehearsal();
+  }
+
+  @Override
+  default Optional<ParameterTypes> parameterTypes() {
+    return session().parameterTypes();
   }
 }

@@ -1,5 +1,6 @@
 package io.nyala.server.statement;
 
+import io.nyala.planner.context.ParameterTypes;
 import io.nyala.planner.context.PlannerContext;
 import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.server.function.TemporaryFunctions;
@@ -87,6 +88,13 @@ public interface StatementSession {
 
   /** Returns the state of the rehearsal; empty if the session runs its statements. */
   Optional<Rehearsal> rehearsal();
+
+  /**
+   * Returns the collector of parameter types, if the statement's text has markers for parameters.
+   */
+  default Optional<ParameterTypes> parameterTypes() {
+    return Optional.empty();
+  }
 
   /**
    * The state of a session that authorizes and compiles its statements, but runs none.

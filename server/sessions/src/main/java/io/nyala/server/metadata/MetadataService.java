@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -247,6 +248,26 @@ public final class MetadataService {
     return buildResult(MetadataResultSchemas.COLUMNS, rows);
   }
 
+  /** Returns the columns of a table that the user may see; none if the table does not exist. */
+  public List<Column> visibleColumns(Session session, TableName table) {
+    return catalog
+        .table(session.temporaryTables().resolve(table))
+        .map(loaded -> visibleColumns(session, table, loaded.allColumns()))
+        .orElse(List.of());
+  }
+
+  private List<Column> visibleColumns(Session session, TableName table, List<Column> columns) {
+    if (!session.temporaryTables().resolve(table).equals(table)) {
+      return columns;
+    }
+    Function<Column, ColumnObject> toObject =
+        column -> new ColumnObject(table.database(), table.table(), column.name());
+    Set<ColumnObject> visible =
+        new HashSet<>(
+            access.filterVisible(accessContext(session), columns.stream().map(toObject).toList()));
+    return columns.stream().filter(column -> visible.contains(toObject.apply(column))).toList();
+  }
+
   private void appendColumnRows(
       Session session,
       RowBatchBuilder rows,
@@ -254,13 +275,7 @@ public final class MetadataService {
       List<Column> columns,
       MetadataPattern namePattern,
       boolean readsKey) {
-    List<ColumnObject> objects =
-        columns.stream()
-            .map(column -> new ColumnObject(table.database(), table.table(), column.name()))
-            .toList();
-    boolean temporary = !session.temporaryTables().resolve(table).equals(table);
-    Set<ColumnObject> visible =
-        new HashSet<>(temporary ? objects : access.filterVisible(accessContext(session), objects));
+    List<Column> visible = visibleColumns(session, table, columns);
     List<String> keyColumns =
         !readsKey || visible.isEmpty()
             ? List.of()
@@ -269,11 +284,7 @@ public final class MetadataService {
                 .map(Constraint::columns)
                 .orElse(List.of());
     int position = 0;
-    for (int i = 0; i < columns.size(); i++) {
-      Column column = columns.get(i);
-      if (!visible.contains(objects.get(i))) {
-        continue;
-      }
+    for (Column column : visible) {
       position++; // number only the visible columns: a gap would reveal a hidden column
       if (namePattern.test(column.name())) {
         boolean isKey = keyColumns.contains(column.name());

@@ -71,6 +71,8 @@ public final class Operation {
   private final CancellationToken cancellation = new CancellationToken();
   private final CompletableFuture<Optional<NyalaException>> compilation = new CompletableFuture<>();
   private final CompletableFuture<Void> whenAllowedToCompile = new CompletableFuture<>();
+  private final CompletableFuture<Void> whenEndIsReported = new CompletableFuture<>();
+  private volatile boolean isDescription;
 
   /**
    * Whether the statement is expected to return a result set, judging by its SQL keywords. Used
@@ -272,6 +274,30 @@ public final class Operation {
     return kind;
   }
 
+  /** Returns whether this operation is a statement that lists of queries show. */
+  boolean isListed() {
+    return kind == OperationKind.STATEMENT && (!isDescription || failure().isPresent());
+  }
+
+  /** Returns whether the statement is only compiled, see {@link OperationService#describe}. */
+  boolean isDescription() {
+    return isDescription;
+  }
+
+  void markAsDescription() {
+    isDescription = true;
+  }
+
+  /**
+   * Returns a future that completes when the statement's outcome is recorded. A statement that is
+   * closed earlier may count as cancelled, although all of its rows were fetched.
+   */
+  public CompletableFuture<?> whenEndIsReported() {
+    return kind == OperationKind.STATEMENT
+        ? whenEndIsReported.copy()
+        : CompletableFuture.completedFuture(null);
+  }
+
   /**
    * Returns the statement's text as the client sent it. Once a long statement is compiled, only its
    * beginning is kept. The text is never written to the server's log.
@@ -379,6 +405,11 @@ public final class Operation {
   /** Waits until rows can be fetched or the operation has ended, for at most {@code timeout}. */
   public OperationState awaitRowsOrEnd(Duration timeout) throws InterruptedException {
     return stateMachine.awaitRowsOrEnd(timeout);
+  }
+
+  /** Returns a future that completes when rows can be fetched or the operation has ended. */
+  public CompletableFuture<?> whenRowsOrEnd() {
+    return stateMachine.whenRowsOrEnd().copy();
   }
 
   /**
@@ -717,10 +748,14 @@ public final class Operation {
     StatementWatch endedWatch = observer;
     observer = StatementWatch.NONE;
     StatementCost statementCost = cost;
-    if (statementCost != null) {
-      statementCost.recordStatementEnd();
-      endedWatch.onCost(costMeter().cost(), costMeter().isHiddenFromUser());
+    try {
+      if (statementCost != null) {
+        statementCost.recordStatementEnd();
+        endedWatch.onCost(costMeter().cost(), costMeter().isHiddenFromUser());
+      }
+      endedWatch.onEnded(failure(), modifiedRows, endedAtMillis());
+    } finally {
+      whenEndIsReported.complete(null);
     }
-    endedWatch.onEnded(failure(), modifiedRows, endedAtMillis());
   }
 }

@@ -1,7 +1,9 @@
 package io.nyala.server.operation;
 
+import io.nyala.planner.context.ParameterTypes;
 import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.metadata.MetadataService;
+import io.nyala.server.query.DescribingCompiler;
 import io.nyala.server.query.SqlCompiler;
 import io.nyala.server.session.HandleId;
 import io.nyala.server.session.Session;
@@ -59,7 +61,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
 
   private final SqlCompiler defaultCompiler;
   private final OperationLimits limits;
-  private final ResultMemory resultMemory;
+
   private final CoordinatorCosts costs;
   private final Clock clock;
   private final SecureRandom randomness = new SecureRandom();
@@ -101,7 +103,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       CoordinatorCosts costs,
       Clock clock) {
     this.costs = costs;
-    this.resultMemory = resultMemory;
+
     this.defaultCompiler = compiler;
     this.limits = limits;
     this.clock = clock;
@@ -218,6 +220,18 @@ public final class OperationService implements RunningQueries, AutoCloseable {
                     session.newOperationId(randomness), session, request, defaultCompiler));
   }
 
+  /** Like {@link #start}, but only compiles. The history lists the statement only if that fails. */
+  public Operation describe(Session session, String text, Optional<ParameterTypes> parameters) {
+    StatementRequest request = StatementRequest.of(text, false, Duration.ZERO);
+    SqlCompiler compiler = new DescribingCompiler(defaultCompiler, parameters);
+    return startWithHandle(
+        session.newOperationId(randomness),
+        session,
+        request,
+        compiler,
+        Operation::markAsDescription);
+  }
+
   /** Like {@link #start}, with a given handle and compiler. */
   public Operation startWithHandle(
       HandleId id, Session session, StatementRequest request, SqlCompiler compiler) {
@@ -279,7 +293,9 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     Session session = operation.session();
     operation.selectPool(scheduler.pools(), statementSession.settings());
     operation.startCostMeter(costs);
-    operation.reportStartToObservers(observers, statementSession.settings());
+    if (operation.isListed()) {
+      operation.reportStartToObservers(observers, statementSession.settings());
+    }
     LOG.info("query {} of {} has started", operation.queryId(), session.identity().user());
     stopper.scheduleTimeout(operation, statementSession.settings(), timeout);
     stopper.enforceRunTimeOfPool(operation);
@@ -424,8 +440,12 @@ public final class OperationService implements RunningQueries, AutoCloseable {
               .runInterruptibly(
                   () -> statementRunner.compile(operation, statementSession, compiler));
       operation.shortenStatement();
-      accepted.submitExecution(
-          () -> operation.costMeter().run(() -> statementRunner.run(operation, compiled)));
+      if (operation.isDescription()) {
+        statementRunner.run(operation, compiled); // does no work, so it needs no slot
+      } else {
+        accepted.submitExecution(
+            () -> operation.costMeter().run(() -> statementRunner.run(operation, compiled)));
+      }
       operation.compilation().complete(Optional.empty());
     } catch (RejectedExecutionException e) {
       failBeforeStart(operation, serverIsStoppingError(e));
@@ -462,7 +482,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     List<QueryJournal.QueryRecord> queries = new ArrayList<>();
     Set<String> listedQueryIds = new HashSet<>();
     for (Operation operation : unclosedOperations()) {
-      if (operation.kind() == OperationKind.STATEMENT) {
+      if (operation.isListed()) {
         queries.add(QueryJournal.QueryRecord.of(operation));
         listedQueryIds.add(operation.queryId());
       }
@@ -476,8 +496,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   }
 
   private void journalAndLogEnd(Operation operation) {
-    recentQueries.add(QueryJournal.QueryRecord.of(operation));
-    operation.reportEndToObservers();
+
     LOG.info(
         "query {} of {}: {}{}, {} ms",
         operation.queryId(),
@@ -485,6 +504,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
         operation.state(),
         operation.failure().map(failure -> " " + failure.code()).orElse(""),
         operation.endedAtMillis() - operation.startedAtMillis());
+    recentQueries.addEnded(operation, observers);
   }
 
   /**
@@ -506,7 +526,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
           .costMeter()
           .run(
               () ->
-                  storeMetadataResult(operation, operation.cancellation().runInterruptibly(call)));
+                  statementRunner.storeMetadataResult(
+                      operation, operation.cancellation().runInterruptibly(call)));
     } catch (RuntimeException e) {
       close(operation);
       throw e;
@@ -540,24 +561,6 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   private Operation newOperation(
       HandleId id, Session session, OperationKind kind, String statement) {
     return new Operation(id, session, kind, statement, QueryIds.create(clock.instant()), clock);
-  }
-
-  private void storeMetadataResult(Operation operation, MetadataService.MetadataResult answer) {
-    ResultSpool spool =
-        new ResultSpool(
-            answer.schema(),
-            Long.MAX_VALUE,
-            operation.cancellation(),
-            () -> {},
-            resultMemory,
-            "rows of " + operation.queryId());
-    spool.accept(answer.rows());
-    spool.finish();
-    operation.setCompilationResults(() -> {}, spool);
-    if (!isOpen(operation)) {
-      spool.close(); // the operation was closed meanwhile, so nobody else closes the spool
-    }
-    operation.stateMachine().advanceTo(OperationState.FINISHED);
   }
 
   private boolean isOpen(Operation operation) {

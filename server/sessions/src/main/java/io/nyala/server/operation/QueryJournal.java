@@ -3,6 +3,7 @@ package io.nyala.server.operation;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.engine.profile.QueryProfile;
 import io.nyala.server.statement.StatementSecrets;
+import io.nyala.server.watch.StatementObservers;
 import io.nyala.spi.tenant.StatementReach;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -101,6 +102,18 @@ public final class QueryJournal {
     return statement.length() <= MAX_STATEMENT_CHARACTERS
         ? statement
         : statement.substring(0, MAX_STATEMENT_CHARACTERS - 3) + "...";
+  }
+
+  /** Records the end of a statement, and reports the end to the statement's observers. */
+  void addEnded(Operation operation, StatementObservers observers) {
+    if (operation.isListed()) {
+      add(QueryRecord.of(operation));
+      if (operation.isDescription()) {
+        // The observers learn of a description only if it has failed.
+        operation.reportStartToObservers(observers, operation.session().settings());
+      }
+    }
+    operation.reportEndToObservers();
   }
 
   synchronized void add(QueryRecord query) {

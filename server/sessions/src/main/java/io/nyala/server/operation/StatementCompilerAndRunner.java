@@ -1,6 +1,7 @@
 package io.nyala.server.operation;
 
 import io.nyala.planner.parser.reader.StatementOutline;
+import io.nyala.server.metadata.MetadataService;
 import io.nyala.server.query.SqlCompiler;
 import io.nyala.server.result.PromisedOrder;
 import io.nyala.server.statement.CompiledStatement;
@@ -84,7 +85,9 @@ record StatementCompilerAndRunner(
   private static CompiledStatement compileWithVariables(
       Operation operation, SessionWithSettings session, SqlCompiler compiler) {
     SessionSettings settings = session.settings();
-    settings.takeWarnings().forEach(operation.listener()::warn);
+    if (!operation.isDescription()) {
+      settings.takeWarnings().forEach(operation.listener()::warn);
+    }
     String text = VariableSubstitution.apply(operation.statement(), settings);
     Optional<String> unreplaced = VariableSubstitution.warningFor(text, settings);
     unreplaced.ifPresent(operation.listener()::warn);
@@ -226,5 +229,24 @@ record StatementCompilerAndRunner(
   private static String formatElapsedSeconds(long startNanos) {
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     return BigDecimal.valueOf(millis, 3).toString();
+  }
+
+  /** Buffers the rows of a metadata call, and ends the call. */
+  void storeMetadataResult(Operation operation, MetadataService.MetadataResult answer) {
+    ResultSpool spool =
+        new ResultSpool(
+            answer.schema(),
+            Long.MAX_VALUE,
+            operation.cancellation(),
+            () -> {},
+            resultMemory,
+            "rows of " + operation.queryId());
+    spool.accept(answer.rows());
+    spool.finish();
+    operation.setCompilationResults(() -> {}, spool);
+    if (!isOpen.test(operation)) {
+      spool.close(); // the operation was closed meanwhile, so nobody else closes the spool
+    }
+    operation.stateMachine().advanceTo(OperationState.FINISHED);
   }
 }

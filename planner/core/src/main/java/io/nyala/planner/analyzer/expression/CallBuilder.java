@@ -2,6 +2,7 @@ package io.nyala.planner.analyzer.expression;
 
 import io.nyala.planner.analyzer.scope.AnalysisContext;
 import io.nyala.planner.analyzer.scope.SemanticErrors;
+import io.nyala.planner.context.ParameterTypes;
 import io.nyala.planner.logical.HiveRexBuilder;
 import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.planner.logical.RelTypes;
@@ -58,10 +59,12 @@ public final class CallBuilder {
   private final ComparisonBuilder comparisonBuilder;
   private final Optional<SparkConversions> spark;
   private final Optional<PolicyTimeZone> policyZone;
+  private final Optional<ParameterTypes> parameterTypes;
 
   /** Creates a builder that uses the functions and the RexBuilder of the given analysis context. */
   public CallBuilder(AnalysisContext analysisContext) {
     this.functions = analysisContext.functions();
+    this.parameterTypes = analysisContext.plannerContext().parameterTypes();
     this.rexBuilder = analysisContext.rexBuilder();
     this.enclosingViewOrPolicy = analysisContext.origin();
     this.spark = SparkConversions.of(analysisContext, this);
@@ -160,6 +163,7 @@ public final class CallBuilder {
       return value;
     }
     if (RexUtil.isNullLiteral(value, false)) {
+      parameterTypes.ifPresent(types -> types.recordConversion(value, type));
       return rexBuilder.literal(null, type);
     }
     policyZone.ifPresent(zone -> zone.checkCast(typeOf(value), type));

@@ -431,6 +431,11 @@ public final class ExpressionAnalyzer {
 
   /** A macro or user-defined function takes precedence; see {@link UserFunctionAnalyzer}. */
   private RexNode analyzeCall(SqlExpression.Call call) {
+    if (plannerContext.parameterTypes().filter(types -> types.isMarker(call)).isPresent()) {
+      RexNode value = analyzeLiteral(new SqlExpression.NullLiteral(call.location()));
+      plannerContext.parameterTypes().get().recordValue(call, value);
+      return value;
+    }
     if (!hasFixedBuiltIns || analysisContext.functions().find(call.name()).isEmpty()) {
       Optional<Macro> macro = macroExpander.findCalledMacro(call);
       if (macro.isPresent()) {
