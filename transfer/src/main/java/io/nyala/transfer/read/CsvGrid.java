@@ -36,7 +36,7 @@ public final class CsvGrid implements CellGrid {
   public CsvGrid(InputFile file, TransferFormat format, ReadOptions options) throws IOException {
     this.file = file;
 
-    this.encoding = EncodingDetector.detect(file, options.encoding);
+    this.encoding = EncodingDetector.detect(file, options);
     String sample = readSample(file, encoding);
     Matcher separatorLine = SEPARATOR_LINE.matcher(sample);
     String declaration = separatorLine.lookingAt() ? separatorLine.group() : "";

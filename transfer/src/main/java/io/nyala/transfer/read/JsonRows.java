@@ -54,7 +54,7 @@ public final class JsonRows implements CellTable {
     this.file = file;
     this.console = file.fileConsole();
     this.skippedLines = options.skippedLines;
-    this.encoding = EncodingDetector.detect(file, options.encoding);
+    this.encoding = EncodingDetector.detect(file, options);
     if (options.jsonKey != null) {
       this.keyOfRowArray = options.jsonKey;
     } else {

@@ -2,6 +2,7 @@ package io.nyala.transfer.read;
 
 import io.nyala.transfer.TransferFormat;
 import io.nyala.transfer.archive.ArchiveOptions;
+import io.nyala.transfer.encoding.EncodingNames;
 import java.nio.charset.Charset;
 import java.util.HashSet;
 import java.util.Set;
@@ -39,7 +40,9 @@ public final class ReadOptions {
   @Option(
       names = "--encoding",
       paramLabel = "<name>",
-      description = "Encoding of text, such as UTF-8, windows-1252 or Shift_JIS.")
+      converter = EncodingNames.class,
+      description =
+          "Encoding of text, such as UTF-8, windows-1250, cp932 or GB18030 (default: detected).")
   public @Nullable Charset encoding;
 
   @Option(

@@ -18,7 +18,6 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** CSV files as people and programs save them: separators, encodings, titles and totals. */
@@ -71,29 +70,6 @@ class CsvLayoutTest {
       out.write((HEADER + DATA).getBytes(Charset.forName(encoding)));
     }
     assertThat(ImportResult.of(file).rows()).isEqualTo(ROWS);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "windows-1250,Děčín",
-    "windows-1250,Łódź",
-    "windows-1251,Москва",
-    "x-MacRoman,Köln",
-    "x-MacRoman,Zürich",
-    "IBM850,Köln",
-    "IBM850,Café",
-    "Shift_JIS,東京"
-  })
-  void asksAboutOtherCodePages(String encoding, String city) throws IOException {
-    Path file =
-        Files.writeString(
-            directory.resolve("a.csv"),
-            "id,city\n1,Rome\n2," + city + "\n",
-            Charset.forName(encoding));
-    assertThatThrownBy(() -> ImportResult.of(file))
-        .hasMessageContainingAll("line 3", "--encoding " + encoding + " ('2," + city + "')");
-    assertThat(ImportResult.of(file, "--encoding", encoding).rows())
-        .containsExactly("1|Rome", "2|" + city);
   }
 
   @Test

@@ -1,0 +1,215 @@
+package io.nyala.transfer.encoding;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.ibm.icu.text.CharsetDetector;
+import com.ibm.icu.text.CharsetMatch;
+import io.nyala.cli.client.ConsolePrompter;
+import io.nyala.cli.client.Printable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Chooses the code page of a file that is not Unicode. Each code page in which the whole file is
+ * valid gives a reading of the words outside ASCII. {@link Spelling} rules out the readings that
+ * are clearly worse than the best one, and ICU's detector decides between the others if it is
+ * confident. If more than one reading remains, the user is asked.
+ */
+public final class CodePageChooser {
+  private static final Pattern CARON = Pattern.compile("[šŠžŽ]");
+  private static final int MAX_CHOICES = 6;
+  private static final int MIN_DETECTOR_BYTES = 12;
+  private static final int MIN_CONFIDENCE = 20;
+
+  /** Checks a whole file. */
+  public interface Validator {
+    boolean isValid(Charset encoding) throws IOException;
+  }
+
+  /** The words as one or more code pages decode them, and the evidence against that text. */
+  private static final class Reading {
+    private final CodePage page;
+    private final List<String> words;
+    private final int[] faultsByWord;
+    private final int misspellings;
+    private final int foreignLetters;
+
+    /** The detector's confidence, from 0 to 100. */
+    private final int confidence;
+
+    Reading(List<CodePage> pages, List<String> words, Spelling spelling, int confidence) {
+      this.page = pages.get(0);
+      this.words = words;
+      this.confidence = confidence;
+      int[] foreign = spelling.countForeignLetters(words, pages);
+      int[] misspelled = words.stream().mapToInt(Spelling::countMisspellings).toArray();
+      this.foreignLetters = Arrays.stream(foreign).sum();
+      this.misspellings = Arrays.stream(misspelled).sum();
+      this.faultsByWord = new int[words.size()];
+      Arrays.setAll(faultsByWord, i -> 2 * misspelled[i] + foreign[i]);
+    }
+
+    int faults() {
+      return 2 * misspellings + foreignLetters + (page.isRare() ? 1 : 0);
+    }
+
+    /** Returns the faults of the words that the other reading spells differently. */
+    int disputedFaults(Reading other) {
+      return IntStream.range(0, words.size())
+          .filter(i -> !words.get(i).equals(other.words.get(i)))
+          .map(i -> faultsByWord[i])
+          .sum();
+    }
+  }
+
+  private final NonAsciiWords sample;
+  private final List<byte[]> words;
+
+  /** Reads the whole file. */
+  public CodePageChooser(InputStream file) throws IOException {
+    this.sample = new NonAsciiWords(file);
+    this.words = sample.words();
+  }
+
+  /** Returns whether so many words are valid UTF-8 that the others must be damaged. */
+  public boolean isMostlyUtf8() {
+    return 2 * words.stream().filter(CodePageChooser::isUtf8).count() >= words.size();
+  }
+
+  private static boolean isUtf8(byte[] word) {
+    // A long word may have been cut off in its last character.
+    int invalidAt = new String(word, UTF_8).indexOf('\ufffd');
+    return invalidAt < 0 || invalidAt > 60;
+  }
+
+  /**
+   * Returns the code page, in which the whole file is valid.
+   *
+   * @param problem the beginning of the question, if one is needed
+   * @param mayGuess whether strong evidence replaces the question
+   */
+  public Charset choose(
+      Validator validator, String problem, boolean mayGuess, ConsolePrompter console)
+      throws IOException {
+    List<Reading> readings = rankReadings(validator);
+    Reading best = readings.get(0);
+    List<Reading> rivals =
+        readings.stream().skip(1).filter(other -> !isClearlyWorse(other, best)).toList();
+    if (mayGuess && isPlausible(best) && isPreferredByDetector(best, rivals)) {
+      console.note(
+          "The file is not UTF-8 and is read as "
+              + best.page.optionValue()
+              + ", as in "
+              + Printable.quoted(best.words.get(mostTellingWord(readings)))
+              + ". Use --encoding to change that");
+      return best.page.charset();
+    }
+    List<Reading> offered =
+        readings.stream()
+            .filter(other -> other.faults() <= 3 * best.faults() + words.size() + 4)
+            .limit(MAX_CHOICES)
+            .toList();
+    int word = mostTellingWord(offered);
+    return console.ask(
+        problem,
+        offered.stream()
+            .map(
+                reading ->
+                    new ConsolePrompter.Choice<>(
+                        reading.page.region() + ": " + Printable.quoted(reading.words.get(word)),
+                        "--encoding " + reading.page.optionValue(),
+                        reading.page.charset()))
+            .toList());
+  }
+
+  /** Returns the distinct readings, the likeliest first. Some code pages accept any file. */
+  private List<Reading> rankReadings(Validator validator) throws IOException {
+    Map<List<String>, List<CodePage>> pagesByText = new LinkedHashMap<>();
+    for (CodePage page : CodePage.values()) {
+      Charset charset = page.charset();
+      List<String> text = words.stream().map(word -> new String(word, charset)).toList();
+      boolean isValid =
+          page.isMultiByte()
+              ? !pagesByText.containsKey(text) && validator.isValid(charset)
+              : new String(sample.distinctBytes(), charset).indexOf('\ufffd') < 0;
+      if (isValid) {
+        pagesByText.computeIfAbsent(text, unused -> new ArrayList<>()).add(page);
+      }
+    }
+    CharsetMatch[] matches = new CharsetDetector().setText(sample.joined()).detectAll();
+    Spelling spelling = new Spelling();
+    List<Reading> readings = new ArrayList<>();
+    pagesByText.forEach(
+        (text, pages) ->
+            readings.add(new Reading(pages, text, spelling, confidence(pages, matches))));
+    readings.sort(
+        Comparator.comparingInt(Reading::faults)
+            .thenComparing(reading -> hasEnoughForDetector() ? -reading.confidence : 0));
+    return readings;
+  }
+
+  private static int confidence(List<CodePage> pages, CharsetMatch[] matches) {
+    return Arrays.stream(matches)
+        .filter(match -> pages.stream().anyMatch(page -> page.isReportedAs(match.getName())))
+        .mapToInt(CharsetMatch::getConfidence)
+        .max()
+        .orElse(0);
+  }
+
+  private static boolean isClearlyWorse(Reading other, Reading best) {
+    int lead = other.faults() - best.faults();
+    // The letters with a caron are rare in Western text, and common umlauts on a Mac.
+    if (best.page != CodePage.WESTERN || best.words.stream().anyMatch(CARON.asPredicate())) {
+      return lead >= (best.page.isRare() ? 3 : 2) + best.disputedFaults(other) / 2;
+    }
+    return lead > best.disputedFaults(other) / 8
+        || (lead >= 0 && best.misspellings == 0 && Spelling.isOrdinaryWestern(best.words));
+  }
+
+  /** The best reading is not good enough if the file mixes encodings, or has one that we lack. */
+  private boolean isPlausible(Reading best) {
+    long characters =
+        best.words.stream().flatMapToInt(String::codePoints).filter(c -> c > 0x7F).count();
+    if (best.page.isMultiByte()) {
+      return characters >= 4 && 3L * best.faults() <= characters;
+    }
+    return 8L * best.misspellings <= characters
+        && (best.page == CodePage.WESTERN || 4 * best.foreignLetters <= words.size())
+        && words.stream().noneMatch(CodePageChooser::isWesternUtf8);
+  }
+
+  private static boolean isWesternUtf8(byte[] word) {
+    return new String(word, UTF_8).matches("[\\p{ASCII}\u00a0-\u017f\u2013-\u20ac]+");
+  }
+
+  private boolean isPreferredByDetector(Reading best, List<Reading> rivals) {
+    return rivals.isEmpty()
+        || (hasEnoughForDetector()
+            && best.confidence >= MIN_CONFIDENCE
+            && rivals.stream().allMatch(rival -> 2 * rival.confidence <= best.confidence));
+  }
+
+  private boolean hasEnoughForDetector() {
+    return words.stream().mapToInt(word -> word.length).sum() >= MIN_DETECTOR_BYTES;
+  }
+
+  /** Returns the position of the first word that tells most readings apart. */
+  private int mostTellingWord(List<Reading> readings) {
+    return IntStream.range(0, words.size())
+        .boxed()
+        .max(
+            Comparator.<Integer>comparingLong(
+                    i -> readings.stream().map(reading -> reading.words.get(i)).distinct().count())
+                .thenComparing(i -> Math.min(words.get(i).length, 4)))
+        .orElseThrow();
+  }
+}
