@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * Finds the encoding of a text file, and checks that the whole file is valid in it. UTF-8, UTF-16
  * and UTF-32 are recognized here, and {@link CodePageChooser} decides between the others.
  */
-final class EncodingDetector {
+public final class EncodingDetector {
   private static final int BLOCK_BYTES = 1 << 16;
 
   private EncodingDetector() {}
 
   /** Returns an encoding in which every byte of the file is valid. May ask the user. */
-  static Charset detect(InputFile file, ReadOptions options) throws IOException {
+  public static Charset detect(InputFile file, ReadOptions options) throws IOException {
     ConsolePrompter console = file.fileConsole();
     Charset known =
         options.encoding != null ? options.encoding : detectUnicodeEncoding(file.firstBytes());

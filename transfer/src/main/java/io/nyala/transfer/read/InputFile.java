@@ -58,7 +58,7 @@ public final class InputFile {
    * Opens the content as text, and skips a byte order mark. Reading fails at bytes that are invalid
    * in the encoding.
    */
-  BufferedReader openText(Charset encoding) throws IOException {
+  public BufferedReader openText(Charset encoding) throws IOException {
     BufferedReader text = new BufferedReader(new InputStreamReader(open(), encoding.newDecoder()));
     try {
       text.mark(1);

@@ -1,4 +1,4 @@
-package io.nyala.transfer.read;
+package io.nyala.transfer.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -11,6 +11,11 @@ import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.Printable;
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.read.CellTable;
+import io.nyala.transfer.read.EncodingDetector;
+import io.nyala.transfer.read.InputFile;
+import io.nyala.transfer.read.RawRow;
+import io.nyala.transfer.read.ReadOptions;
 import io.nyala.transfer.value.Cell;
 import java.io.IOException;
 import java.io.StringWriter;
