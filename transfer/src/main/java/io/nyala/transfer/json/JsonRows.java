@@ -1,48 +1,39 @@
 package io.nyala.transfer.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.nyala.cli.client.CommandException;
 import io.nyala.cli.client.ConsolePrompter;
 import io.nyala.cli.client.Printable;
 import io.nyala.transfer.TransferFormat;
+import io.nyala.transfer.json.JsonOutline.Kind;
+import io.nyala.transfer.read.CellGrid;
 import io.nyala.transfer.read.CellTable;
 import io.nyala.transfer.read.EncodingDetector;
 import io.nyala.transfer.read.InputFile;
 import io.nyala.transfer.read.RawRow;
 import io.nyala.transfer.read.ReadOptions;
-import io.nyala.transfer.value.Cell;
+import io.nyala.transfer.read.ReadOptions.JsonLayout;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.charset.Charset;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
- * Reads the rows of a JSON file. The file may be an array of objects, a sequence of objects (JSON
- * Lines), or one object that has an array of objects as a member. Each object is a row, and each
- * key is a column.
+ * Reads the rows of a JSON file: a sequence of values (JSON Lines), or a document in which {@link
+ * JsonTableFinder} finds them. A row is an object whose keys are columns, an array of cells, or a
+ * single scalar.
  */
 public final class JsonRows implements CellTable {
+  static final int MAX_KEYS = 16_384;
 
-  /** Used in place of a member's key if no outer object wraps the rows. */
-  private static final String KEY_FOR_ROWS_AT_TOP_LEVEL = ".";
-
-  private static final int MAX_KEYS = 16_384;
   private static final JsonFactory JSON =
       JsonFactory.builder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
           .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
           .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
@@ -50,80 +41,129 @@ public final class JsonRows implements CellTable {
 
   private final InputFile file;
   private final ConsolePrompter console;
+  private final ReadOptions options;
   private final Charset encoding;
-  private final String keyOfRowArray;
-  private final Set<Long> skippedLines;
-  private final Map<String, Integer> columnByKey = new LinkedHashMap<>();
+  private final JsonRowBuilder builder;
+  private final RowPath path;
+  private final JsonLayout layout;
 
+  /** The kind of the first row. The other rows must be of the same kind, or all be scalars. */
+  private final Kind rowKind;
+
+  /** Whether each array at the outermost level is one row, and not a list of rows. */
+  private final boolean hasArrayOnEachLine;
+
+  /** The names that the document gives to the cells of rows that are arrays. */
+  private final List<String> arrayHeadings;
+
+  /** Finds the rows. May ask the user. */
   public JsonRows(InputFile file, TransferFormat format, ReadOptions options) throws IOException {
     this.file = file;
     this.console = file.fileConsole();
-    this.skippedLines = options.skippedLines;
+    this.options = options;
     this.encoding = EncodingDetector.detect(file, options);
-    if (options.jsonKey != null) {
-      this.keyOfRowArray = options.jsonKey;
-    } else {
-      this.keyOfRowArray =
-          format == TransferFormat.JSONL ? KEY_FOR_ROWS_AT_TOP_LEVEL : findRowsKey();
-    }
-  }
-
-  /**
-   * Returns the key of the member that holds the rows, if the file is a single object that wraps
-   * them; otherwise {@link #KEY_FOR_ROWS_AT_TOP_LEVEL}. May ask the user.
-   */
-  private String findRowsKey() throws IOException {
-    List<ConsolePrompter.Choice<String>> choices = new ArrayList<>();
-    int memberCount = 0;
+    this.builder = new JsonRowBuilder(console);
+    JsonOutline root;
+    boolean isAlone;
     try (JsonParser json = JSON.createParser(file.openText(encoding))) {
-      if (json.nextToken() != JsonToken.START_OBJECT) {
-        return KEY_FOR_ROWS_AT_TOP_LEVEL;
-      }
-      for (String key = json.nextFieldName(); key != null; key = json.nextFieldName()) {
-        memberCount++;
-        if (json.nextToken() != JsonToken.START_ARRAY) {
-          json.skipChildren();
-          continue;
-        }
-        if (json.nextToken() == JsonToken.START_OBJECT) {
-          choices.add(
-              new ConsolePrompter.Choice<>(
-                  "its elements are the rows", "--json-key " + Printable.quoted(key), key));
-        }
-        while (!json.hasToken(JsonToken.END_ARRAY)) {
-          json.skipChildren().nextToken();
-        }
-      }
-      if (choices.isEmpty() || json.nextToken() != null) {
-        return KEY_FOR_ROWS_AT_TOP_LEVEL;
-      }
+      root = json.nextToken() == null ? JsonOutline.EMPTY_ARRAY : JsonOutline.read(json);
+      isAlone = !json.getParsingContext().inRoot() || json.nextToken() == null;
     } catch (JsonProcessingException e) {
       throw syntaxError(e);
     }
-    if (memberCount == 1) {
-      return choices.get(0).value();
-    }
-    choices.add(
-        new ConsolePrompter.Choice<>(
-            "the whole object is one row", "--json-key .", KEY_FOR_ROWS_AT_TOP_LEVEL));
-    return console.ask(
-        "The file is a single JSON object, and it is unclear which of its arrays holds the rows",
-        choices);
+    JsonTableFinder.Table table =
+        new JsonTableFinder(root, options, console).find(isAlone, format == TransferFormat.JSONL);
+    this.path = table.path();
+    this.layout = table.layout();
+    JsonOutline value = path.find(root);
+    JsonOutline firstRow =
+        value != null && value.kind() == Kind.ARRAY && !value.children().isEmpty()
+            ? value.children().get(0)
+            : null;
+    this.hasArrayOnEachLine = !isAlone && path.steps().isEmpty() && root.isArrayOfScalars();
+    this.rowKind =
+        hasArrayOnEachLine
+            ? Kind.ARRAY
+            : firstRow == null || layout != JsonLayout.ELEMENTS ? Kind.OBJECT : firstRow.kind();
+    this.arrayHeadings =
+        firstRow != null && rowKind == Kind.ARRAY && options.headerLine == null
+            ? JsonMetadata.findColumnNames(root, firstRow.size())
+            : List.of();
+  }
+
+  /** Returns whether the rows are arrays without names, so that the first one may be a header. */
+  public boolean lacksHeadings() {
+    return rowKind == Kind.ARRAY && arrayHeadings.isEmpty();
+  }
+
+  /** Returns the rows that are arrays. Their positions, counted from 1, serve as line numbers. */
+  public CellGrid asGrid() {
+    return new CellGrid() {
+      @Override
+      public void read(Predicate<RawRow> visitor) throws IOException {
+        long[] count = {0};
+        try {
+          readAll(
+              row -> {
+                RawRow numbered = new RawRow(++count[0], row.cells(), false);
+                if (!row.cells().isEmpty() && !visitor.test(numbered)) {
+                  throw new CancellationException();
+                }
+              });
+        } catch (CancellationException e) {
+          // The visitor needs no more rows.
+        }
+      }
+
+      @Override
+      public boolean hasFixedFieldCount() {
+        return true;
+      }
+    };
   }
 
   @Override
   public List<String> headings() {
-    return List.copyOf(columnByKey.keySet());
+    return arrayHeadings.isEmpty() ? builder.headings() : arrayHeadings;
   }
 
   @Override
   public void read(Consumer<RawRow> visitor) throws IOException {
+    readAll(
+        row -> {
+          if (!options.skippedLines.contains(row.line())) {
+            requireWidthOfHeadings(row);
+            visitor.accept(row);
+          }
+        });
+  }
+
+  private void requireWidthOfHeadings(RawRow row) {
+    int surplus = row.cells().size() - arrayHeadings.size();
+    if (!arrayHeadings.isEmpty() && (surplus > 0 || (surplus < 0 && !options.allowsRaggedRows))) {
+      throw console.error(
+          "The row in "
+              + row.describe()
+              + " has "
+              + Printable.countWithNoun(row.cells().size(), "value")
+              + ", but the document names "
+              + arrayHeadings.size()
+              + " columns. Correct the file, or add --ragged-rows if rows omit their last values");
+    }
+  }
+
+  private void readAll(Consumer<RawRow> visitor) throws IOException {
     try (JsonParser json = JSON.createParser(file.openText(encoding))) {
+      RowPath.ValueReader rows = value -> readRows(value, visitor);
       while (json.nextToken() != null) {
-        if (keyOfRowArray.equals(KEY_FOR_ROWS_AT_TOP_LEVEL)) {
-          readRows(json, visitor);
-        } else {
-          readRowsFromMember(json, visitor);
+        long missingAt = path.visit(json, rows);
+        if (missingAt > 0) {
+          throw console.error(
+              "The value in line "
+                  + missingAt
+                  + " has no member "
+                  + Printable.quoted(path.format(JsonOutline.EMPTY_ARRAY))
+                  + ". Correct --json-key, or leave it out to see the paths");
         }
       }
     } catch (JsonProcessingException e) {
@@ -131,118 +171,64 @@ public final class JsonRows implements CellTable {
     }
   }
 
-  private void readRowsFromMember(JsonParser json, Consumer<RawRow> visitor) throws IOException {
-    long line = json.currentTokenLocation().getLineNr();
-    boolean isFound = false;
-    if (json.hasToken(JsonToken.START_OBJECT)) {
-      for (String key = json.nextFieldName(); key != null; key = json.nextFieldName()) {
-        json.nextToken();
-        if (key.equals(keyOfRowArray)) {
-          isFound = true;
-          readRows(json, visitor);
-        } else {
-          json.skipChildren();
-        }
-      }
-    }
-    if (!isFound) {
-      throw console.error(
-          "The value in line "
-              + line
-              + " has no member "
-              + Printable.quoted(keyOfRowArray)
-              + ". Correct --json-key");
-    }
-  }
-
   private void readRows(JsonParser json, Consumer<RawRow> visitor) throws IOException {
-    if (json.hasToken(JsonToken.START_ARRAY)) {
+    if (layout == JsonLayout.MEMBERS || layout == JsonLayout.COLUMNS) {
+      require(
+          json.hasToken(JsonToken.START_OBJECT),
+          json,
+          "--json-rows needs an object. Correct --json-key or --json-rows");
+      if (layout == JsonLayout.COLUMNS) {
+        builder.readColumns(json).forEach(visitor);
+      }
+      while (layout == JsonLayout.MEMBERS && json.nextFieldName() != null) {
+        visitor.accept(builder.readMember(json));
+      }
+    } else if (json.hasToken(JsonToken.START_ARRAY) && !hasArrayOnEachLine) {
       while (json.nextToken() != JsonToken.END_ARRAY) {
-        visitUnlessSkipped(readRow(json), visitor);
+        visitor.accept(readRow(json));
       }
     } else {
-      visitUnlessSkipped(readRow(json), visitor);
-    }
-  }
-
-  private void visitUnlessSkipped(RawRow row, Consumer<RawRow> visitor) {
-    if (!skippedLines.contains(row.line())) {
-      visitor.accept(row);
+      visitor.accept(readRow(json));
     }
   }
 
   private RawRow readRow(JsonParser json) throws IOException {
-    long line = json.currentTokenLocation().getLineNr();
-    if (!json.hasToken(JsonToken.START_OBJECT)) {
+    switch (rowKind) {
+      case OBJECT -> {
+        require(
+            json.hasToken(JsonToken.START_OBJECT),
+            json,
+            "a row must begin. Write each row as an object, such as {\"name\": 1}, or give the --json-key of the rows");
+        return layout == JsonLayout.FEATURES ? builder.readFeature(json) : builder.readObject(json);
+      }
+      case ARRAY -> {
+        require(
+            json.hasToken(JsonToken.START_ARRAY),
+            json,
+            "an array must begin, as in the first row. Correct the file");
+        return builder.readArray(json);
+      }
+      default -> {
+        require(
+            json.currentToken().isScalarValue(),
+            json,
+            "a single value must stand, as in the first row. Correct the file, or give the --json-key of the rows");
+        return builder.readScalar(json);
+      }
+    }
+  }
+
+  private void require(boolean isExpectedToken, JsonParser json, String expectation)
+      throws IOException {
+    if (!isExpectedToken) {
       throw console.error(
           "Line "
-              + line
+              + json.currentTokenLocation().getLineNr()
               + " has "
               + Printable.quoted(json.getText())
-              + " where a row must begin. Write each row as an object, such as {\"name\": 1}");
+              + " where "
+              + expectation);
     }
-    List<@Nullable Cell> cells = new ArrayList<>(Collections.nCopies(columnByKey.size(), null));
-    for (String key = json.nextFieldName(); key != null; key = json.nextFieldName()) {
-      if (columnByKey.putIfAbsent(key, columnByKey.size()) == null) {
-        cells.add(null);
-        if (cells.size() > MAX_KEYS) {
-          throw console.error(
-              "The rows up to line "
-                  + line
-                  + " have more than "
-                  + MAX_KEYS
-                  + " different keys. Each key becomes a column, so put the data in JSON values,"
-                  + " not in keys");
-        }
-      }
-      json.nextToken();
-      cells.set(columnByKey.get(key), readCell(json));
-    }
-    return new RawRow(line, cells, false);
-  }
-
-  private @Nullable Cell readCell(JsonParser json) throws IOException {
-    return switch (json.currentToken()) {
-      case VALUE_NULL -> null;
-      case VALUE_STRING -> Cell.ofText(requireValidUnicode(json.getText(), json));
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Cell(Cell.Kind.NUMBER, json.getText());
-      case START_ARRAY, START_OBJECT ->
-          new Cell(Cell.Kind.NESTED, requireValidUnicode(nestedText(json), json));
-      default -> Cell.withoutTypeHint(json.getText());
-    };
-  }
-
-  /**
-   * Returns the text, or throws if it contains half of a surrogate pair. A JSON escape can produce
-   * such a half, but UTF-8 cannot store it.
-   */
-  private String requireValidUnicode(String text, JsonParser json) {
-    if (text.codePoints()
-        .anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
-      throw console.error(
-          "A string in line "
-              + json.currentTokenLocation().getLineNr()
-              + " has half of a surrogate pair, which is not a character. Correct the file");
-    }
-    return text;
-  }
-
-  /**
-   * Returns the JSON text of the current array or object, without white space and comments. Numbers
-   * keep all their digits.
-   */
-  private static String nestedText(JsonParser json) throws IOException {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator copy = JSON.createGenerator(text)) {
-      do {
-        if (json.currentToken().isNumeric()) {
-          copy.writeNumber(json.getText());
-        } else {
-          copy.copyCurrentEvent(json);
-        }
-      } while (!copy.getOutputContext().inRoot() && json.nextToken() != null);
-    }
-    return text.toString();
   }
 
   private CommandException syntaxError(JsonProcessingException e) {

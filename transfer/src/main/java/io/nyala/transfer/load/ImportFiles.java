@@ -68,12 +68,18 @@ public final class ImportFiles implements Closeable {
     }
     CellTable table =
         switch (format) {
-          case JSON, JSONL -> new JsonRows(file, format, options);
+          case JSON, JSONL -> openJson(file, format, options);
           case XLSX -> new GridTable(openWorkbook(file).chooseSheet(options), options, console);
           case XLS -> new GridTable(XlsGrid.open(file, options), options, console);
           default -> new GridTable(new CsvGrid(file, format, options), options, console);
         };
     return new SchemalessFile(table, options, console);
+  }
+
+  private static CellTable openJson(InputFile file, TransferFormat format, ReadOptions options)
+      throws IOException {
+    JsonRows rows = new JsonRows(file, format, options);
+    return rows.lacksHeadings() ? new GridTable(rows.asGrid(), options, file.fileConsole()) : rows;
   }
 
   private XlsxWorkbook openWorkbook(InputFile file) throws IOException {

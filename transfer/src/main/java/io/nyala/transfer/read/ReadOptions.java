@@ -24,6 +24,18 @@ public final class ReadOptions {
     KEEP
   }
 
+  /** Says how a JSON value holds the rows of a table. */
+  public enum JsonLayout {
+    /** Each element of an array is a row, and an object is one row. */
+    ELEMENTS,
+    /** Each member of an object is a row, with its key in the first column. */
+    MEMBERS,
+    /** Each member of an object is a column, as pandas writes it. */
+    COLUMNS,
+    /** Each element is a feature of GeoJSON, whose properties are columns. */
+    FEATURES
+  }
+
   @Option(
       names = "--format",
       paramLabel = "<format>",
@@ -76,11 +88,17 @@ public final class ReadOptions {
 
   @Option(
       names = "--json-key",
-      paramLabel = "<key>",
+      paramLabel = "<path>",
       description =
-          "Member of the outer JSON object that holds the rows. Give a dot (.) if the whole"
-              + " object is one row.")
+          "Key or path of the rows in a JSON document, such as items, hits.hits or [1].data. Give a dot (.) if the whole object is one row.")
   public @Nullable String jsonKey;
+
+  @Option(
+      names = "--json-rows",
+      paramLabel = "<layout>",
+      description =
+          "How the JSON value holds its rows: elements (of an array; an object is one row), members (a row for each key), columns (a column for each key) or features (GeoJSON).")
+  public @Nullable JsonLayout jsonLayout;
 
   @Option(
       names = "--header-line",
